@@ -103,7 +103,7 @@ let package = Package(
         layer("RoostMailbox", ["RoostCore", deques]),
         layer("RoostLog", ["RoostCore", "CLZ4"]),
         layer("RoostSession", ["RoostCore", orderedCollections]),
-        layer("RoostFiles", ["RoostCore", "COpenSSL"]),
+        layer("RoostFiles", ["RoostCore"]),
 
         // L2: composition, and bytes for its messages
         layer(

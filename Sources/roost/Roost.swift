@@ -26,6 +26,6 @@ struct Roost: AsyncParsableCommand {
             NodeCommand.self, InitCommand.self, StatusCommand.self, RingCommand.self, AddCommand.self,
             RemoveCommand.self, ReplaceCommand.self, ForgetCommand.self, RebalanceCommand.self, UserCommand.self,
             QueueCommand.self, GroupCommand.self, ChatCommand.self, MediaCommand.self, LogCommand.self,
-            DemoCommand.self,
+            KeyCommand.self, DemoCommand.self,
         ])
 }

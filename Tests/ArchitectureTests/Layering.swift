@@ -29,7 +29,7 @@ enum Layering {
         Layer(name: "RoostMailbox", level: 1, needs: ["RoostCore"], products: ["DequeModule"]),
         Layer(name: "RoostLog", level: 1, needs: ["RoostCore", "CLZ4"]),
         Layer(name: "RoostSession", level: 1, needs: ["RoostCore"], products: ["OrderedCollections"]),
-        Layer(name: "RoostFiles", level: 1, needs: ["RoostCore", "COpenSSL"]),
+        Layer(name: "RoostFiles", level: 1, needs: ["RoostCore"]),
 
         Layer(
             name: "RoostNode", level: 2,

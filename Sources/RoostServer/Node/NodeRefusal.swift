@@ -13,6 +13,8 @@ public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {
     case outvoted(node: String, directory: String, cluster: ClusterID, epoch: Epoch)
     /// The directory was refused before, for a reason that a restart cannot fix.
     case refusedBefore(reason: String)
+    /// A key or a certificate is missing, wrong or open to other users. The text says what to do.
+    case unusableKey(String)
 
     /// The error for the operator.
     public var description: String {
@@ -42,6 +44,8 @@ public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {
             """
         case .refusedBefore(let reason):
             "this data directory was refused before, and a restart cannot fix it: \(reason)"
+        case .unusableKey(let text):
+            text
         }
     }
 
@@ -49,7 +53,7 @@ public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {
     var isForGood: Bool {
         switch self {
         case .rolledBack, .outvoted: true
-        case .removed, .cloned, .refusedBefore: false
+        case .removed, .cloned, .refusedBefore, .unusableKey: false
         }
     }
 
