@@ -19,7 +19,10 @@ final class SimulatedNode {
     var wallMilliseconds: UInt64
     var disk: VirtualDisk
     /// Rises with each start, so that events for an earlier incarnation do not reach the current one.
-    var incarnation = 0
+    var incarnation = 0 {
+        didSet { gossipCipher = newGossipCipher() }
+    }
+    lazy var gossipCipher = newGossipCipher()
     var isUp = false
     /// The process is paused: it gets its events when it continues.
     var isPaused = false
@@ -60,6 +63,16 @@ final class SimulatedNode {
         case olderState = "an older state"
         /// A copy on another machine.
         case clone = "a clone"
+    }
+
+    /// The cluster key of all simulated nodes.
+    static let keyring = {
+        var random = SeededRandom(seed: 1)
+        return Keyring(.random(using: &random))
+    }()
+
+    private func newGossipCipher() -> GossipCipher {
+        GossipCipher(sender: UniqueID(high: UInt64(index), low: UInt64(incarnation)))
     }
 
     /// Whether it accepts events now.

@@ -43,13 +43,15 @@ extension Simulation {
         guard let host = SimulatedNode.host(of: target), let to = process(at: host), to != from else { return }
         let bytes = datagram.encode()
         checkDatagramLimit(bytes.count, from: from)
+        let sealed = nodes[from].gossipCipher.seal(bytes, with: SimulatedNode.keyring)
         guard !isCut(from, to), !percent(options.datagramLossPercent) else { return }
         let arriving: GossipDatagram
-        do throws(MembershipError) {
-            arriving = try GossipDatagram(decoding: bytes)
+        do {
+            arriving = try GossipDatagram(decoding: nodes[to].gossipCipher.open(sealed, with: SimulatedNode.keyring))
         } catch {
             return violate(.wire, "a datagram of n\(from) is not readable: \(error)")
         }
+        // Duplicates bypass the replay window: a restart empties it, so the machines must cope with them.
         for _ in 0..<(percent(options.datagramTwicePercent) ? 2 : 1) {
             var delay = latency()
             if isFaulty, options.datagramDelayMilliseconds > 0, random.below(4) == 0 {
