@@ -29,6 +29,8 @@ let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio
 let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let nioWebSocket: Target.Dependency = .product(name: "NIOWebSocket", package: "swift-nio")
+let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
+let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 // Not the umbrella product "Collections": it builds four modules more.
 let deques: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
@@ -69,6 +71,7 @@ let package = Package(
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
         .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.2"),
         .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
         .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0"),
@@ -126,11 +129,14 @@ let package = Package(
             [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", nioCore,
                 nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes,
-                nioHTTPTypesHTTP1,
+                nioHTTPTypesHTTP1, nioTLS, nioSSL, "COpenSSL",
             ]),
         layer(
             "RoostClient",
-            ["RoostCore", "RoostFiles", "RoostSession", "RoostWire", nioCore, nioPosix, nioHTTP1, nioWebSocket]),
+            [
+                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", nioCore, nioPosix, nioHTTP1, nioWebSocket,
+                nioTLS, nioSSL,
+            ]),
 
         // The only target that knows async-http-client
         layer("RoostS3", ["RoostCore", nioCore, nioPosix, nioHTTP1, httpClient]),
@@ -237,7 +243,7 @@ let package = Package(
             "ClusterTests",
             [
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostClient", "RoostNemesis", "RoostHostile",
-                nioCore, nioPosix, nioHTTP1,
+                "RoostStorage", nioCore, nioPosix, nioHTTP1,
             ]),
         tests("RoostFuzzingTests", ["RoostCore", "RoostFuzzing"], exclude: ["Corpus"]),
         tests("RoostNemesisTests", ["RoostCore", "RoostNemesis"]),

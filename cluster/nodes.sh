@@ -136,13 +136,14 @@ launch() {
     fi
     [[ -n $network ]] || port_is_free "$(client_port "$number")" ||
         fail "Another program uses port $(client_port "$number") of n$number. To use other ports: ROOST_CLUSTER_PORT=$((first_port + 1000)) ./cluster/up"
+    [[ -e $run_dir/cluster.key ]] || "$roost" key new "$run_dir/cluster.key" >/dev/null
     # A node with many sockets needs more open files than the shell's usual 1024.
     (
         ulimit -Sn "$(ulimit -Hn)" 2>/dev/null || true
         close_descriptors
         exec setsid "${command[@]}" node --name "n$number" --data "$directory/data" \
             --listen "$listen:$(client_port "$number")" --peer-listen "$listen:$(($(client_port "$number") + 1))" \
-            --seeds "$(seeds "$@")" >>"$directory/log" 2>&1 </dev/null
+            --cluster-key "$run_dir/cluster.key" --seeds "$(seeds "$@")" >>"$directory/log" 2>&1 </dev/null
     ) &
     pid=$!
     disown "$pid"

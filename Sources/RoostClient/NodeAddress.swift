@@ -4,21 +4,27 @@ public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
     public let host: String
     /// The TCP port.
     public let port: Int
+    /// Whether connections are encrypted.
+    public let usesTLS: Bool
 
     /// The default client port, used if the text has no port.
     public static let portDefault = 7400
 
     /// Creates an address from a host and a port.
-    public init(host: String, port: Int) {
+    public init(host: String, port: Int, usesTLS: Bool = false) {
         self.host = host
         self.port = port
+        self.usesTLS = usesTLS
     }
 
     /// Parses `http://host:port`, `ws://host:port` or `host:port`. The port is optional, and a final `/` is ignored.
+    /// `https` and `wss` select TLS, by default on port 443.
     public init(_ text: String, port portDefault: Int = NodeAddress.portDefault) throws(ClientError) {
         var rest = Substring(text)
+        let usesTLS = text.hasPrefix("https://") || text.hasPrefix("wss://")
+        let portDefault = usesTLS ? 443 : portDefault
         if let scheme = rest.firstRange(of: "://") {
-            guard ["http", "ws"].contains(rest[..<scheme.lowerBound]) else { throw .invalidAddress(text) }
+            guard usesTLS || ["http", "ws"].contains(rest[..<scheme.lowerBound]) else { throw .invalidAddress(text) }
             rest = rest[scheme.upperBound...]
         }
         if rest.hasSuffix("/") { rest.removeLast() }
@@ -40,7 +46,7 @@ public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
         guard let port = portText.map({ Int($0) }) ?? portDefault, (1...65535).contains(port) else {
             throw .invalidAddress(text)
         }
-        self.init(host: String(host), port: port)
+        self.init(host: String(host), port: port, usesTLS: usesTLS)
     }
 
     /// The address as `host:port`, as in an HTTP `Host` header.
@@ -50,6 +56,14 @@ public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
 
     /// The address as a URL.
     public var description: String {
-        "http://\(authority)"
+        "\(usesTLS ? "https" : "http")://\(authority)"
+    }
+}
+
+extension [NodeAddress] {
+    /// Adds the nodes that a `welcome` lists. They have no scheme: a client that uses TLS never falls back to plain HTTP.
+    public mutating func learn(_ listed: [NodeAddress]) {
+        let usesTLS = contains(where: \.usesTLS)
+        self += listed.map { NodeAddress(host: $0.host, port: $0.port, usesTLS: usesTLS) }.filter { !contains($0) }
     }
 }

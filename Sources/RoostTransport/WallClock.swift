@@ -9,4 +9,13 @@ public enum WallClock {
         let milliseconds = Date().timeIntervalSince1970 * 1000
         return UInt64(min(max(milliseconds, 0), Double(Limits.wallMillisecondsMax)))
     }
+
+    /// Seconds since 1970.
+    public static var seconds: Int { Int(milliseconds / 1000) }
+
+    /// Days since 1970.
+    public static var days: Int { seconds / 86400 }
+
+    /// The days until a time in seconds since 1970; negative if it has passed.
+    public static func days(until time: Int) -> Double { Double(time - seconds) / 86400 }
 }

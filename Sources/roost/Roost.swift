@@ -13,8 +13,9 @@ struct Roost: AsyncParsableCommand {
               roost init
               roost chat alice --register
 
-            For a cluster, start a node on each machine, all with the same --seeds, then run `roost init --expect 3` on \
-            one of them. `roost status` and `roost ring` show the cluster.
+            For a cluster, create a key with `roost key new`. Start a node on each machine, all with the same \
+            --cluster-key and --seeds, then run `roost init --expect 3` on one of them. \
+            `roost status` and `roost ring` show the cluster.
 
             To resize a running cluster, use `roost add` and `roost remove`; `roost replace` exchanges a machine, \
             `roost forget` removes a dead one. Each command shows what would move and asks for confirmation.

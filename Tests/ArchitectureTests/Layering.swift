@@ -51,15 +51,17 @@ enum Layering {
             products: ["NIOCore", "Logging"], system: platform),
         Layer(
             name: "RoostTransport", level: 3,
-            needs: ["RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles"],
+            needs: [
+                "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", "COpenSSL",
+            ],
             products: [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging", "Hummingbird", "HummingbirdCore",
-                "HTTPTypes", "NIOHTTPTypes", "NIOHTTPTypesHTTP1",
+                "HTTPTypes", "NIOHTTPTypes", "NIOHTTPTypesHTTP1", "NIOTLS", "NIOSSL",
             ],
             system: platform),
         Layer(
             name: "RoostClient", level: 3, needs: ["RoostCore", "RoostFiles", "RoostSession", "RoostWire"],
-            products: ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket"], system: platform),
+            products: ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "NIOTLS", "NIOSSL"], system: platform),
         Layer(
             name: "RoostS3", level: 3, needs: ["RoostCore"],
             products: ["NIOCore", "NIOPosix", "NIOHTTP1", "AsyncHTTPClient"], system: platform),

@@ -29,17 +29,19 @@ extension ClusterProcessTests {
             var nodes: [RoostProcess] = []
             do {
                 let commands = try commands()
-                try #require(commands.count >= 3 && commands[0].hasPrefix("roost node "))
+                try #require(commands.count >= 4 && commands[1].hasPrefix("roost node "))
+                // All hosts work in one directory, so the key needs no copying.
+                try #require(await shell(commands[0], on: 1, of: network, directory, output: "key.txt").exitCode() == 0)
                 for host in 1...3 {
                     nodes.append(
-                        try shell("exec " + commands[0], on: host, of: network, directory, output: "n\(host).log"))
+                        try shell("exec " + commands[1], on: host, of: network, directory, output: "n\(host).log"))
                 }
                 // A person needs longer than this to type the next command.
                 for node in nodes {
                     try await wait(for: "a node to run") { try await node.printed().contains("none yet") }
                 }
                 var printed = ""
-                for (number, command) in commands.dropFirst().enumerated() {
+                for (number, command) in commands.dropFirst(2).enumerated() {
                     let process = try shell(command, on: 1, of: network, directory, output: "\(number).txt")
                     let code = try await process.exitCode(seconds: 70)
                     printed = try await process.printed()
@@ -79,7 +81,8 @@ extension ClusterProcessTests {
             try FileManager.default.createDirectory(at: disk, withIntermediateDirectories: true)
             let binary = URL(filePath: try RoostBinary.path()).deletingLastPathComponent().path
             let script = """
-                mount --bind '\(disk.path)' /var/lib && cd / && export PATH='\(binary)':"$PATH" && \(line)
+                mount --bind '\(disk.path)' /var/lib && cd '\(directory.path)' &&
+                export PATH='\(binary)':"$PATH" && \(line)
                 """
             return try RoostProcess(
                 command: network.prefix(host) + ["bash", "-c", script], output: directory.appending(path: output))

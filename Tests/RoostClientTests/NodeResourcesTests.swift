@@ -77,8 +77,14 @@ import Testing
         #expect(try NodeAddress(address.description) == address)
     }
 
+    @Test func `a client that uses TLS also uses it for the nodes that it learns of`() throws {
+        var nodes = [try NodeAddress("https://chat.example")]
+        nodes.learn(try ["chat.example:443", "n2:7400"].map { try NodeAddress($0) })
+        #expect(nodes.map(\.description) == ["https://chat.example:443", "https://n2:7400"])
+    }
+
     @Test(arguments: [
-        "", "http://", "https://x", "x:0", "x:65536", "x:y", "http://x/path", "[::1", "a b", "::1", "u@h",
+        "", "http://", "ftp://x", "x:0", "x:65536", "x:y", "http://x/path", "[::1", "a b", "::1", "u@h",
     ])
     func `an invalid address is refused`(text: String) {
         #expect(throws: ClientError.invalidAddress(text)) { try NodeAddress(text) }

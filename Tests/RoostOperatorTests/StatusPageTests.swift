@@ -21,6 +21,19 @@ import Testing
             ])
     }
 
+    @Test func `while a key is replaced, the page names the nodes that use the old one`() {
+        var nodes = ["n1", "n2", "n3", "n4"].map { Samples.node($0) }
+        for (index, keys) in [["new", "old"], ["old", "new"], ["old"]].enumerated() { nodes[index].clusterKeys = keys }
+        nodes[0].dataKeys = ["b", "a", nil]
+        nodes[1].dataKeys = ["b"]
+        #expect(
+            StatusPage(nodes: nodes, ring: Samples.ring, progress: nil).lines.suffix(3) == [
+                "Cluster key new: active on n1; accepted by n2; missing on n3; no answer from n4.",
+                "Cluster key old: active on n2 and n3; accepted by n1; no answer from n4.",
+                "n1 is sealing its log with data key b. Parts still use key a and no key.",
+            ])
+    }
+
     @Test func `a healthy cluster`() {
         #expect(advice(["n1", "n2", "n3"].map { Samples.node($0) }) == ["All 4 slots have all their copies."])
     }

@@ -38,7 +38,8 @@ class Node:
     """One node, and its process."""
 
     def __init__(self, binary, folder, number, port, seeds, options):
-        self.url = f"http://127.0.0.1:{port + 10 * number}"
+        scheme = "https" if "--tls-certificate" in options else "http"
+        self.url = f"{scheme}://127.0.0.1:{port + 10 * number}"
         self.folder = pathlib.Path(folder) / f"n{number}"
         self.folder.mkdir()
         self.command = [

@@ -94,9 +94,8 @@ extension NodeResources {
     private func openSocket() async throws -> Socket {
         do {
             return try await ClientBootstrap(group: group)
-                .connectTimeout(.seconds(Int64(NodeResources.connectSecondsMax)))
                 .channelOption(.socketOption(.tcp_nodelay), value: 1)
-                .connect(host: address.host, port: address.port)
+                .connect(to: address)
                 .flatMapThrowing { [answerSeconds] channel in
                     let pipeline = channel.pipeline.syncOperations
                     try pipeline.addHandler(IdleStateHandler(allTimeout: .seconds(Int64(answerSeconds))))

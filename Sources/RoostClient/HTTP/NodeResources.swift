@@ -2,6 +2,7 @@ import Foundation
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import NIOSSL
 import RoostCore
 
 /// The HTTP resources of one node. Each request uses its own connection: requests are rare, and each may go to another
@@ -94,8 +95,7 @@ public struct NodeResources: Sendable {
         let request = head
         let seconds = answerSeconds
         ClientBootstrap(group: loop)
-            .connectTimeout(.seconds(Int64(NodeResources.connectSecondsMax)))
-            .connect(host: address.host, port: address.port)
+            .connect(to: address)
             .flatMapThrowing { channel in
                 // Added only to the successful connection: if a name has several addresses, failed attempts must not
                 // answer.
@@ -152,6 +152,12 @@ func connectionFailure(_ error: any Error) -> String {
         return "unknown host \(error.host)"
     case let error as IOError: return String(cString: strerror(error.errnoCode))
     case ChannelError.connectTimeout(let amount): return "no answer within \(amount.nanoseconds / 1_000_000_000) s"
+    case let error as NIOSSLExtraError where error == .failedToValidateHostname:
+        return "its certificate is for another host"
+    case NIOSSLError.handshakeFailed where "\(error)".contains("CERTIFICATE_VERIFY_FAILED"):
+        return "its certificate has expired or is not trusted. For a private authority, set SSL_CERT_FILE"
+    case NIOSSLError.handshakeFailed: return "the TLS handshake failed. Check that the port speaks HTTPS"
+    case NIOSSLError.noSuchFilesystemObject: return "the file in SSL_CERT_FILE does not exist"
     default: return "\(error)"
     }
 }

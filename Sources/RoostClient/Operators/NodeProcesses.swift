@@ -95,7 +95,7 @@ extension LocalNode {
     fileprivate func listens(at address: NodeAddress) -> Bool {
         do throws(ClientError) {
             let own = try NodeAddress(ports.listen)
-            guard own != address else { return true }
+            guard own.authority != address.authority else { return true }
             let isLoopback = address.host == "localhost" || IPAddress(address.host)?.isLoopback == true
             return own.port == address.port && isLoopback && IPAddress(own.host)?.isUnspecified == true
         } catch {

@@ -42,7 +42,6 @@ extension ClientSocket {
         let address = options.address
         let url = "\(address)\(path)"
         return ClientBootstrap(group: loop)
-            .connectTimeout(.seconds(Int64(NodeResources.connectSecondsMax)))
             .channelOption(.socketOption(.tcp_nodelay), value: 1)
             .channelOption(
                 .recvAllocator,
@@ -50,7 +49,7 @@ extension ClientSocket {
                     minimum: min(512, options.receiveBufferBytes), initial: options.receiveBufferBytes,
                     maximum: 65_536)
             )
-            .connect(host: address.host, port: address.port)
+            .connect(to: address)
             .flatMap { channel in upgrade(channel, options, url: url, opened: opened) }
             .flatMapErrorThrowing { error in
                 throw error is ClientError

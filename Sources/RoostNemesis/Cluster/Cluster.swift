@@ -20,6 +20,7 @@ final class Cluster {
     /// The first nodes have a small disk, if one can be mounted. They are a majority of the owners of some slots.
     static let smallDisks = 2
     static let smallDiskMebibytes = 512
+    private static let keyName = "cluster.key"
     private static let clientPort = 7400
     private static let peerPort = 7401
 
@@ -27,6 +28,7 @@ final class Cluster {
     static func open(roost: String, isolated: Bool) async throws -> Cluster {
         let directory = FileManager.default.temporaryDirectory.appending(path: "roost-nemesis-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+        try await Program.run([roost, "key", "new", directory.appending(path: keyName).path])
         let canChange = try await hasVerb("add", roost)
         guard isolated else {
             return Cluster(
@@ -90,7 +92,7 @@ final class Cluster {
             place: .init(
                 roost: roost, host: network?.address(number) ?? "127.0.0.1", clientPort: ports[0], peerPort: ports[1],
                 prefix: network?.prefix(number) ?? [], dataDirectory: data,
-                log: directory.appending(path: "n\(number).log")),
+                log: directory.appending(path: "n\(number).log"), key: directory.appending(path: Cluster.keyName)),
             disk: disk)
         nodes.append(node)
         return node

@@ -59,6 +59,10 @@ public struct NodeStatus: Equatable, Sendable {
     public var logBytes: Int
     /// Total size of its media files in bytes.
     public var mediaBytes: Int
+    /// The ids of its cluster keys, the active one first.
+    public var clusterKeys: [MasterKey.ID]
+    /// The ids of the keys that seal its log, the active one first; `nil` stands for parts that are not sealed.
+    public var dataKeys: [MasterKey.ID?]
     /// Whether it refuses new messages because the disk is full.
     public var isDiskFull: Bool
     /// Its role in the ring.
@@ -80,7 +84,8 @@ public struct NodeStatus: Equatable, Sendable {
         name: String, id: NodeID, boot: BootCounter, address: String, clientAddress: String, zone: String, state: State,
         epoch: Epoch = 0, slots: Int = 0, sessions: Int = 0, pendingMessages: Int = 0, logBytes: Int = 0,
         isDiskFull: Bool = false, standing: Standing = .none, slotsArriving: Int = 0, bytesPulled: Int = 0,
-        slotsQuarantined: Int = 0, mediaBytes: Int = 0, wallMilliseconds: UInt64 = 0
+        slotsQuarantined: Int = 0, mediaBytes: Int = 0, clusterKeys: [MasterKey.ID] = [],
+        dataKeys: [MasterKey.ID?] = [], wallMilliseconds: UInt64 = 0
     ) {
         self.name = name
         self.id = id
@@ -95,6 +100,8 @@ public struct NodeStatus: Equatable, Sendable {
         self.pendingMessages = pendingMessages
         self.logBytes = logBytes
         self.mediaBytes = mediaBytes
+        self.clusterKeys = clusterKeys
+        self.dataKeys = dataKeys
         self.isDiskFull = isDiskFull
         self.standing = standing
         self.slotsArriving = slotsArriving
@@ -114,10 +121,20 @@ public struct NodeStatus: Equatable, Sendable {
         writer.write(state.rawValue)
         writer.writeCounter(epoch)
         for number in [slots, sessions, pendingMessages, logBytes] { writer.writeCount(number) }
+        for ids in [clusterKeys, dataKeys] {
+            writer.writeCount(ids.count)
+            for id in ids { writer.writeFixed(id?.rawValue ?? 0) }
+        }
         writer.write(isDiskFull)
         writer.write(standing.rawValue)
         for number in [slotsArriving, bytesPulled, slotsQuarantined, mediaBytes] { writer.writeCount(number) }
         writer.writeMilliseconds(wallMilliseconds)
+    }
+
+    private static func readKeys(from reader: inout ByteReader) throws(ByteReaderError) -> [MasterKey.ID?] {
+        try (0..<reader.readCount(limit: Keyring.countMax + 1)).map { _ throws(ByteReaderError) in
+            MasterKey.ID(rawValue: try reader.readUInt32())
+        }
     }
 
     /// Decodes a status.
@@ -135,6 +152,8 @@ public struct NodeStatus: Equatable, Sendable {
         sessions = try reader.readCount(limit: Int(Limits.counterMax))
         pendingMessages = try reader.readCount(limit: Int(Limits.counterMax))
         logBytes = try reader.readCount(limit: Int(Limits.counterMax))
+        clusterKeys = try NodeStatus.readKeys(from: &reader).compactMap { $0 }
+        dataKeys = try NodeStatus.readKeys(from: &reader)
         isDiskFull = try reader.readBool()
         guard let standing = Standing(rawValue: try reader.readByte()) else {
             throw .invalidValue(field: "standing")

@@ -24,6 +24,10 @@ public struct NodeReport: Codable, Equatable, Sendable {
     public var logBytes: Int
     /// The size of its media files; `nil` from an older node.
     public var mediaBytes: Int?
+    /// The ids of its cluster keys, the active one first.
+    public var clusterKeys: [String]?
+    /// The ids of the keys that seal its log, the active one first; `nil` stands for parts that are not sealed.
+    public var dataKeys: [String?]?
     /// Whether it refuses new messages because its disk is full.
     public var diskFull: Bool
     /// Slots whose log was damaged and which it has not repaired yet.

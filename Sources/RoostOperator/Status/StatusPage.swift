@@ -19,7 +19,7 @@ public struct StatusPage: Equatable, Sendable {
     }
 
     /// The page as text.
-    public var lines: [String] { table.lines + [""] + advice }
+    public var lines: [String] { table.lines + [""] + advice + keyLines }
 
     private var table: TextTable {
         TextTable(

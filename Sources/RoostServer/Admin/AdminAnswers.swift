@@ -30,6 +30,10 @@ public struct NodeStatusAnswer: Codable, Equatable, Sendable {
     public var logBytes: Int
     /// The size of its media files.
     public var mediaBytes: Int
+    /// The ids of its cluster keys, the active one first.
+    public var clusterKeys: [String]
+    /// The ids of the keys that seal its log, the active one first; `nil` stands for parts that are not sealed.
+    public var dataKeys: [String?]
     /// Whether it refuses new messages because its disk is full.
     public var diskFull: Bool
     /// `member`, `joining` or `leaving`; absent for a node that is no member.
@@ -57,6 +61,8 @@ public struct NodeStatusAnswer: Codable, Equatable, Sendable {
         pendingMessages = status.pendingMessages
         logBytes = status.logBytes
         mediaBytes = status.mediaBytes
+        clusterKeys = status.clusterKeys.map(\.description)
+        dataKeys = status.dataKeys.map { $0?.description }
         diskFull = status.isDiskFull
         standing = status.standing == .none ? nil : "\(status.standing)"
         slotsArriving = status.slotsArriving

@@ -48,6 +48,18 @@ extension NodeSettings {
         }
     }
 
+    /// Refuses to open the peer port to other machines without a cluster key: peers may read and change everything.
+    func refuseUnprotectedPeerPort() async throws {
+        guard tls.clusterKey.isEmpty else { return }
+        let listeners = try await NodeSettings.addresses(of: peerListen)
+        guard listeners.isEmpty || !listeners.allSatisfy(\.isLoopback) else { return }
+        throw NodeRefusal.unusableKey(
+            """
+            --peer-listen \(peerListen) is not a loopback address, so the node needs a cluster key. Create one with \
+            roost key new FILE, copy it to every node, and add --cluster-key FILE
+            """)
+    }
+
     private static func addresses(of address: String) async throws -> [IPAddress] {
         let loop = MultiThreadedEventLoopGroup.singleton.next()
         return try await PeerNames.system.endpoints(of: address, refreshedAfter: .zero, on: loop).get().map(\.address)

@@ -36,6 +36,8 @@ public struct NodeSettings: Equatable, Sendable {
     public var conversations: ConversationSettings
     /// Where the node keeps files, and how many.
     public var media: MediaSettings
+    /// The keys and certificates for connections.
+    public var tls = TLSSettings()
     /// Who can reach the node, and how.
     public var access: AccessSettings
     /// Days after which a device that has not connected is removed from its account; 0 for never.
@@ -148,6 +150,11 @@ public struct NodeSettings: Equatable, Sendable {
         try rates.check()
         try conversations.check()
         try media.check()
+        tls = TLSSettings(
+            clusterKey: text("cluster-key", ""), peerCertificate: text("peer-certificate", ""),
+            peerKey: text("peer-key", ""), peerAuthorities: text("peer-ca", ""),
+            certificate: text("tls-certificate", ""), key: text("tls-key", ""))
+        try tls.check()
         guard UserName(name) != nil else { throw .invalid("name", name, "1 to 64 of a-z 0-9 . _ -") }
         guard deviceIdleDays <= NodeSettings.deviceIdleDaysMax else {
             throw .invalid("device-idle-days", "\(deviceIdleDays)", "0 to \(NodeSettings.deviceIdleDaysMax)")
@@ -219,6 +226,8 @@ public enum SettingsError: Error, Equatable, Sendable, CustomStringConvertible {
     case noKeys(String, String)
     /// Other nodes could not reach this one. The text says what to add.
     case unreachable(String)
+    /// Only some of these settings are given.
+    case incomplete(String)
 
     /// The error in one line.
     public var description: String {
@@ -232,6 +241,7 @@ public enum SettingsError: Error, Equatable, Sendable, CustomStringConvertible {
                 ? "no keys for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use --s3-credentials"
                 : "cannot read the keys for S3 from \(file): \(reason)"
         case .unreachable(let text): text
+        case .incomplete(let keys): "a setting is missing: give all of \(keys)"
         }
     }
 }

@@ -3,6 +3,7 @@ import NIOPosix
 import RoostCore
 import RoostMedia
 import RoostStorage
+import RoostTransport
 
 extension MediaGateway {
     /// New files that wait to be offered to their other owners. Beyond this, the next round offers them.
@@ -10,7 +11,8 @@ extension MediaGateway {
 
     /// Opens the media of a node.
     static func open(
-        _ settings: MediaSettings, in directory: DataDirectory, node: NodeID, logger: Logger
+        _ settings: MediaSettings, in directory: DataDirectory, node: NodeID, tls: PeerTLS?, counters: NodeCounters,
+        logger: Logger
     ) throws -> MediaGateway {
         var options = MediaOptions { Clock.wallMilliseconds }
         options.limits = settings.limits
@@ -26,7 +28,8 @@ extension MediaGateway {
         let store = try MediaStore.open(path, options: options, logger: logger)
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
         let gateway = MediaGateway(
-            node: node, store: store, bucket: bucket, limits: options.limits, loop: loop, logger: logger)
+            node: node, store: store, bucket: bucket, limits: options.limits, loop: loop, tls: tls, counters: counters,
+            logger: logger)
         gateway.startKeeper(uploaded: uploaded)
         return gateway
     }

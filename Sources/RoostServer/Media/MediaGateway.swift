@@ -31,6 +31,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private static let missingMax = 1024
 
     let limits: MediaLimits
+    let tls: PeerTLS?
     /// Receives the files of the cluster; `nil` to keep them on the nodes.
     let bucket: MediaBucket?
     /// Only nodes of the same cluster may connect. Read on any thread.
@@ -38,6 +39,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private let node: NodeID
     private let loop: any EventLoop
     private let store: MediaStore
+    private let counters: NodeCounters
     private let logger: Logger
     private let keeper = Mutex<Task<Void, Never>?>(nil)
     private let accounts = Mutex<(any RegisterService)?>(nil)
@@ -57,13 +59,16 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private var timerDeadline = Instant.distantFuture
 
     init(
-        node: NodeID, store: MediaStore, bucket: MediaBucket?, limits: MediaLimits, loop: any EventLoop, logger: Logger
+        node: NodeID, store: MediaStore, bucket: MediaBucket?, limits: MediaLimits, loop: any EventLoop,
+        tls: PeerTLS?, counters: NodeCounters, logger: Logger
     ) {
         self.node = node
         self.store = store
         self.bucket = bucket
         self.limits = limits
         self.loop = loop
+        self.tls = tls
+        self.counters = counters
         self.logger = logger
         (missingFiles, missing) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(MediaGateway.missingMax))
     }
@@ -322,6 +327,7 @@ extension MediaGateway: MediaPortDelegate {
     }
 
     func mediaPeerMisbehaved(_ address: String, _ text: String) {
+        counters.peerRefused()
         loop.execute { [self] in
             let host = IPEndpoint(address)?.address.description ?? address
             let text = text.prefix(MediaGateway.textLengthMax)

@@ -11,11 +11,12 @@ struct NodeBanner {
 
     var text: String {
         let ring = record.map { "epoch \($0.number) of cluster \($0.clusterID), \($0.members.count) members" }
+        func state(_ file: String) -> String { file.isEmpty ? "not encrypted" : "encrypted" }
         return """
             roost \(RoostVersion.text)  node \(local.name)  \(local.id)  boot \(local.boot)
               data       \(settings.dataDirectory)  (synced to disk before every answer)
-              clients    \(settings.listen)  (HTTP and WebSocket)
-              peers      \(settings.peerListen)  (TCP and UDP), advertised as \(settings.advertise)
+              clients    \(settings.listen)  (HTTP and WebSocket, \(state(settings.tls.certificate)))
+              peers      \(settings.peerListen)  (TCP and UDP, \(state(settings.tls.clusterKey))), advertised as \(settings.advertise)
               operators  \(admin)  (roost status and other commands find it by themselves)
               ring       \(ring ?? "none yet: start the other nodes, then run roost init on one of them")
 

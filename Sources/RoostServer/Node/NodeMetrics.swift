@@ -23,6 +23,7 @@ struct NodeMetrics: Sendable {
         Gauge(label: "roost_media_files").record(media.files)
         Gauge(label: "roost_media_bytes").record(media.bytes)
         Gauge(label: "roost_media_uploads").record(media.uploads)
+        control.keys.recordMetrics()
         return registry.text()
     }
 }

@@ -51,6 +51,7 @@ public struct NodeServer: Sendable {
         let registry = PrometheusRegistry()
         MetricsSystem.bootstrap(registry)
         LoggingSystem.bootstrap { [lines] _ in LineLogHandler(lines, level: .warning) }
+        try await settings.refuseUnprotectedPeerPort()
         let directory = try DataDirectory.open(settings.dataDirectory)
         let health = NodeHealth()
         health.set(.start, "starting: the node is reading its data directory")
@@ -91,8 +92,10 @@ public struct NodeServer: Sendable {
         if let reason = try directory.read(RefusalFile.name) {
             throw NodeRefusal.refusedBefore(reason: String(decoding: reason, as: UTF8.self))
         }
+        let keys = try TransportKeys.open(settings.tls, node: local.id, logger: logger)
         let process = SystemRandomNumberGenerator.seed()
-        try await refuseToBeAClone(local, process: process, record: record, directory: directory, loop: controlLoop)
+        try await refuseToBeAClone(
+            local, process: process, record: record, directory: directory, tls: keys.peers, loop: controlLoop)
 
         var machines = loops.indices.map {
             ShardMachine(
@@ -139,7 +142,7 @@ public struct NodeServer: Sendable {
         }
         try await serve(
             group: group, controlLoop: controlLoop, machines: machines, logRouter: logRouter, log: log,
-            repairs: repairs,
+            repairs: repairs, keys: keys,
             identityGuard: identityGuard, directory: directory, local: local, record: record, vote: vote,
             health: health,
             operators: operators, registry: registry)
@@ -148,8 +151,8 @@ public struct NodeServer: Sendable {
     private func serve(
         group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop, machines: [ShardMachine],
         logRouter: LogCompletionRouter,
-        log: LogService, repairs: LogRepairs, identityGuard: SharedIdentityGuard, directory: DataDirectory,
-        local: MemberDescription,
+        log: LogService, repairs: LogRepairs, keys: TransportKeys, identityGuard: SharedIdentityGuard,
+        directory: DataDirectory, local: MemberDescription,
         record: EpochRecord?, vote: EpochVote?, health: NodeHealth, operators: AdminPort,
         registry: PrometheusRegistry
     ) async throws {
@@ -158,14 +161,15 @@ public struct NodeServer: Sendable {
         let shards = zip(machines, loops).map {
             ShardShell(machine: $0, loop: $1, log: log, counters: counters)
         }
-        let peers = shards.map { ShardPeers(shard: $0, identityGuard: identityGuard, logger: logger) }
+        let peers = shards.map { ShardPeers(shard: $0, identityGuard: identityGuard, tls: keys.peers, logger: logger) }
         let machine = ControlMachine(
             local: local, record: record, vote: vote, seeds: settings.seeds,
             random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
-        let media = try MediaGateway.open(settings.media, in: directory, node: local.id, logger: logger)
+        let media = try MediaGateway.open(
+            settings.media, in: directory, node: local.id, tls: keys.peers, counters: counters, logger: logger)
         let control = ControlShell(
             machine: machine, loop: controlLoop, directory: directory, health: health, log: log, shards: shards,
-            peers: peers, media: media, identityGuard: identityGuard, counters: counters, logger: logger)
+            peers: peers, media: media, identityGuard: identityGuard, keys: keys, counters: counters, logger: logger)
         for (shard, peers) in zip(shards, peers) {
             try await shard.loop.submit {
                 shard.join(shards, repairs: repairs) { [weak control] slot, version in
@@ -199,6 +203,7 @@ public struct NodeServer: Sendable {
         let byLoop = Dictionary(uniqueKeysWithValues: shards.map { (ObjectIdentifier($0.loop), $0) })
         let fileLimit = OpenFileLimit.raise()
         var clients = ClientPortConfiguration()
+        clients.tls = keys.clients
         clients.proxies = settings.access.trustedProxies
         clients.connections = ClientPort.bounds(
             fileDescriptors: fileLimit, perAddress: settings.access.connectionsPerAddress)
@@ -272,7 +277,7 @@ public struct NodeServer: Sendable {
     /// believes the newer of two, that is hard to undo.
     private func refuseToBeAClone(
         _ local: MemberDescription, process: UInt64, record: EpochRecord?, directory: DataDirectory,
-        loop: any EventLoop
+        tls: PeerTLS?, loop: any EventLoop
     ) async throws {
         let last = try directory.read(AddressFile.name).map { String(decoding: $0, as: UTF8.self) }
         let check = IdentityCheck(
@@ -282,7 +287,8 @@ public struct NodeServer: Sendable {
             cluster: record?.clusterID ?? ClusterID(high: 0, low: 0), node: local.id,
             incarnation: NodeIncarnation(boot: local.boot, process: process, position: 0))
         for address in check.suspects(and: last) {
-            guard check.isTaken(try await IdentityProbe.ask(address, hello: hello, on: loop).get()) else { continue }
+            let answer = try await IdentityProbe.ask(address, hello: hello, tls: tls, on: loop).get()
+            guard check.isTaken(answer) else { continue }
             throw NodeRefusal.cloned(node: local.name, directory: settings.dataDirectory, address: address)
         }
         if last != local.address { try directory.write(AddressFile.name, Array(local.address.utf8)) }

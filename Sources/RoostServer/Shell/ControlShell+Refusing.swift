@@ -28,7 +28,7 @@ extension ControlShell {
             ringAddress: ringAddress)
         let hello = identityGuard.hello(to: local.id, cluster: machine.cluster)
         let suspects = check.suspects(and: address)
-        let answers = suspects.map { IdentityProbe.ask($0, hello: hello, on: loop) }
+        let answers = suspects.map { IdentityProbe.ask($0, hello: hello, tls: keys.peers, on: loop) }
         EventLoopFuture.whenAllSucceed(answers, on: loop).assumeIsolated().whenSuccess { [self] answers in
             for (suspect, answer) in zip(suspects, answers) where check.mustStop(because: answer, at: suspect) {
                 return refuse(.cloned(node: local.name, directory: directory.path, address: suspect))

@@ -73,7 +73,7 @@ extension ControlShell {
                     logBytes: log.bytesOnDisk, isDiskFull: log.isDiskFull,
                     standing: NodeStatus.Standing(of: local.id, in: record), slotsArriving: sum(\.slotsArriving),
                     bytesPulled: sum(\.bytesCopied), slotsQuarantined: sum(\.slotsQuarantined),
-                    mediaBytes: mediaUsage.bytes,
+                    mediaBytes: mediaUsage.bytes, clusterKeys: keys.keyring?.keys.map(\.id) ?? [],
                     wallMilliseconds: Clock.wallMilliseconds))
         }
     }

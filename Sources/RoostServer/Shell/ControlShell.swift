@@ -22,6 +22,7 @@ final class ControlShell: @unchecked Sendable {
     private let peers: [ShardPeers]
     private let media: MediaGateway
     let identityGuard: SharedIdentityGuard
+    let keys: TransportKeys
     private(set) var machine: ControlMachine
     private var actions: [ControlAction] = []
     private var gossip: GossipPort?
@@ -55,7 +56,7 @@ final class ControlShell: @unchecked Sendable {
     init(
         machine: ControlMachine, loop: any EventLoop, directory: DataDirectory, health: NodeHealth, log: LogService,
         shards: [ShardShell], peers: [ShardPeers], media: MediaGateway, identityGuard: SharedIdentityGuard,
-        counters: NodeCounters, logger: Logger
+        keys: TransportKeys, counters: NodeCounters, logger: Logger
     ) {
         self.machine = machine
         self.loop = loop
@@ -68,6 +69,7 @@ final class ControlShell: @unchecked Sendable {
         self.peers = peers
         self.media = media
         self.identityGuard = identityGuard
+        self.keys = keys
         self.counters = counters
         self.logger = logger
         (ends, end) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
@@ -294,10 +296,6 @@ final class ControlShell: @unchecked Sendable {
 
     func received(_ datagram: GossipDatagram, from endpoint: IPEndpoint) {
         step { machine, actions in machine.received(datagram, from: endpoint, now: Clock.now, into: &actions) }
-    }
-
-    func datagramRefused() {
-        counters.datagramDropped("malformed")
     }
 
     /// A message about the cluster arrived over a link, on any loop.

@@ -4,7 +4,7 @@ import RoostCore
 import RoostMembership
 import RoostTransport
 
-/// The UDP socket of the gossip protocol. Malformed packets are counted and dropped.
+/// The UDP socket of the gossip protocol.
 final class GossipPort: ChannelInboundHandler {
     typealias InboundIn = AddressedEnvelope<ByteBuffer>
     typealias OutboundOut = AddressedEnvelope<ByteBuffer>
@@ -14,6 +14,7 @@ final class GossipPort: ChannelInboundHandler {
     private static let nameAgeMax = TimeAmount.seconds(10)
 
     private unowned let control: ControlShell
+    private let codec: GossipCodec
     private let names: PeerNames
     private var context: ChannelHandlerContext?
     private var reach = Reach(local: nil)
@@ -44,8 +45,9 @@ final class GossipPort: ChannelInboundHandler {
         private static func needsInterface(_ address: IPAddress) -> Bool { address.high >> 54 == 0xFE80 >> 6 }
     }
 
-    init(control: ControlShell, names: PeerNames = .system) {
+    init(control: ControlShell, codec: GossipCodec, names: PeerNames = .system) {
         self.control = control
+        self.codec = codec
         self.names = names
     }
 
@@ -63,19 +65,10 @@ final class GossipPort: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let envelope = unwrapInboundIn(data)
-        guard envelope.data.readableBytes <= Limits.gossipDatagramBytesMax,
-            let sender = IPEndpoint(envelope.remoteAddress)
-        else {
-            control.datagramRefused()
-            return
-        }
-        let bytes = Array(envelope.data.readableBytesView)
-        do throws(MembershipError) {
-            let datagram = try GossipDatagram(decoding: bytes)
-            control.received(datagram, from: sender)
-        } catch {
-            control.datagramRefused()
-        }
+        guard let sender = IPEndpoint(envelope.remoteAddress),
+            let datagram = codec.decode(Array(envelope.data.readableBytesView), from: sender)
+        else { return }
+        control.received(datagram, from: sender)
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -99,7 +92,7 @@ final class GossipPort: ChannelInboundHandler {
     private func send(_ datagram: GossipDatagram, to endpoints: [IPEndpoint]) {
         guard let context, let endpoint = endpoints.first(where: reach.includes) else { return }
         let target = SocketAddress(endpoint, isIPv6: reach.isIPv6)
-        let buffer = ByteBuffer(bytes: datagram.encode())
+        let buffer = ByteBuffer(bytes: codec.encode(datagram))
         context.writeAndFlush(wrapOutboundOut(AddressedEnvelope(remoteAddress: target, data: buffer)), promise: nil)
     }
 }

@@ -8,7 +8,7 @@ import NIOPosix
 /// Other nodes would take a node without a socket for dead while it serves, so the socket is bound again until the node
 /// stops.
 final class GossipSocket: @unchecked Sendable {
-    // `@unchecked`: all members except the constants are only accessed on `loop`.
+    // `@unchecked`: the variables and `codec` are only accessed on `loop`.
 
     private static let reopenPause = TimeAmount.milliseconds(250)
 
@@ -16,6 +16,7 @@ final class GossipSocket: @unchecked Sendable {
     private let host: String
     private let port: Int
     private let control: ControlShell
+    private let codec: GossipCodec
     private let logger: Logger
     private var channel: (any Channel)?
     private var isStopped = false
@@ -27,6 +28,7 @@ final class GossipSocket: @unchecked Sendable {
         self.port = port
         self.control = control
         self.logger = logger
+        codec = GossipCodec(keys: control.keys, counters: control.counters, logger: logger)
     }
 
     /// Binds the socket and starts to gossip.
@@ -44,12 +46,11 @@ final class GossipSocket: @unchecked Sendable {
     }
 
     private func bind() -> EventLoopFuture<GossipPort> {
-        let control = control
-        return DatagramBootstrap(group: loop)
+        DatagramBootstrap(group: loop)
             .channelOption(.socketOption(.so_reuseaddr), value: 1)
-            .channelInitializer { channel in
+            .channelInitializer { [self] channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(GossipPort(control: control))
+                    try channel.pipeline.syncOperations.addHandler(GossipPort(control: control, codec: codec))
                 }
             }
             .bind(host: host, port: port)

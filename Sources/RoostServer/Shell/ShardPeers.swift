@@ -10,6 +10,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
 
     private static let textLengthMax = 200
 
+    let tls: PeerTLS?
     private let shard: ShardShell
     private let identityGuard: SharedIdentityGuard
     private let logger: Logger
@@ -21,7 +22,8 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     /// Messages of the current read for other shards of this node.
     private var inboxes: [[(peer: NodeID, message: PeerMessage)]] = []
 
-    init(shard: ShardShell, identityGuard: SharedIdentityGuard, logger: Logger) {
+    init(shard: ShardShell, identityGuard: SharedIdentityGuard, tls: PeerTLS?, logger: Logger) {
+        self.tls = tls
         self.shard = shard
         self.identityGuard = identityGuard
         self.logger = logger

@@ -19,6 +19,8 @@ public struct ClientPortConfiguration: Sendable {
     /// The longest request body, in bytes.
     public var bodyBytesMax = Limits.httpBodyBytesMax
 
+    /// Encrypts all connections; `nil` for plain HTTP.
+    public var tls: ClientPortTLS?
     /// The proxies whose statements about client addresses are trusted.
     public var proxies = TrustedProxies()
     /// The connection limits; `nil` for none.

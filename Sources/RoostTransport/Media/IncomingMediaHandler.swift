@@ -21,12 +21,15 @@ final class IncomingMediaHandler: ChannelInboundHandler {
     private var requests = 0
     private var isReading = true
     private var isOver = false
-    /// Bytes that were read before this handler got the connection.
-    private var start: ByteBuffer
 
-    init(delegate: any MediaPortDelegate, start: ByteBuffer = ByteBuffer()) {
+    private init(delegate: any MediaPortDelegate) {
         self.delegate = delegate
-        self.start = start
+    }
+
+    /// Adds the handlers of a media connection to the end of its pipeline.
+    static func add(to channel: any Channel, delegate: any MediaPortDelegate) throws {
+        try delegate.tls?.secure(channel, .accepting, refused: delegate.mediaPeerMisbehaved)
+        try channel.pipeline.syncOperations.addHandler(IncomingMediaHandler(delegate: delegate))
     }
 
     /// Takes a connected socket and serves it on the event loop for media.
@@ -40,8 +43,8 @@ final class IncomingMediaHandler: ChannelInboundHandler {
             )
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    let handler = IncomingMediaHandler(delegate: delegate, start: start)
-                    try channel.pipeline.syncOperations.addHandler(handler)
+                    try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(received: start))
+                    try add(to: channel, delegate: delegate)
                 }
             }
             .withConnectedSocket(socket)
@@ -58,19 +61,12 @@ final class IncomingMediaHandler: ChannelInboundHandler {
         context.eventLoop.scheduleTask(in: IncomingMediaHandler.helloDeadline) {
             if isolated.value.peer == nil { channel.close(promise: nil) }
         }
-        let bytes = start
-        start = ByteBuffer()
-        if bytes.readableBytes > 0 { received(bytes, context) }
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        received(unwrapInboundIn(data), context)
-    }
-
-    private func received(_ bytes: ByteBuffer, _ context: ChannelHandlerContext) {
         guard !isOver else { return }
         do throws(MediaFrameDecoder.Violation) {
-            try decoder.feed(bytes) { received($0, $1, context) }
+            try decoder.feed(unwrapInboundIn(data)) { received($0, $1, context) }
         } catch {
             violated("\(error)", context)
         }
@@ -88,6 +84,9 @@ final class IncomingMediaHandler: ChannelInboundHandler {
         guard !isOver else { return }
         switch frame {
         case .hello(let hello) where peer == nil:
+            guard context.peerMayBe(hello.from, tls: delegate.tls) else {
+                return violated("claims to be node \(hello.from), but its certificate names another", context)
+            }
             guard delegate.accepts(hello) else {
                 isOver = true
                 context.close(promise: nil)
@@ -141,8 +140,7 @@ final class IncomingMediaHandler: ChannelInboundHandler {
 
     private func violated(_ text: String, _ context: ChannelHandlerContext) {
         isOver = true
-        let endpoint = context.remoteAddress.flatMap { IPEndpoint($0) }
-        delegate.mediaPeerMisbehaved(endpoint?.description ?? "a peer", text)
+        delegate.mediaPeerMisbehaved(context.peerAddress, text)
         context.close(promise: nil)
     }
 }

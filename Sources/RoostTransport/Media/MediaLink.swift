@@ -5,6 +5,8 @@ import RoostMedia
 
 /// Receives the events of media links, on their event loop.
 public protocol MediaLinkDelegate: AnyObject {
+    /// Secures the connections; `nil` for a node without a cluster key.
+    var tls: PeerTLS? { get }
     /// This node's hello for a peer; called for each new connection.
     func mediaHello(to peer: NodeID) -> MediaHello
     /// A node has answered a request.
@@ -111,7 +113,11 @@ public final class MediaLink {
             )
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(OutgoingMediaHandler(link: isolated.value))
+                    let link = isolated.value
+                    try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(sending: MediaHello.magic))
+                    // The link for messages meets the same certificate, and reports what is wrong with it.
+                    try link.delegate.tls?.secure(channel, .dialling(link.peer)) { _, _ in }
+                    try channel.pipeline.syncOperations.addHandler(OutgoingMediaHandler(link: link))
                 }
             }
             .connect(to: SocketAddress(endpoint))
@@ -122,7 +128,7 @@ public final class MediaLink {
 
     func connected(_ channel: any Channel) {
         guard case .dialling = state else { return channel.close(promise: nil) }
-        var buffer = ByteBuffer(bytes: MediaHello.magic)
+        var buffer = ByteBuffer()
         MediaFrame.hello(delegate.mediaHello(to: peer)).write(to: &buffer, bodyBytes: 0)
         channel.writeAndFlush(buffer, promise: nil)
         state = .up(channel)

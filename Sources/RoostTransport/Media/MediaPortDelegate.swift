@@ -4,6 +4,8 @@ import RoostMedia
 
 /// Answers the media requests of other nodes, on any thread.
 public protocol MediaPortDelegate: AnyObject, Sendable {
+    /// Secures the connections; `nil` for a node without a cluster key.
+    var tls: PeerTLS? { get }
     /// The event loop for the connections of other nodes.
     var mediaLoop: any EventLoop { get }
     /// Whether a node that has introduced itself belongs to this cluster and means this node.

@@ -43,9 +43,13 @@ public final class PeerPortSwitch: ChannelInboundHandler, RemovableChannelHandle
         let known = start.readableBytesView.prefix(magic.count)
         if known.elementsEqual(magic) {
             start.moveReaderIndex(forwardBy: magic.count)
-            if !moveToMediaLoop(context) { decide(IncomingMediaHandler(delegate: media), context) }
+            if moveToMediaLoop(context) { return }
+            decide(context) { try IncomingMediaHandler.add(to: context.channel, delegate: media) }
         } else if !magic.starts(with: known) {
-            decide(IncomingLinkHandler(delegate: messages), context)
+            decide(context) {
+                try messages.tls?.secure(context.channel, .accepting, refused: messages.peerMisbehaved)
+                try context.pipeline.syncOperations.addHandler(IncomingLinkHandler(delegate: messages))
+            }
         }
     }
 
@@ -69,10 +73,10 @@ public final class PeerPortSwitch: ChannelInboundHandler, RemovableChannelHandle
         return true
     }
 
-    private func decide(_ handler: any ChannelHandler, _ context: ChannelHandlerContext) {
+    private func decide(_ context: ChannelHandlerContext, addHandlers: () throws -> Void) {
         isDecided = true
         do {
-            try context.pipeline.syncOperations.addHandler(handler, position: .after(self))
+            try addHandlers()
         } catch {
             return context.close(promise: nil)
         }

@@ -13,28 +13,34 @@ public enum IdentityProbe {
     /// - Parameters:
     ///   - address: the address, `host:port`.
     ///   - hello: this node's own hello.
+    ///   - tls: secures the connection; `nil` for a node without a cluster key.
     ///   - loop: the event loop for the connection.
     /// - Returns: the answer, within two seconds. The future never fails.
-    public static func ask(_ address: String, hello: PeerHello, on loop: any EventLoop) -> EventLoopFuture<PeerHello?> {
+    public static func ask(
+        _ address: String, hello: PeerHello, tls: PeerTLS?, on loop: any EventLoop
+    ) -> EventLoopFuture<PeerHello?> {
         let answer = loop.makePromise(of: PeerHello?.self)
         let timeout = loop.scheduleTask(in: answerTimeout) { answer.succeed(nil) }
         answer.futureResult.whenComplete { _ in timeout.cancel() }
         PeerNames.system.endpoints(of: address, refreshedAfter: .zero, on: loop).whenSuccess { endpoints in
             guard let endpoint = endpoints.first else { return answer.succeed(nil) }
-            connect(to: endpoint, hello: hello, on: loop, answer: answer)
+            connect(to: endpoint, hello: hello, tls: tls, on: loop, answer: answer)
         }
         return answer.futureResult
     }
 
     private static func connect(
-        to endpoint: IPEndpoint, hello: PeerHello, on loop: any EventLoop, answer: EventLoopPromise<PeerHello?>
+        to endpoint: IPEndpoint, hello: PeerHello, tls: PeerTLS?, on loop: any EventLoop,
+        answer: EventLoopPromise<PeerHello?>
     ) {
         ClientBootstrap(group: loop)
             .connectTimeout(answerTimeout)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
+                    // A peer without a valid certificate is no node of this cluster, which is all that a probe asks.
+                    try tls?.secure(channel, .dialling(nil)) { _, _ in }
                     try channel.pipeline.syncOperations.addHandler(
-                        IdentityProbeHandler(hello: hello, answer: answer))
+                        IdentityProbeHandler(hello: hello, tls: tls, answer: answer))
                 }
             }
             .connect(to: SocketAddress(endpoint))
@@ -52,11 +58,13 @@ private final class IdentityProbeHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
     private let hello: PeerHello
+    private let tls: PeerTLS?
     private let answer: EventLoopPromise<PeerHello?>
     private var decoder = PeerFrameDecoder()
 
-    init(hello: PeerHello, answer: EventLoopPromise<PeerHello?>) {
+    init(hello: PeerHello, tls: PeerTLS?, answer: EventLoopPromise<PeerHello?>) {
         self.hello = hello
+        self.tls = tls
         self.answer = answer
     }
 
@@ -69,7 +77,8 @@ private final class IdentityProbeHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         do throws(PeerFrameDecoder.Violation) {
             try decoder.feed(unwrapInboundIn(data)) { frame in
-                if case .hello(let hello) = frame { answer.succeed(hello) }
+                guard case .hello(let hello) = frame else { return }
+                answer.succeed(context.peerMayBe(hello.node, tls: tls) ? hello : nil)
             }
         } catch {
             answer.succeed(nil)

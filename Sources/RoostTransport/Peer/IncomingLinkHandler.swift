@@ -67,6 +67,9 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
                 violated("did not begin with hello", context: context)
                 return
             }
+            guard context.peerMayBe(hello.node, tls: delegate.tls) else {
+                return violated("claims to be node \(hello.node), but its certificate names another", context: context)
+            }
             switch delegate.validate(hello) {
             case .accepted:
                 peer = hello
@@ -101,8 +104,7 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
 
     private func violated(_ text: String, context: ChannelHandlerContext) {
         isOver = true
-        let endpoint = context.remoteAddress.flatMap { IPEndpoint($0) }
-        delegate.peerMisbehaved(endpoint?.description ?? "a peer", text)
+        delegate.peerMisbehaved(context.peerAddress, text)
         context.close(promise: nil)
     }
 }

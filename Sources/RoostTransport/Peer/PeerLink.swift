@@ -121,7 +121,9 @@ public final class PeerLink {
         let isolated = NIOLoopBound(self, eventLoop: loop)
         bootstrap.channelInitializer { channel in
             channel.eventLoop.makeCompletedFuture {
-                try channel.pipeline.syncOperations.addHandler(OutgoingLinkHandler(link: isolated.value))
+                let link = isolated.value
+                try link.delegate.tls?.secure(channel, .dialling(link.peer), refused: link.delegate.peerMisbehaved)
+                try channel.pipeline.syncOperations.addHandler(OutgoingLinkHandler(link: link))
             }
         }
         .connect(to: SocketAddress(endpoint))

@@ -4,6 +4,8 @@ import RoostNode
 
 /// Receives the events of one event loop's links. Every call is made on that loop.
 public protocol PeerPortDelegate: AnyObject, Sendable {
+    /// Secures the connections; `nil` for a node without a cluster key.
+    var tls: PeerTLS? { get }
     /// This node's hello for a peer; called for each new link.
     func hello(to peer: NodeID) -> PeerHello
     /// Decides about a node that has introduced itself, at either end of a link.

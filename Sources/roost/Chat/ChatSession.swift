@@ -363,7 +363,7 @@ final class ChatSession {
                 if tick == .sent, let peer, let progress { raise(progress, in: peer) }
             case .time(let id, let milliseconds): setTime(of: id, milliseconds)
             case .readElsewhere: break
-            case .nodes(let told): nodes += told.filter { !nodes.contains($0) }
+            case .nodes(let told): nodes.learn(told)
             case .receiptElsewhere(let receipt): raise(receipt)
             case .refused(let id, let code, let text): refuse(id, "\(text) (\(code))")
             case .note(let error): note("the node reports: \(error.text) (\(error.code)); retrying")

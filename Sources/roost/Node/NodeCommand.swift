@@ -24,6 +24,19 @@ struct NodeCommand: AsyncParsableCommand {
     var listen: String?
     @Option(help: "Address for other nodes, TCP and UDP, host:port. (default: 127.0.0.1:7401)")
     var peerListen: String?
+    @Option(
+        help: "The key file that all nodes share, from roost key new. Required unless --peer-listen is on loopback.")
+    var clusterKey: String?
+    @Option(help: "PEM file with the certificate chain for clients. The client port then speaks only HTTPS.")
+    var tlsCertificate: String?
+    @Option(help: "PEM file with the private key of --tls-certificate.")
+    var tlsKey: String?
+    @Option(help: "PEM file with a certificate of your own for other nodes. (default: one from --cluster-key)")
+    var peerCertificate: String?
+    @Option(help: "PEM file with the private key of --peer-certificate.")
+    var peerKey: String?
+    @Option(help: "PEM file with the authorities that sign every node's --peer-certificate.")
+    var peerCa: String?
     @Option(help: "Address that other nodes use to reach this node. (default: --peer-listen)")
     var advertise: String?
     @Option(help: "Address that clients use to reach this node. (default: --listen)")
@@ -105,6 +118,12 @@ struct NodeCommand: AsyncParsableCommand {
         flags["data"] = data
         flags["listen"] = listen
         flags["peer-listen"] = peerListen
+        flags["cluster-key"] = clusterKey
+        flags["tls-certificate"] = tlsCertificate
+        flags["tls-key"] = tlsKey
+        flags["peer-certificate"] = peerCertificate
+        flags["peer-key"] = peerKey
+        flags["peer-ca"] = peerCa
         flags["advertise"] = advertise
         flags["client-advertise"] = clientAdvertise
         flags["admin-listen"] = adminListen

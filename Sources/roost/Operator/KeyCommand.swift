@@ -58,7 +58,8 @@ struct KeyCommand: ParsableCommand {
     }
 
     struct Show: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "List the ids of a file's keys, the active one first.")
+        static let configuration = CommandConfiguration(
+            abstract: "List the ids of a file's keys, the active one first.")
         @OptionGroup var options: Options
 
         func run() throws {

@@ -2,6 +2,7 @@ import Foundation
 import RoostClient
 import RoostCore
 import RoostNemesis
+import RoostStorage
 import RoostWire
 
 /// Real node processes on loopback or on virtual hosts, each with its own directory. They are removed at the end of the
@@ -79,8 +80,13 @@ struct TestCluster {
     private static func makeDirectory() throws -> URL {
         let directory = FileManager.default.temporaryDirectory.appending(path: "roost-test-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+        var generator = SystemRandomNumberGenerator()
+        try KeyFile(keyFile(in: directory).path).create(Keyring(.random(using: &generator)))
         return directory
     }
+
+    /// The cluster key of all nodes in a directory.
+    static func keyFile(in directory: URL) -> URL { directory.appending(path: "cluster.key") }
 
     subscript(index: Int) -> TestNode { nodes[index - 1] }
 
@@ -131,6 +137,7 @@ struct TestCluster {
         let state: String
         let sessions: Int
         let pendingMessages: Int
+        let clusterKeys: [String]
     }
 
     /// Waits until no node stores any message.

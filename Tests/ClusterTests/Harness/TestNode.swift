@@ -63,7 +63,7 @@ actor TestNode {
     nonisolated var arguments: [String] {
         [
             "node", "--name", name, "--data", dataDirectory.path, "--seeds", seeds, "--free-bytes-min", "1048576",
-            "--password-cost", "4",
+            "--password-cost", "4", "--cluster-key", TestCluster.keyFile(in: log.deletingLastPathComponent()).path,
         ] + listen + settings
     }
 

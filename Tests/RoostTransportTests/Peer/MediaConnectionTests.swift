@@ -75,6 +75,7 @@ import Testing
     /// Asks for a file as soon as it is connected.
     private final class Reader: MediaLinkDelegate, @unchecked Sendable {
         // `@unchecked`: the link is only used on its event loop.
+        let tls: PeerTLS? = nil
         let answers: AsyncStream<MediaAnswer>
         private let announce: AsyncStream<MediaAnswer>.Continuation
         private var link: MediaLink?

@@ -9,6 +9,7 @@ import Synchronization
 
 /// The receiving end of peer connections that accepts everybody, and has one file.
 final class TrustingNode: PeerPortDelegate, MediaPortDelegate {
+    let tls: PeerTLS? = nil
     private let texts = Mutex<[String]>([])
     private let file: StoredFile
     let mediaLoop: any EventLoop = MultiThreadedEventLoopGroup.singleton.next()

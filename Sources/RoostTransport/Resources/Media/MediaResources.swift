@@ -119,7 +119,10 @@ struct MediaResources: Sendable {
     ) async throws(ResourceError) -> ResponseBody {
         let channel = context.channel
         let isForHead = request.method == .head
-        if !isForHead, range.count > FilePieces.bytesMin, let open = await media.open(file) {
+        // The system cannot encrypt what it copies into a socket.
+        if !isForHead, range.count > FilePieces.bytesMin, await !ClientPortTLS.secures(channel),
+            let open = await media.open(file)
+        {
             return ResponseBody(contentLength: range.count) { writer in
                 try await open.send(range, to: channel)
                 try await writer.finish(nil)

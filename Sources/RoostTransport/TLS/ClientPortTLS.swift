@@ -1,0 +1,53 @@
+import NIOCore
+import NIOSSL
+import Synchronization
+
+/// TLS 1.3 and 1.2 for the client port. Safe on any thread; only new connections take its lock.
+public final class ClientPortTLS: Sendable {
+    /// The cipher suites of TLS 1.2 that have forward secrecy and authenticated encryption, like all of TLS 1.3.
+    private static let cipherSuites = "ECDHE+AESGCM:ECDHE+CHACHA20:!PSK"
+
+    private let current: Mutex<(context: NIOSSLContext, expiry: Int)>
+
+    /// Starts with this certificate. Call it off the event loops.
+    public init(_ key: CertifiedKey) throws(CertificateError) {
+        let context = try ClientPortTLS.context(for: key)
+        current = Mutex((context, key.expiry))
+    }
+
+    /// Shows another certificate to new connections; open ones continue. Call it off the event loops.
+    public func use(_ key: CertifiedKey) throws(CertificateError) {
+        let context = try ClientPortTLS.context(for: key)
+        current.withLock { $0 = (context, key.expiry) }
+    }
+
+    /// The end of the certificate, in seconds since 1970.
+    public var expiry: Int { current.withLock { $0.expiry } }
+
+    func handler() -> NIOSSLServerHandler {
+        NIOSSLServerHandler(context: current.withLock { $0.context })
+    }
+
+    /// Whether a client's connection is encrypted.
+    static func secures(_ channel: any Channel) async -> Bool {
+        do {
+            try await channel.pipeline.containsHandler(type: NIOSSLServerHandler.self).get()
+            return true
+        } catch {
+            return false
+        }
+    }
+
+    private static func context(for key: CertifiedKey) throws(CertificateError) -> NIOSSLContext {
+        try key.context { configuration in
+            configuration.minimumTLSVersion = .tlsv12
+            configuration.cipherSuites = cipherSuites
+            configuration.applicationProtocols = ["http/1.1"]
+            // The default list also has SHA-1.
+            configuration.signingSignatureAlgorithms = [
+                .ed25519, .ecdsaSecp256R1Sha256, .ecdsaSecp384R1Sha384, .ecdsaSecp521R1Sha512, .rsaPssRsaeSha256,
+                .rsaPssRsaeSha384, .rsaPkcs1Sha256, .rsaPkcs1Sha384,
+            ]
+        }
+    }
+}
