@@ -130,12 +130,13 @@ extension Simulation {
 
     /// Reads every chain once more after all faults have healed.
     mutating func checkChains() {
-        guard let node = nodes.indices.first(where: { nodes[$0].isRunning && nodes[$0].hasRing }) else { return }
         for chain in chainLoad.chains.indices {
             let address = Address(chainLoad.chains[chain].user).part(PublishedKeys.part)
             let reads = chainLoad.chains[chain].reads
             // The owners may be busy with the end of the faults.
             for _ in 0..<20 where chainLoad.chains[chain].reads == reads && violations.isEmpty {
+                // Chosen each time: a node that leaves the ring may stop during the check.
+                guard let node = nodes.firstIndex(where: { $0.isRunning && $0.hasRing }) else { return }
                 beginOperation(on: chain, at: node, .reading, .read(address))
                 for _ in 0..<60 where chainLoad.isBusy && violations.isEmpty { step(until: now + .milliseconds(250)) }
             }
