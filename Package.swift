@@ -129,7 +129,7 @@ let package = Package(
             [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", nioCore,
                 nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes,
-                nioHTTPTypesHTTP1, nioTLS, nioSSL, "COpenSSL",
+                nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL",
             ]),
         layer(
             "RoostClient",

@@ -56,7 +56,7 @@ enum Layering {
             ],
             products: [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging", "Hummingbird", "HummingbirdCore",
-                "HTTPTypes", "NIOHTTPTypes", "NIOHTTPTypesHTTP1", "NIOTLS", "NIOSSL",
+                "HTTPTypes", "NIOHTTPTypes", "NIOHTTPTypesHTTP1", "NIOEmbedded", "NIOTLS", "NIOSSL",
             ],
             system: platform),
         Layer(

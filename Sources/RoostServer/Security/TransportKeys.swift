@@ -22,22 +22,28 @@ final class TransportKeys: Sendable {
     }
 
     private init(_ settings: TLSSettings, node: NodeID, logger: Logger) throws {
-        let readPeers = { @Sendable in try PeerKeyFiles(settings, node: node) }
+        let readKeys = { @Sendable in try ClusterKeyFile(settings.clusterKey) }
+        let readPeers = { @Sendable in try PeerCertificateFiles(settings, node: node) }
         let readClients = { @Sendable in try CertificateFiles(certificate: settings.certificate, key: settings.key) }
-        let peerFiles = settings.clusterKey.isEmpty ? nil : try readPeers()
+        let keyFile = settings.clusterKey.isEmpty ? nil : try readKeys()
+        let peerFiles = settings.peerCertificate.isEmpty ? nil : try readPeers()
         let clientFiles = settings.certificate.isEmpty ? nil : try readClients()
-        peers = try peerFiles.map { PeerTLS(try $0.credentials(logger: logger)) }
+        peers = try (peerFiles?.credentials(logger: logger) ?? keyFile?.credentials(for: node)).map { PeerTLS($0) }
         clients = try clientFiles?.load(logger: logger) { try ClientPortTLS($0) }
-        clusterKeys = Mutex(peerFiles?.keyring)
+        clusterKeys = Mutex(keyFile?.keyring)
 
         let watcher = KeyWatcher(logger: logger)
+        if let peers, let keyFile {
+            watcher.watch("cluster-key", current: keyFile, read: readKeys) { [self] file in
+                if peerFiles == nil { peers.use(try file.credentials(for: node)) }
+                guard file.keyring != keyring else { return }
+                clusterKeys.withLock { $0 = file.keyring }
+                logger.notice("using cluster key \(file.keyring.active)", metadata: ["all": "\(file.keyring.keys)"])
+            }
+        }
         if let peers, let peerFiles {
-            let setting = settings.peerCertificate.isEmpty ? "cluster-key" : "peer-certificate"
-            watcher.watch(setting, current: peerFiles, read: readPeers) { [self] files in
+            watcher.watch("peer-certificate", current: peerFiles, read: readPeers) { files in
                 peers.use(try files.credentials(logger: logger))
-                guard files.keyring != keyring else { return }
-                clusterKeys.withLock { $0 = files.keyring }
-                logger.notice("using cluster key \(files.keyring.active)", metadata: ["all": "\(files.keyring.keys)"])
             }
         }
         if let clients, let clientFiles {

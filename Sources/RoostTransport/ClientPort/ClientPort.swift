@@ -112,7 +112,7 @@ public struct ClientPort: Sendable {
                 place: gate?.open(channel, from: isProxy ? nil : peer), meter: meter, outcome: outcome)
             let pipeline = channel.pipeline.syncOperations
             if isProxy { try pipeline.addHandler(ProxyHeaderHandler(edge: edge)) }
-            if let tls = configuration.tls { try pipeline.addHandler(tls.handler()) }
+            if let tls = configuration.tls { try pipeline.addHandlers(tls.handlers()) }
             try pipeline.addHandler(meter)
             try pipeline.addHandler(HTTPResponseEncoder())
             try pipeline.addHandler(

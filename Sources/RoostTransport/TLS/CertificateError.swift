@@ -12,6 +12,8 @@ public enum CertificateError: Error, Equatable, Sendable, CustomStringConvertibl
     case expired
     /// The certificate's validity has not begun.
     case notYetValid
+    /// Nodes with the same authorities would refuse the certificate.
+    case refusedByPeers
 
     /// The error for the operator.
     public var description: String {
@@ -20,6 +22,8 @@ public enum CertificateError: Error, Equatable, Sendable, CustomStringConvertibl
         case .noKey: "its key file must contain a private key in PEM format, without a passphrase"
         case .noAuthority: "the file of its authorities must contain complete certificates in PEM format"
         case .keyDoesNotMatch: "the private key belongs to another certificate: replace both files together"
+        case .refusedByPeers:
+            "other nodes would refuse it: an authority in --peer-ca must sign it, for both servers and clients"
         case .expired: "the certificate has expired: renew it, or correct this machine's clock"
         case .notYetValid: "the certificate is not valid yet: check this machine's clock"
         }

@@ -24,8 +24,11 @@ public final class ClientPortTLS: Sendable {
     /// The end of the certificate, in seconds since 1970.
     public var expiry: Int { current.withLock { $0.expiry } }
 
-    func handler() -> NIOSSLServerHandler {
-        NIOSSLServerHandler(context: current.withLock { $0.context })
+    /// The handlers for a new connection, in their order.
+    func handlers() -> [any ChannelHandler] {
+        let meter = TLSOverheadMeter()
+        let engine = NIOSSLServerHandler(context: current.withLock { $0.context })
+        return [meter, engine, TLSOverheadMeter.Plaintext(of: meter), TLSCloseHandler()]
     }
 
     /// Whether a client's connection is encrypted.

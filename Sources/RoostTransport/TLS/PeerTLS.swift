@@ -1,4 +1,5 @@
 import NIOCore
+import NIOEmbedded
 import NIOSSL
 import RoostCore
 import Synchronization
@@ -19,6 +20,27 @@ public final class PeerTLS: Sendable {
         /// Trusts the authorities in a PEM file.
         public init(_ own: CertifiedKey, trustingPEM bytes: [UInt8]) throws(CertificateError) {
             try self.init(own, authorities: NIOSSLCertificate.all(inPEM: bytes))
+            // Open links continue, so a useless certificate would show only when another node restarts.
+            do {
+                try shakeHandsWithItself()
+            } catch {
+                throw .refusedByPeers
+            }
+        }
+
+        private func shakeHandsWithItself() throws {
+            let client = EmbeddedChannel(handler: try NIOSSLClientHandler(context: context, serverHostname: nil))
+            let server = EmbeddedChannel(handler: NIOSSLServerHandler(context: context))
+            defer {
+                for end in [client, server] {
+                    end.close(promise: nil)
+                    end.embeddedEventLoop.run()
+                }
+            }
+            for end in [client, server] { end.connect(to: try SocketAddress(ipAddress: "::1", port: 1), promise: nil) }
+            for (sender, receiver) in [(client, server), (server, client), (client, server)] {
+                while let bytes = try sender.readOutbound(as: ByteBuffer.self) { try receiver.writeInbound(bytes) }
+            }
         }
 
         private init(_ own: CertifiedKey, authorities: [NIOSSLCertificate]) throws(CertificateError) {
@@ -31,7 +53,7 @@ public final class PeerTLS: Sendable {
                 // Both sides demand a certificate. It names a node and not a host: `PeerTLSHandler` compares that.
                 configuration.certificateVerification = .noHostnameVerification
                 configuration.verifySignatureAlgorithms = [
-                    .ed25519, .ecdsaSecp256R1Sha256, .ecdsaSecp384R1Sha384, .rsaPssRsaeSha256,
+                    .ed25519, .ecdsaSecp256R1Sha256, .ecdsaSecp384R1Sha384, .ecdsaSecp521R1Sha512, .rsaPssRsaeSha256,
                 ]
             }
         }

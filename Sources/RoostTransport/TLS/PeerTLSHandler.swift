@@ -16,6 +16,8 @@ final class PeerTLSHandler: ChannelInboundHandler {
     private let refused: (String, String) -> Void
     /// The peer's certificate, while it is accepted.
     fileprivate private(set) var certificate: NIOSSLCertificate?
+    /// Kept from the start, because a closed socket has no address.
+    private var address = ""
     private var timer: Scheduled<Void>?
 
     init(
@@ -31,6 +33,7 @@ final class PeerTLSHandler: ChannelInboundHandler {
 
     /// Starts the deadline for the handshake.
     func channelActive(context: ChannelHandlerContext) {
+        address = context.peerAddress
         review(in: Redialling.timeout, context)
     }
 
@@ -71,7 +74,7 @@ final class PeerTLSHandler: ChannelInboundHandler {
 
     private func refuse(_ reason: String, _ context: ChannelHandlerContext) {
         certificate = nil
-        refused(context.peerAddress, reason)
+        refused(address, reason)
         context.close(promise: nil)
     }
 
