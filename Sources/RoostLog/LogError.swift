@@ -24,4 +24,10 @@ public enum LogError: Error, Equatable, Sendable {
     case noSuchRecord(index: UInt32, records: Int)
     /// The segment has no footer: it was not sealed, or its end is damaged.
     case notSealed
+    /// The segment is encrypted with this master key, which was not given.
+    case keyMissing(MasterKey.ID)
+    /// The master key with this id decrypts none of the segment's blocks, although their checksums are right.
+    case keyWrong(MasterKey.ID)
+    /// The payload matches its checksum, but the segment's key has not encrypted it for this block.
+    case payloadNotAuthentic
 }

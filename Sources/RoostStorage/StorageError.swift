@@ -26,6 +26,8 @@ public enum StorageError: Error, Equatable, Sendable {
     case segmentTwice(number: UInt32)
     /// The log has no segment with this number.
     case noSuchSegment(number: UInt32)
+    /// New keys lack this one, which segments of the running log need.
+    case keyInUse(MasterKey.ID)
     /// The caller rejected a replayed record.
     case replayRefused(at: LogLocation, reason: String)
 
@@ -53,6 +55,15 @@ extension StorageError: CustomStringConvertible {
         case .controlFileDamaged(let path): "\(path) is damaged: \(StorageError.remedy)"
         case .controlFileTooLong(let path, let bytes, let limit):
             "\(path) has \(bytes) bytes, more than \(limit), so it is damaged: \(StorageError.remedy)"
+        case .log(let name, .keyMissing(let id)):
+            "\(name) of the log is encrypted with key \(id): use --data-key with a file that contains this key"
+        case .log(let name, .keyWrong(let id)):
+            """
+            key \(id) does not decrypt \(name) of the log: use --data-key with the original key of this id. If it is \
+            the original, the segment was altered: replace this node with one that has an empty data directory
+            """
+        case .keyInUse(let id):
+            "the log still needs key \(id): put it back into the file, or the node cannot start again"
         case .log(let name, let error): "\(name): \(error)"
         case .foreignSegment(let name, let node):
             "\(name) was written by node \(node): move it back to that node's data directory"

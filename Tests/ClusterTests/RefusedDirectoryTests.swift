@@ -160,7 +160,7 @@ extension TestCluster {
     }
 
     /// The output and exit code of a node that must refuse to serve.
-    fileprivate func refusal(of node: TestNode) async throws -> CommandResult {
+    func refusal(of node: TestNode) async throws -> CommandResult {
         let process = try RoostProcess(node.arguments, output: directory.appending(path: "\(UUID().uuidString).txt"))
         do {
             return CommandResult(code: try await process.exitCode(seconds: 20), printed: try await process.printed())

@@ -4,8 +4,12 @@ import Testing
 
 /// Damage of every kind: nothing crashes, no wrong record is read, and every missing record is reported.
 @Suite struct DamageTests {
-    @Test func `a truncated tail keeps exactly its complete blocks`() throws {
-        let fixture = SegmentFixture(seed: 21, bytesMin: 64 * 1024, isSealed: false, bodyBytesMax: 4_000)
+    @Test(arguments: [false, true])
+    func `a truncated tail keeps exactly its complete blocks`(isEncrypted: Bool) throws {
+        let fixture =
+            isEncrypted
+            ? SegmentFixture(seed: 21, bytesMin: 2_000, isSealed: false, isEncrypted: true)
+            : SegmentFixture(seed: 21, bytesMin: 64 * 1024, isSealed: false, bodyBytesMax: 4_000)
         let whole = fixture.records.map(\.location)
         for length in 0..<fixture.bytes.count {
             let (scan, found) = try SegmentFixture.scan(
@@ -40,7 +44,8 @@ import Testing
 
     /// Damages every byte of eight segments with 64 KiB in total.
     @Test(arguments: 0..<8 as Range<UInt64>) func `every damaged byte is detected`(seed: UInt64) throws {
-        let fixture = SegmentFixture(seed: 100 + seed, bytesMin: 8 * 1024, isSealed: seed % 2 == 0, bodyBytesMax: 2_000)
+        let fixture = SegmentFixture(
+            seed: 100 + seed, bytesMin: 8 * 1024, isSealed: seed % 2 == 0, bodyBytesMax: 2_000, isEncrypted: seed >= 6)
         var bytes = fixture.bytes
         var random = SeededRandom(seed: seed)
         for place in bytes.indices {
@@ -53,7 +58,7 @@ import Testing
 
     @Test(arguments: 0..<200 as Range<UInt64>)
     func `overwritten, missing and repeated ranges are detected`(seed: UInt64) throws {
-        let fixture = SegmentFixture(seed: seed, bytesMin: 8_000, isSealed: seed % 2 == 0)
+        let fixture = SegmentFixture(seed: seed, bytesMin: 8_000, isSealed: seed % 2 == 0, isEncrypted: seed >= 100)
         var random = SeededRandom(seed: seed)
         var bytes = fixture.bytes
         for _ in 0...random.below(3) {
@@ -124,8 +129,8 @@ import Testing
         }
     }
 
-    @Test func `a damaged header loses no record`() throws {
-        let fixture = SegmentFixture(seed: 61, bytesMin: 4_000, isSealed: false)
+    @Test(arguments: [false, true]) func `a damaged header loses no record`(isEncrypted: Bool) throws {
+        let fixture = SegmentFixture(seed: 61, bytesMin: 4_000, isSealed: false, isEncrypted: isEncrypted)
         var bytes = fixture.bytes
         bytes[20] ^= 1
         let (scan, found) = try SegmentFixture.scan(bytes, of: fixture.name, isLast: true)

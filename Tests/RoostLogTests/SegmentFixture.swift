@@ -10,14 +10,23 @@ struct SegmentFixture {
     var blockEnds: [Int] = []
 
     static let node = NodeID(high: 7, low: 8)
+    static let keyring: Keyring = {
+        var random = SeededRandom(seed: 82)
+        return Keyring(.random(using: &random))
+    }()
 
     /// A segment of random batches, written until it has `bytesMin`.
-    init(seed: UInt64, bytesMin: Int, isSealed: Bool, number: UInt32 = 3, bodyBytesMax: Int = 300) {
+    init(
+        seed: UInt64, bytesMin: Int, isSealed: Bool, number: UInt32 = 3, bodyBytesMax: Int = 300,
+        isEncrypted: Bool = false
+    ) {
         var random = SeededRandom(seed: seed)
         let id = UniqueID.random(using: &random)
-        let header = SegmentHeader(number: number, id: id, node: SegmentFixture.node, firstLSN: 100)
-        name = header.name
-        var writer = SegmentWriter(header: header)
+        name = SegmentName(number: number, id: id)
+        let key = isEncrypted ? SegmentKey(SegmentFixture.keyring.active, for: name) : nil
+        let header = SegmentHeader(number: number, id: id, node: SegmentFixture.node, firstLSN: 100, key: key?.id)
+        var writer = SegmentWriter(
+            header: header, encryption: key.map { SegmentEncryption(key: $0, random: SeededRandom(seed: seed)) })
         while writer.length < bytesMin {
             for _ in 0...random.below(5) {
                 let record = LogRecord.random(using: &random, bodyBytesMax: bodyBytesMax)
@@ -38,11 +47,12 @@ struct SegmentFixture {
 
     /// Scans a segment and returns its records by location.
     static func scan(
-        _ bytes: [UInt8], of name: SegmentName, isLast: Bool
+        _ bytes: [UInt8], of name: SegmentName, isLast: Bool, keyring: Keyring? = SegmentFixture.keyring
     ) throws(LogError) -> (scan: SegmentScan, records: [LogLocation: LogRecord]) {
         var found: [LogLocation: LogRecord] = [:]
         let read: (UnsafeRawBufferPointer) throws(LogError) -> SegmentScan = { buffer throws(LogError) in
-            try SegmentScan(buffer, of: name, isLast: isLast) { block in
+            let key = try SegmentKey.find(for: buffer, of: name, in: keyring)
+            return try SegmentScan(buffer, of: name, key: key, isLast: isLast) { block in
                 for index in 0..<block.count {
                     found[block.location(of: index, in: name.number)] = block.record(at: index)
                 }

@@ -23,6 +23,18 @@ public struct BlockHeader: Equatable, Sendable {
         case raw = 0
         /// LZ4 block format.
         case lz4 = 1
+        /// Uncompressed and encrypted, see ``SegmentKey``.
+        case encryptedRaw = 2
+        /// LZ4 block format, then encrypted.
+        case encryptedLZ4 = 3
+
+        init(isCompressed: Bool, isEncrypted: Bool) {
+            self = isEncrypted ? (isCompressed ? .encryptedLZ4 : .encryptedRaw) : (isCompressed ? .lz4 : .raw)
+        }
+
+        var isCompressed: Bool { self == .lz4 || self == .encryptedLZ4 }
+        var isEncrypted: Bool { self == .encryptedRaw || self == .encryptedLZ4 }
+        var overheadBytes: Int { isEncrypted ? SegmentKey.overheadBytes : 0 }
     }
 
     /// The contents of the block.
@@ -42,7 +54,7 @@ public struct BlockHeader: Equatable, Sendable {
     /// The block's offset in the segment.
     public let offset: Int
     /// CRC-32C of the stored payload.
-    public let payloadChecksum: UInt32
+    public internal(set) var payloadChecksum: UInt32
 
     /// The offset of the next block in the segment.
     public var end: Int { offset + LogFormat.blockHeaderBytes + storedBytes }
@@ -59,8 +71,8 @@ public struct BlockHeader: Equatable, Sendable {
             let records = reader.fixed(UInt32.self), let ownOffset = reader.fixed(UInt32.self),
             let payloadChecksum = reader.fixed(UInt32.self), let headerChecksum = reader.fixed(UInt32.self),
             headerChecksum == CRC32C.checksum(UnsafeRawBufferPointer(rebasing: bytes[..<(length - 4)])),
-            decodedBytes <= LogFormat.decodedBytesMax, storedBytes <= decodedBytes,
-            encoding == .lz4 || storedBytes == decodedBytes
+            decodedBytes <= LogFormat.decodedBytesMax, storedBytes <= Int(decodedBytes) + encoding.overheadBytes,
+            encoding.isCompressed || storedBytes == Int(decodedBytes) + encoding.overheadBytes
         else { throw .blockHeaderDamaged }
         guard tag == name.tag, ownOffset == offset else { throw .blockMisplaced }
         self.init(
@@ -81,6 +93,14 @@ public struct BlockHeader: Equatable, Sendable {
         self.records = records
         self.offset = offset
         self.payloadChecksum = payloadChecksum
+    }
+
+    /// The header without its two checksums. The authentication tag of an encrypted block covers these bytes.
+    var authenticatedBytes: [UInt8] {
+        var bytes = [UInt8](repeating: 0, count: LogFormat.blockHeaderBytes)
+        bytes.withUnsafeMutableBytes { encode(into: $0) }
+        bytes.removeLast(8)
+        return bytes
     }
 
     /// Encodes the header into its 48 bytes.

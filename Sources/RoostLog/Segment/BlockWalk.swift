@@ -24,6 +24,7 @@ public struct BlockWalk {
     private let piece: UnsafeRawBufferPointer
     private let pieceOffset: Int
     private let name: SegmentName
+    private let key: SegmentKey?
     private let isLastPiece: Bool
 
     /// Starts at the first byte of `piece`.
@@ -31,11 +32,16 @@ public struct BlockWalk {
     ///   - piece: bytes of the segment; they must outlive the walk.
     ///   - pieceOffset: the offset of these bytes in the segment.
     ///   - name: the segment.
+    ///   - key: the segment's key; `nil` for a plain segment.
     ///   - isLastPiece: whether the file ends with these bytes.
-    public init(_ piece: UnsafeRawBufferPointer, at pieceOffset: Int, of name: SegmentName, isLastPiece: Bool) {
+    public init(
+        _ piece: UnsafeRawBufferPointer, at pieceOffset: Int, of name: SegmentName, key: SegmentKey? = nil,
+        isLastPiece: Bool
+    ) {
         self.piece = piece
         self.pieceOffset = pieceOffset
         self.name = name
+        self.key = key
         self.isLastPiece = isLastPiece
         offset = pieceOffset
     }
@@ -72,17 +78,32 @@ public struct BlockWalk {
         }
     }
 
+    /// Skips to the next encrypted block whose checksums are right. It needs no key.
+    mutating func nextEncrypted() -> (header: BlockHeader, stored: UnsafeRawBufferPointer)? {
+        while offset < pieceEnd {
+            guard let header = header(at: offset), header.end <= pieceEnd else {
+                offset = nextHeader(after: offset)
+                continue
+            }
+            let stored = UnsafeRawBufferPointer(rebasing: payload(of: bytes(from: offset))[..<header.storedBytes])
+            offset = header.end
+            guard header.encoding.isEncrypted, CRC32C.checksum(stored) == header.payloadChecksum else { continue }
+            return (header, stored)
+        }
+        return nil
+    }
+
     private func decode(_ header: BlockHeader, _ stored: UnsafeRawBufferPointer) throws(LogError) -> Step {
         switch header.type {
         case .records:
-            return .records(try header.records(from: stored))
+            return .records(try header.records(from: stored, key: key))
         case .index:
-            let index = try SegmentIndex(decoding: try header.payload(from: stored), records: header.records)
+            let index = try SegmentIndex(decoding: try header.payload(from: stored, key: key), records: header.records)
             return .index(index, header)
         case .footer:
-            return .footer(try SegmentFooter(decoding: try header.payload(from: stored)), header)
+            return .footer(try SegmentFooter(decoding: try header.payload(from: stored, key: key)), header)
         case .end:
-            let payload = try header.payload(from: stored)
+            let payload = try header.payload(from: stored, key: nil)
             _ = try SegmentFooter.range(endPayload: payload, endOffset: header.offset)
             return .end(header)
         }
@@ -99,7 +120,7 @@ public struct BlockWalk {
             if piece[position] == first,
                 UInt32(littleEndian: piece.loadUnaligned(fromByteOffset: position, as: UInt32.self))
                     == LogFormat.blockMagic,
-                isHeader(at: candidate)
+                header(at: candidate) != nil
             {
                 return candidate
             }
@@ -108,12 +129,11 @@ public struct BlockWalk {
         return isLastPiece ? pieceEnd : max(start + 1, lastCandidate + 1)
     }
 
-    private func isHeader(at offset: Int) -> Bool {
+    private func header(at offset: Int) -> BlockHeader? {
         do throws(LogError) {
-            _ = try BlockHeader(decoding: bytes(from: offset), name: name, offset: offset)
-            return true
+            return try BlockHeader(decoding: bytes(from: offset), name: name, offset: offset)
         } catch {
-            return false
+            return nil
         }
     }
 }

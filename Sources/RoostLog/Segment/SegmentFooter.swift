@@ -95,7 +95,7 @@ public struct SegmentFooter: Equatable, Sendable {
             throw .notSealed
         }
         guard header.type == .end, header.storedBytes == LogFormat.endPayloadBytes else { throw .notSealed }
-        return try range(endPayload: try header.payload(from: payload(of: bytes)), endOffset: offset)
+        return try range(endPayload: try header.payload(from: payload(of: bytes), key: nil), endOffset: offset)
     }
 
     static func range(endPayload payload: [UInt8], endOffset: Int) throws(LogError) -> Range<Int> {
@@ -105,7 +105,7 @@ public struct SegmentFooter: Equatable, Sendable {
             return reader.left == 0 ? (offset, length) : nil
         }
         guard let (footerOffset, footerBytes) = parts, Int(footerOffset) >= LogFormat.segmentHeaderBytes,
-            Int(footerBytes) <= LogFormat.decodedBytesMax + LogFormat.blockHeaderBytes,
+            Int(footerBytes) <= LogFormat.decodedBytesMax + LogFormat.blockHeaderBytes + SegmentKey.overheadBytes,
             Int(footerOffset) + Int(footerBytes) == endOffset
         else { throw .payloadMalformed }
         return Int(footerOffset)..<endOffset
@@ -116,11 +116,14 @@ public struct SegmentFooter: Equatable, Sendable {
     ///   - bytes: the block, including its header.
     ///   - name: the segment.
     ///   - offset: the block's offset in the segment.
+    ///   - key: the segment's key; `nil` for a plain segment.
     /// - Throws: an error if the block is invalid.
-    public init(block bytes: UnsafeRawBufferPointer, name: SegmentName, offset: Int) throws(LogError) {
+    public init(
+        block bytes: UnsafeRawBufferPointer, name: SegmentName, offset: Int, key: SegmentKey? = nil
+    ) throws(LogError) {
         let header = try BlockHeader(decoding: bytes, name: name, offset: offset)
         guard header.type == .footer else { throw .blockMisplaced }
-        try self.init(decoding: try header.payload(from: payload(of: bytes)))
+        try self.init(decoding: try header.payload(from: payload(of: bytes), key: key))
     }
 }
 

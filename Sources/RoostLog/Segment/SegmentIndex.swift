@@ -21,11 +21,14 @@ public struct SegmentIndex: Equatable, Sendable {
     ///   - bytes: the block, including its header.
     ///   - name: the segment.
     ///   - offset: the block's offset in the segment.
+    ///   - key: the segment's key; `nil` for a plain segment.
     /// - Throws: an error if the block is invalid.
-    public init(block bytes: UnsafeRawBufferPointer, name: SegmentName, offset: Int) throws(LogError) {
+    public init(
+        block bytes: UnsafeRawBufferPointer, name: SegmentName, offset: Int, key: SegmentKey? = nil
+    ) throws(LogError) {
         let header = try BlockHeader(decoding: bytes, name: name, offset: offset)
         guard header.type == .index else { throw .blockMisplaced }
-        try self.init(decoding: try header.payload(from: payload(of: bytes)), records: header.records)
+        try self.init(decoding: try header.payload(from: payload(of: bytes), key: key), records: header.records)
     }
 
     init(decoding payload: [UInt8], records: Int) throws(LogError) {

@@ -46,12 +46,14 @@ public struct SegmentScan: Equatable, Sendable {
     /// - Parameters:
     ///   - bytes: the whole file.
     ///   - name: the segment, from the file name.
+    ///   - key: the result of ``SegmentKey/find(for:of:in:)``.
     ///   - isLast: whether it is the newest segment, whose end may be torn.
     ///   - visit: called with each record block, in order.
-    /// - Throws: ``LogError/versionUnknown(_:)`` and ``LogError/segmentMisnamed(header:file:)``. Damage is not an
-    ///   error.
+    /// - Throws: ``LogError/versionUnknown(_:)``, ``LogError/segmentMisnamed(header:file:)`` and
+    ///   ``LogError/keyMissing(_:)``. Damage is not an error.
     public init(
-        _ bytes: UnsafeRawBufferPointer, of name: SegmentName, isLast: Bool, visit: (RecordBlock) -> Void
+        _ bytes: UnsafeRawBufferPointer, of name: SegmentName, key: SegmentKey? = nil, isLast: Bool,
+        visit: (RecordBlock) -> Void
     ) throws(LogError) {
         let headerEnd = min(bytes.count, LogFormat.segmentHeaderBytes)
         do throws(LogError) {
@@ -62,8 +64,9 @@ public struct SegmentScan: Equatable, Sendable {
         } catch {
             throw error
         }
+        if let needed = header?.key, needed != key?.id { throw .keyMissing(needed) }
         let body = UnsafeRawBufferPointer(rebasing: bytes[headerEnd...])
-        var walk = BlockWalk(body, at: headerEnd, of: name, isLastPiece: true)
+        var walk = BlockWalk(body, at: headerEnd, of: name, key: key, isLastPiece: true)
         walkBlocks(&walk, visit)
         findEnd(fileBytes: bytes.count, name: name, isLast: isLast)
     }

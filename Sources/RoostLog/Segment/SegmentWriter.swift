@@ -29,6 +29,10 @@ public struct SegmentWriter: ~Copyable {
     /// The usage of each slot, up to the highest slot with records.
     private var usage: [SegmentFooter.SlotUsage] = []
     private let compressor = LZ4Compressor()
+    private var encryption: SegmentEncryption?
+
+    /// The key of an encrypted segment.
+    public var key: SegmentKey? { encryption?.key }
 
     /// An index block is written at this size: large enough to compress well, small enough to keep in memory.
     private static let indexBytesTarget = Limits.blockBytesMax / 2
@@ -37,7 +41,9 @@ public struct SegmentWriter: ~Copyable {
     public static var firstLSN: UInt64 { 1 }
 
     /// Begins a segment. The header is the first pending output.
-    public init(header: SegmentHeader) {
+    public init(header: SegmentHeader, encryption: SegmentEncryption? = nil) {
+        precondition(header.key == encryption?.key.id, "the header of \(header.name) names another key")
+        self.encryption = encryption
         self.header = header
         header.encode(into: &pending)
     }
@@ -46,7 +52,10 @@ public struct SegmentWriter: ~Copyable {
     /// - Parameters:
     ///   - header: the segment's header.
     ///   - length: the end of its last valid block.
-    public init(resuming header: SegmentHeader, at length: Int) {
+    ///   - encryption: required if the header names a key.
+    public init(resuming header: SegmentHeader, at length: Int, encryption: SegmentEncryption? = nil) {
+        precondition(header.key == encryption?.key.id, "the header of \(header.name) names another key")
+        self.encryption = encryption
         self.header = header
         writtenBytes = length
     }
@@ -112,7 +121,7 @@ public struct SegmentWriter: ~Copyable {
         let offset = length
         SegmentWriter.appendBlock(
             .records, payload: block.bytes, lsn: nextLSN - UInt64(blockRecords), records: blockRecords, offset: offset,
-            tag: header.name.tag, compressor: compressor, to: &pending)
+            tag: header.name.tag, compressor: compressor, encryption: &encryption, to: &pending)
         block.clear()
         let records = blockRecords
         blockRecords = 0
@@ -141,14 +150,14 @@ public struct SegmentWriter: ~Copyable {
         footer.encode(into: &block)
         SegmentWriter.appendBlock(
             .footer, payload: block.bytes, lsn: nextLSN, records: 0, offset: footerOffset, tag: header.name.tag,
-            compressor: compressor, to: &pending)
+            compressor: compressor, encryption: &encryption, to: &pending)
         let endOffset = length
         block.clear()
         block.appendFixed(UInt32(footerOffset))
         block.appendFixed(UInt32(endOffset - footerOffset))
         SegmentWriter.appendBlock(
             .end, payload: block.bytes, lsn: nextLSN, records: 0, offset: endOffset, tag: header.name.tag,
-            compressor: compressor, to: &pending)
+            compressor: compressor, encryption: &encryption, to: &pending)
         block.clear()
         isSealed = true
     }
@@ -174,7 +183,7 @@ public struct SegmentWriter: ~Copyable {
         let offset = length
         SegmentWriter.appendBlock(
             .index, payload: index.bytes, lsn: nextLSN, records: indexRecords, offset: offset,
-            tag: header.name.tag, compressor: compressor, to: &pending)
+            tag: header.name.tag, compressor: compressor, encryption: &encryption, to: &pending)
         indexOffsets.append(offset)
         index.clear()
         indexRecords = 0
@@ -182,20 +191,25 @@ public struct SegmentWriter: ~Copyable {
 
     private static func appendBlock(
         _ type: BlockType, payload: UnsafeRawBufferPointer, lsn: UInt64, records: Int, offset: Int, tag: UInt64,
-        compressor: borrowing LZ4Compressor, to output: inout RawBytes
+        compressor: borrowing LZ4Compressor, encryption: inout SegmentEncryption?, to output: inout RawBytes
     ) {
-        let room = output.room(LogFormat.blockHeaderBytes + payload.count)
+        let room = output.room(LogFormat.blockHeaderBytes + payload.count + SegmentKey.overheadBytes)
         let target = UnsafeMutableRawBufferPointer(rebasing: room[LogFormat.blockHeaderBytes...])
         let usefulBytes = Int(Double(payload.count) * LogFormat.compressedShareMax)
         // If the space is too small, LZ4 gives up: the block is then not worth compressing.
         let useful = UnsafeMutableRawBufferPointer(rebasing: target[..<usefulBytes])
         let compressed = type == .end ? nil : compressor.compress(payload, into: useful)
         if compressed == nil { target.copyMemory(from: payload) }
-        let storedBytes = compressed ?? payload.count
-        let header = BlockHeader(
-            type: type, encoding: compressed == nil ? .raw : .lz4, storedBytes: storedBytes,
-            decodedBytes: payload.count, tag: tag, lsn: lsn, records: records, offset: offset,
-            payloadChecksum: CRC32C.checksum(UnsafeRawBufferPointer(rebasing: target[..<storedBytes])))
+        // The end block has a fixed size, and contains only the location of the footer.
+        let isEncrypted = encryption != nil && type != .end
+        let encoding = BlockHeader.Encoding(isCompressed: compressed != nil, isEncrypted: isEncrypted)
+        let storedBytes = (compressed ?? payload.count) + encoding.overheadBytes
+        let stored = UnsafeMutableRawBufferPointer(rebasing: target[..<storedBytes])
+        var header = BlockHeader(
+            type: type, encoding: encoding, storedBytes: storedBytes, decodedBytes: payload.count, tag: tag, lsn: lsn,
+            records: records, offset: offset, payloadChecksum: 0)
+        if isEncrypted { encryption?.encrypt(stored, of: header) }
+        header.payloadChecksum = CRC32C.checksum(UnsafeRawBufferPointer(stored))
         header.encode(into: UnsafeMutableRawBufferPointer(rebasing: room[..<LogFormat.blockHeaderBytes]))
         output.commit(LogFormat.blockHeaderBytes + storedBytes)
     }

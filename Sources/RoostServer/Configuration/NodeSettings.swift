@@ -10,6 +10,8 @@ public struct NodeSettings: Equatable, Sendable {
     public var name: String
     /// The data directory.
     public var dataDirectory: String
+    /// The file with the keys that encrypt the log; empty for a plain log.
+    public var dataKey = ""
     /// The address for clients, `host:port`.
     public var listen: String
     /// The address for peers, TCP and UDP, `host:port`.
@@ -145,6 +147,7 @@ public struct NodeSettings: Equatable, Sendable {
                 allowedOrigins: try AccessSettings.origins(list(text("allowed-origins", ""))),
                 connectionsPerAddress: try number("connections-per-address", 0),
                 servesWeb: try !isSet("no-web")))
+        dataKey = text("data-key", defaults.dataKey)
         try rates.check()
         try conversations.check()
         try media.check()

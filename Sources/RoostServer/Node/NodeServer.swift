@@ -51,13 +51,14 @@ public struct NodeServer: Sendable {
         let registry = PrometheusRegistry()
         MetricsSystem.bootstrap(registry)
         LoggingSystem.bootstrap { [lines] _ in LineLogHandler(lines, level: .warning) }
+        let dataKey = try DataKey.read(settings)
         let directory = try DataDirectory.open(settings.dataDirectory)
         let health = NodeHealth()
         health.set(.start, "starting: the node is reading its data directory")
         // The port opens first: the next steps can take long, and operators need to see the state meanwhile.
         let operators = try await AdminPort.open(settings, in: directory, health: health, logger: quietLogger)
         do {
-            try await run(directory, health: health, operators: operators, registry: registry)
+            try await run(directory, dataKey: dataKey, health: health, operators: operators, registry: registry)
         } catch {
             await operators.close()
             throw error
@@ -73,7 +74,8 @@ public struct NodeServer: Sendable {
     }
 
     private func run(
-        _ directory: DataDirectory, health: NodeHealth, operators: AdminPort, registry: PrometheusRegistry
+        _ directory: DataDirectory, dataKey: DataKey?, health: NodeHealth, operators: AdminPort,
+        registry: PrometheusRegistry
     ) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops)
         let loops = Array(group.makeIterator())
@@ -109,6 +111,7 @@ public struct NodeServer: Sendable {
         let logRouter = LogCompletionRouter()
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, logger: logger)
         var options = LogOptions(shardCount: machines.count, freeBytesMin: settings.freeBytesMin)
+        options.keyring = dataKey?.keyring
         options.onCorruption = { logRouter.damaged(repairs.damaged($0)) }
         let log = try LogService.open(directory, options: options, logger: logger) { entry in
             let isOfMany = LogFormat.kindsOfManySlots.contains(entry.kind)
@@ -139,7 +142,7 @@ public struct NodeServer: Sendable {
         }
         try await serve(
             group: group, controlLoop: controlLoop, machines: machines, logRouter: logRouter, log: log,
-            repairs: repairs,
+            repairs: repairs, dataKey: dataKey,
             identityGuard: identityGuard, directory: directory, local: local, record: record, vote: vote,
             health: health,
             operators: operators, registry: registry)
@@ -147,8 +150,8 @@ public struct NodeServer: Sendable {
 
     private func serve(
         group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop, machines: [ShardMachine],
-        logRouter: LogCompletionRouter,
-        log: LogService, repairs: LogRepairs, identityGuard: SharedIdentityGuard, directory: DataDirectory,
+        logRouter: LogCompletionRouter, log: LogService, repairs: LogRepairs, dataKey: DataKey?,
+        identityGuard: SharedIdentityGuard, directory: DataDirectory,
         local: MemberDescription,
         record: EpochRecord?, vote: EpochVote?, health: NodeHealth, operators: AdminPort,
         registry: PrometheusRegistry
@@ -175,6 +178,7 @@ public struct NodeServer: Sendable {
             }.get()
         }
         logRouter.connect(shards)
+        try dataKey?.watch(for: log, logger: logger)
 
         let peerListener = try await bindPeers(group: group, peers: peers, media: media)
         let gossip = try await openGossip(controlLoop, control: control)

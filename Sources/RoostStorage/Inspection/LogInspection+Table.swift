@@ -3,14 +3,14 @@ extension LogInspection {
     /// - Parameter kindName: names a kind of record.
     /// - Returns: the lines of the table; the last one is the summary.
     public func table(kindName: (UInt8) -> String) -> String {
-        var rows = [["segment", "bytes", "blocks", "records", "slots", "live", "dead", "ratio", "state"]]
+        var rows = [["segment", "bytes", "blocks", "records", "slots", "live", "dead", "ratio", "key", "state"]]
         for segment in segments {
             let ratio = segment.storedBytes > 0 ? Double(segment.decodedBytes) / Double(segment.storedBytes) : 1
             rows.append([
                 "\(segment.number)", "\(segment.fileBytes)", "\(segment.blocks)", "\(segment.records)",
                 "\(segment.slots)", segment.deadBytes.map { "\(segment.accountedBytes - $0)" } ?? "?",
                 segment.deadBytes.map(String.init) ?? "?", LogInspection.decimal(ratio),
-                LogInspection.state(of: segment),
+                segment.key ?? "none", LogInspection.state(of: segment),
             ])
         }
         var lines = LogInspection.aligned(rows)

@@ -14,6 +14,8 @@ public struct LogInspection: Codable, Equatable, Sendable {
         public var fileBytes: Int
         /// Whether the segment ends with a footer.
         public var isSealed: Bool
+        /// The id of the segment's master key; absent for a plain segment.
+        public var key: String?
         /// The number of record blocks.
         public var blocks: Int
         /// The number of records.
@@ -71,12 +73,15 @@ public struct LogInspection: Codable, Equatable, Sendable {
     /// Inspects the log of a data directory.
     /// - Parameters:
     ///   - dataDirectory: the node's data directory.
+    ///   - keyring: the master keys of an encrypted log.
     ///   - files: the file system.
     ///   - visit: called with every record, in log order, so that a caller that understands the records can report dead
     ///     ones.
-    /// - Throws: ``StorageError/system(call:path:code:)`` if there is no log; damage is not an error.
+    /// - Throws: ``StorageError/system(call:path:code:)`` if there is no log, ``StorageError/log(_:_:)`` if a key is
+    ///   missing or wrong. Damage is not an error.
     public init(
-        of dataDirectory: String, files: any FileSystem = SystemFiles(), visit: (ReplayedRecord) -> Void = { _ in }
+        of dataDirectory: String, keyring: Keyring? = nil, files: any FileSystem = SystemFiles(),
+        visit: (ReplayedRecord) -> Void = { _ in }
     ) throws(StorageError) {
         let directory = DataDirectory.logPath(in: dataDirectory)
         guard files.exists(directory) else { throw .system(call: "open", path: directory, code: 2) }
@@ -85,10 +90,10 @@ public struct LogInspection: Codable, Equatable, Sendable {
         for name in names {
             // A running node may have deleted the segment in the meantime.
             guard files.exists(directory + "/" + name.fileName) else { continue }
-            let segment = try SegmentFile(name, in: directory, files)
+            var segment = try SegmentFile(name, key: nil, in: directory, files)
             defer { segment.close() }
             var slots: Set<Slot> = []
-            let scan = try segment.scan(isLast: name == names.last) { block in
+            let scan = try segment.scan(with: keyring, isLast: name == names.last) { block in
                 for place in 0..<block.count {
                     let entry = block.entry(at: place)
                     kinds[Int(entry.kind)].records += 1
@@ -100,7 +105,8 @@ public struct LogInspection: Codable, Equatable, Sendable {
             segments.append(
                 Segment(
                     number: name.number, file: name.fileName, fileBytes: try files.size(of: segment.file),
-                    isSealed: scan.isSealed, blocks: scan.blocks, records: scan.records,
+                    isSealed: scan.isSealed, key: segment.key?.id.description, blocks: scan.blocks,
+                    records: scan.records,
                     decodedBytes: scan.decodedBytes, storedBytes: scan.storedBytes, accountedBytes: scan.accountedBytes,
                     slots: slots.count,
                     tornBytes: scan.tornBytes, damage: scan.corruptions.map(Damage.init)))

@@ -12,4 +12,6 @@ enum LogCommand: Sendable {
     case damaged(segment: UInt32)
     /// The data that was unreadable in this segment has been restored.
     case repaired(segment: UInt32)
+    /// The active key may have changed.
+    case keysChanged
 }

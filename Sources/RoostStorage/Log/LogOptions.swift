@@ -20,6 +20,8 @@ public struct LogOptions: Sendable {
     public var lazySyncDelay = TimeSpan.seconds(1)
     /// The shortest time before a segment is sealed because of its dead records: under load, all of them are dead soon.
     public var sealPause = TimeSpan.seconds(15)
+    /// The master keys at the start. Without them the log is plain.
+    public var keyring: Keyring?
     /// Whether to reserve disk space.
     public var reservesSpace = true
     /// Receives unreadable parts of a segment, all that are known at once, on a thread of the log.

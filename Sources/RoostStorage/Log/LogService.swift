@@ -16,6 +16,7 @@ public final class LogService: Sendable {
     public let recoveredPosition: UInt64
     private let options: LogOptions
     private let status: LogStatus
+    private let keys: LogKeys
     private let writing: CommandQueue<LogCommand>
     private let reading: CommandQueue<ReadCommand>
     private let completions: @Sendable (Int, [LogCompletion]) -> Void
@@ -43,19 +44,19 @@ public final class LogService: Sendable {
             try files.makeDirectory(path)
             try files.syncDirectory(directory.path)
         }
-        let recovered = try recover(path, directory, replay)
+        let recovered = try recover(path, directory, options.keyring, replay)
         return try LogService(
             path: path, directory: directory, recovered: recovered, options: options, logger: logger,
             completions: completions)
     }
 
     private static func recover(
-        _ path: String, _ directory: DataDirectory, _ replay: (ReplayedRecord) throws -> Void
+        _ path: String, _ directory: DataDirectory, _ keyring: Keyring?, _ replay: (ReplayedRecord) throws -> Void
     ) throws(StorageError) -> RecoveredLog {
         let outcome: Result<RecoveredLog, StorageError> = withoutActuallyEscaping(replay) { replay in
             do throws(StorageError) {
                 let recovery = try LogRecovery(
-                    directory: path, node: directory.nodeID, files: directory.files, replay: replay)
+                    directory: path, node: directory.nodeID, keyring: keyring, files: directory.files, replay: replay)
                 return .success(recovery.log)
             } catch {
                 return .failure(error)
@@ -71,19 +72,21 @@ public final class LogService: Sendable {
         let writing = CommandQueue<LogCommand>(deferralMax: options.lazyWriteDelay, bytesMax: Limits.logQueueBytesMax)
         let reading = CommandQueue<ReadCommand>(deferralMax: .milliseconds(0), bytesMax: Limits.logReadsQueuedMax)
         let status = LogStatus()
+        let keys = LogKeys(options.keyring, segments: recovered.segments)
         let writer = try LogWriterThread(
             directory: path,
             startReserve: SpaceReserve(
                 directory: directory.path, bytes: DataDirectory.startReserveBytes, files: directory.files),
             node: directory.nodeID, recovered: recovered, files: directory.files, options: options,
-            logger: logger, status: status, queue: writing, reading: reading, deliver: completions)
+            logger: logger, status: status, keys: keys, queue: writing, reading: reading, deliver: completions)
         let reader = LogReaderThread(
             queue: reading, log: writing,
-            reader: LogReader(directory: path, names: recovered.segments.map(\.name), files: directory.files),
+            reader: LogReader(directory: path, segments: recovered.segments, files: directory.files),
             options: options, logger: logger, deliver: completions)
         self.options = options
         self.logger = logger
         self.status = status
+        self.keys = keys
         self.writing = writing
         self.reading = reading
         self.completions = completions
@@ -174,6 +177,28 @@ public final class LogService: Sendable {
     /// The log position up to which all records are on stable storage. It rises with each record and never falls, not
     /// even after cleaning, a torn end or a restart.
     public var durablePosition: UInt64 { status.durableLSN.load(ordering: .relaxed) }
+
+    // MARK: Keys
+
+    /// Throws if the log of a data directory needs a key that `keyring` lacks. It waits for the disk, changes nothing
+    /// and takes no lock.
+    public static func check(
+        _ keyring: Keyring?, opens dataDirectory: String, files: any FileSystem = SystemFiles()
+    ) throws(StorageError) {
+        let path = DataDirectory.logPath(in: dataDirectory)
+        _ = try LogRecovery.keys(of: try LogRecovery.names(in: path, files), in: path, keyring, files)
+    }
+
+    /// Replaces the master keys. Later appends use the active one, and the cleaner rewrites all other segments.
+    /// - Parameter keyring: the new keys.
+    /// - Throws: ``StorageError/keyInUse(_:)``. The log then keeps its keys.
+    public func use(_ keyring: Keyring) throws(StorageError) {
+        try keys.replace(with: keyring)
+        writing.push(.keysChanged, .urgent)
+    }
+
+    /// The keys that the log needs, each once, the active one first. `nil` stands for plain segments.
+    public var keysInUse: [MasterKey.ID?] { keys.inUse }
 
     // MARK: Shutdown
 

@@ -8,7 +8,7 @@ extension LogWriterThread {
     private static let cleanerLookInterval = TimeSpan.milliseconds(100)
 
     /// Carries out any command except an append.
-    func carryOut(_ command: LogCommand, now: Instant) {
+    func carryOut(_ command: LogCommand, now: Instant) throws(StorageError) {
         switch command {
         case .append:
             preconditionFailure("an append is handled elsewhere")
@@ -32,10 +32,13 @@ extension LogWriterThread {
                 $0.deadBytes = $0.accountedBytes
             }
             isCleanerDue = true
+        case .keysChanged:
+            if keys.active != newestKey { try roll() }
+            isCleanerDue = true
         }
     }
 
-    /// Starts to clean a segment if that pays off.
+    /// Starts to clean a segment if that pays off, or if the segment does not use the active key.
     func clean(now: Instant) throws(StorageError) {
         follow(cleaner.timerFired(now: now))
         if now >= nextSealLook {
@@ -49,6 +52,9 @@ extension LogWriterThread {
         let usages = table.usages
         if let victim = options.policy.victim(among: usages, newest: newest, isSpaceShort: isShort) {
             follow(cleaner.begin(victim))
+        } else if !isShort, let outdated = table.oldest(notUsing: newestKey) {
+            // A rewrite needs space for the copies and gains none.
+            follow(cleaner.begin(outdated))
         } else if options.policy.isWorthSealing(openUsage, beside: usages) {
             if now >= nextSeal { try roll() } else { nextSealLook = nextSeal }
         }

@@ -11,6 +11,7 @@ final class LogWriterThread {
     let options: LogOptions
     let logger: Logger
     let status: LogStatus
+    let keys: LogKeys
     let reading: CommandQueue<ReadCommand>
     private let directory: String
     private let node: NodeID
@@ -56,9 +57,8 @@ final class LogWriterThread {
 
     init(
         directory: String, startReserve: SpaceReserve, node: NodeID, recovered: RecoveredLog, files: any FileSystem,
-        options: LogOptions,
-        logger: Logger, status: LogStatus, queue: CommandQueue<LogCommand>, reading: CommandQueue<ReadCommand>,
-        deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
+        options: LogOptions, logger: Logger, status: LogStatus, keys: LogKeys, queue: CommandQueue<LogCommand>,
+        reading: CommandQueue<ReadCommand>, deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) throws(StorageError) {
         self.directory = directory
         self.startReserve = startReserve
@@ -67,6 +67,7 @@ final class LogWriterThread {
         self.options = options
         self.logger = logger
         self.status = status
+        self.keys = keys
         self.queue = queue
         self.reading = reading
         self.deliver = deliver
@@ -75,8 +76,7 @@ final class LogWriterThread {
         list = SegmentList(directory: directory, files: files)
         lost = recovered.lost
         reserve = SpaceReserve(directory: directory, bytes: options.reservedBytes, files: files)
-        segment = SegmentWriter(
-            header: LogWriterThread.newHeader(number: recovered.nextNumber, firstLSN: recovered.nextLSN, node: node))
+        segment = LogWriterThread.newSegment(recovered.nextNumber, firstLSN: recovered.nextLSN, node: node, keys: keys)
         file = try files.open(directory + "/" + segment.header.name.fileName, .create)
         status.bytesOnDisk.store(table.fileBytes, ordering: .relaxed)
         try beginSegment()
@@ -125,7 +125,7 @@ final class LogWriterThread {
                 releasedBytes += bytes
                 if durability == .durable { needsSync = true }
             } else {
-                carryOut(command, now: now)
+                try carryOut(command, now: now)
             }
         }
         segment.finishBlock()
@@ -226,9 +226,12 @@ final class LogWriterThread {
 
     // MARK: Segments
 
-    private static func newHeader(number: UInt32, firstLSN: UInt64, node: NodeID) -> SegmentHeader {
+    private static func newSegment(_ number: UInt32, firstLSN: UInt64, node: NodeID, keys: LogKeys) -> SegmentWriter {
         var random = SystemRandomNumberGenerator()
-        return SegmentHeader(number: number, id: .random(using: &random), node: node, firstLSN: firstLSN)
+        let id = UniqueID.random(using: &random)
+        let key = keys.take(for: SegmentName(number: number, id: id))
+        let header = SegmentHeader(number: number, id: id, node: node, firstLSN: firstLSN, key: key?.id)
+        return SegmentWriter(header: header, encryption: key?.encryption)
     }
 
     /// Writes a new segment's header and its directory entry to stable storage.
@@ -236,10 +239,10 @@ final class LogWriterThread {
         try write(now: MonotonicClock.now)
         try sync()
         try files.syncDirectory(directory)
-        table.append(SegmentState(name: segment.header.name, isOpen: true))
+        table.append(SegmentState(name: segment.header.name, key: segment.key, isOpen: true))
         try writeList()
         nextSeal = MonotonicClock.now + options.sealPause
-        reading.push(.added(segment.header.name), .deferred)
+        reading.push(.added(segment.header.name, segment.key), .deferred)
     }
 
     /// Writes the list of segments, without those that are about to be deleted. On a full disk it retries later. If a
@@ -255,9 +258,7 @@ final class LogWriterThread {
 
     func roll() throws(StorageError) {
         try seal()
-        segment = SegmentWriter(
-            header: LogWriterThread.newHeader(
-                number: segment.header.number + 1, firstLSN: segment.nextLSN, node: node))
+        segment = LogWriterThread.newSegment(newest + 1, firstLSN: segment.nextLSN, node: node, keys: keys)
         let path = directory + "/" + segment.header.name.fileName
         file = try waitingForSpace { () throws(StorageError) in try files.open(path, .create) }
         try beginSegment()
@@ -292,20 +293,30 @@ final class LogWriterThread {
     private func deleteEmptied() throws(StorageError) {
         guard !deletions.isEmpty else { return }
         try writeList(without: deletions)
+        var released: [MasterKey.ID?] = []
         for number in deletions {
             guard let state = table[number] else { continue }
             try files.delete(directory + "/" + state.name.fileName)
             status.bytesOnDisk.subtract(state.fileBytes, ordering: .relaxed)
             table.remove(number)
+            released.append(state.key?.id)
             reading.push(.removed(number), .urgent)
             logger.debug("deleted a segment", metadata: ["segment": "\(number)", "bytes": "\(state.fileBytes)"])
         }
         deletions.removeAll()
         try files.syncDirectory(directory)
+        for id in released {
+            keys.release(id)
+            guard !keys.inUse.contains(id) else { continue }
+            logger.notice(id.map { "the log no longer needs key \($0)" } ?? "the whole log is encrypted now")
+        }
     }
 
     /// The number of the open segment.
     var newest: UInt32 { segment.header.number }
+
+    /// The master key of the open segment.
+    var newestKey: MasterKey.ID? { segment.header.key }
 
     /// The usage of the open segment.
     var openUsage: CleanerPolicy.Usage {

@@ -1,8 +1,11 @@
+import RoostCore
 import RoostLog
 
 /// The writer thread's state of a segment.
 struct SegmentState {
     let name: SegmentName
+    /// `nil` for a plain segment.
+    let key: SegmentKey?
     var fileBytes = 0
     /// The accounted size of its records; final once the segment is sealed.
     var accountedBytes = 0
@@ -33,6 +36,11 @@ struct SegmentTable {
         states.filter(\.isCleanable).map {
             .init(segment: $0.name.number, accountedBytes: $0.accountedBytes, deadBytes: $0.deadBytes)
         }
+    }
+
+    /// The oldest segment that can be cleaned and has another key than this one.
+    func oldest(notUsing key: MasterKey.ID?) -> UInt32? {
+        states.first { $0.isCleanable && $0.key?.id != key }?.name.number
     }
 
     subscript(number: UInt32) -> SegmentState? {

@@ -27,6 +27,8 @@ struct LogCommand: ParsableCommand {
             name: .customLong("between"), parsing: .upToNextOption,
             help: "Two users: count the records of their conversation.")
         var between: [String] = []
+        @Option(help: "The key file of an encrypted log.")
+        var dataKey: String?
         @Flag(help: "Print JSON.")
         var json = false
 
@@ -36,7 +38,8 @@ struct LogCommand: ParsableCommand {
                 node: UniqueID(high: 0, low: 0), nodeName: "", shard: 0, random: SeededRandom(seed: 0))
             var found: [(record: ReplicaRecord, location: LogLocation, bytes: Int)] = []
             var unreadable = 0
-            var inspection = try LogInspection(of: directory) { replayed in
+            let keyring = try dataKey.map { try KeyFile($0).keyring() }
+            var inspection = try LogInspection(of: directory, keyring: keyring) { replayed in
                 do throws(ByteReaderError) {
                     try shard.replay(
                         slot: replayed.slot, kind: replayed.kind, head: replayed.head, bodyBytes: replayed.bodyBytes,

@@ -20,6 +20,8 @@ struct NodeCommand: AsyncParsableCommand {
     var name: String?
     @Option(help: "The data directory. (default: roost-data)")
     var data: String?
+    @Option(help: "Encrypt the log with the keys in this file, see roost key. (default: no encryption)")
+    var dataKey: String?
     @Option(help: "Address for clients, host:port. (default: 127.0.0.1:7400)")
     var listen: String?
     @Option(help: "Address for other nodes, TCP and UDP, host:port. (default: 127.0.0.1:7401)")
@@ -103,6 +105,7 @@ struct NodeCommand: AsyncParsableCommand {
         var flags: [String: String] = [:]
         flags["name"] = name
         flags["data"] = data
+        flags["data-key"] = dataKey
         flags["listen"] = listen
         flags["peer-listen"] = peerListen
         flags["advertise"] = advertise

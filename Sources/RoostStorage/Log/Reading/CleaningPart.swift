@@ -17,7 +17,7 @@ struct CleaningPart {
         guard start < end else { return }
         let bytes = try segment.files.read(segment.file, in: start..<end)
         let damaged = bytes.withUnsafeBytes { bytes -> Bool in
-            var walk = BlockWalk(bytes, at: start, of: segment.name, isLastPiece: end == fileBytes)
+            var walk = BlockWalk(bytes, at: start, of: segment.name, key: segment.key, isLastPiece: end == fileBytes)
             while true {
                 switch walk.next() {
                 case .records(let block):

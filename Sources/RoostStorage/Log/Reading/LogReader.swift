@@ -5,28 +5,28 @@ import RoostLog
 final class LogReader {
     private let directory: String
     private let files: any FileSystem
-    private var names: [UInt32: SegmentName]
+    private var segments: [UInt32: (name: SegmentName, key: SegmentKey?)]
     private var open: [UInt32: SegmentFile] = [:]
     private var openOrder: [UInt32] = []
     private var cache = BlockCache(bytesMax: Limits.logCacheBytesMax)
 
-    init(directory: String, names: [SegmentName], files: any FileSystem) {
+    init(directory: String, segments: [SegmentState], files: any FileSystem) {
         self.directory = directory
         self.files = files
-        self.names = Dictionary(uniqueKeysWithValues: names.map { ($0.number, $0) })
+        self.segments = Dictionary(uniqueKeysWithValues: segments.map { ($0.name.number, ($0.name, $0.key)) })
     }
 
     deinit {
         for segment in open.values { segment.close() }
     }
 
-    func add(_ name: SegmentName) {
-        names[name.number] = name
+    func add(_ name: SegmentName, key: SegmentKey?) {
+        segments[name.number] = (name, key)
     }
 
     /// The segment's file was deleted: an open descriptor would keep its disk space allocated.
     func remove(_ number: UInt32) {
-        names.removeValue(forKey: number)
+        segments.removeValue(forKey: number)
         open.removeValue(forKey: number)?.close()
         openOrder.removeAll { $0 == number }
     }
@@ -49,11 +49,11 @@ final class LogReader {
 
     func segment(_ number: UInt32) throws(StorageError) -> SegmentFile {
         if let segment = open[number] { return segment }
-        guard let name = names[number] else { throw .noSuchSegment(number: number) }
+        guard let (name, key) = segments[number] else { throw .noSuchSegment(number: number) }
         if openOrder.count >= Limits.logOpenSegmentsMax {
             open.removeValue(forKey: openOrder.removeFirst())?.close()
         }
-        let segment = try SegmentFile(name, in: directory, files)
+        let segment = try SegmentFile(name, key: key, in: directory, files)
         open[number] = segment
         openOrder.append(number)
         return segment

@@ -7,7 +7,7 @@ enum ReadCommand: Sendable {
     case read([LogLocation], shard: Int, token: UInt64)
     /// Offer the records of a part of a segment to the shards.
     case clean(SegmentName, from: Int, skipsDamage: Bool)
-    case added(SegmentName)
+    case added(SegmentName, SegmentKey?)
     case removed(UInt32)
 }
 
@@ -61,8 +61,8 @@ final class LogReaderThread {
         case .clean(let name, let offset, let skipsDamage):
             flush()
             clean(name, from: offset, skipsDamage: skipsDamage)
-        case .added(let name):
-            reader.add(name)
+        case .added(let name, let key):
+            reader.add(name, key: key)
         case .removed(let number):
             reader.remove(number)
         }

@@ -6,14 +6,17 @@ struct SegmentFile {
     let name: SegmentName
     let file: OpenFile
     let files: any FileSystem
+    /// The key of an encrypted segment.
+    private(set) var key: SegmentKey?
 
     /// The size of the first read of a block. Most blocks are small and fit completely.
     private static let firstReadBytes = 4096
 
-    init(_ name: SegmentName, in directory: String, _ files: any FileSystem, mode: OpenMode = .read)
+    init(_ name: SegmentName, key: SegmentKey?, in directory: String, _ files: any FileSystem, mode: OpenMode = .read)
         throws(StorageError)
     {
         self.name = name
+        self.key = key
         self.files = files
         file = try files.open(directory + "/" + name.fileName, mode)
     }
@@ -27,6 +30,22 @@ struct SegmentFile {
         return try parse(bytes) { bytes throws(LogError) in try SegmentHeader(decoding: bytes, name: name) }
     }
 
+    /// Finds the segment's key and checks it. Usually that takes only the header and the first block.
+    mutating func findKey(in keyring: Keyring?) throws(StorageError) {
+        do throws(StorageError) {
+            guard let id = try header().key else { return }
+            key = keyring?[id].map { SegmentKey($0, for: name) }
+            guard key != nil else { throw .log(name, .keyMissing(id)) }
+            _ = try records(at: LogFormat.segmentHeaderBytes)
+        } catch .log {
+            try findKey(in: keyring, for: try files.contents(of: file))
+        }
+    }
+
+    private mutating func findKey(in keyring: Keyring?, for bytes: [UInt8]) throws(StorageError) {
+        key = try parse(bytes) { bytes throws(LogError) in try SegmentKey.find(for: bytes, of: name, in: keyring) }
+    }
+
     /// Reads the footer of a sealed segment.
     func footer() throws(StorageError) -> SegmentFooter {
         let fileBytes = try files.size(of: file)
@@ -37,14 +56,14 @@ struct SegmentFile {
         }
         let bytes = try files.read(file, in: range)
         return try parse(bytes) { bytes throws(LogError) in
-            try SegmentFooter(block: bytes, name: name, offset: range.lowerBound)
+            try SegmentFooter(block: bytes, name: name, offset: range.lowerBound, key: key)
         }
     }
 
     func index(at offset: Int) throws(StorageError) -> SegmentIndex {
         let bytes = try block(at: offset)
         return try parse(bytes) { bytes throws(LogError) in
-            try SegmentIndex(block: bytes, name: name, offset: offset)
+            try SegmentIndex(block: bytes, name: name, offset: offset, key: key)
         }
     }
 
@@ -52,15 +71,30 @@ struct SegmentFile {
         let bytes = try block(at: offset)
         return try parse(bytes) { bytes throws(LogError) in
             let header = try BlockHeader(decoding: bytes, name: name, offset: offset)
-            return try header.records(from: UnsafeRawBufferPointer(rebasing: bytes[LogFormat.blockHeaderBytes...]))
+            let stored = UnsafeRawBufferPointer(rebasing: bytes[LogFormat.blockHeaderBytes...])
+            return try header.records(from: stored, key: key)
         }
     }
 
     /// Scans the whole segment block by block.
     func scan(isLast: Bool, _ visit: (RecordBlock) -> Void) throws(StorageError) -> SegmentScan {
+        try scan(try files.contents(of: file), isLast: isLast, visit)
+    }
+
+    /// Finds the key and scans the segment with one read, because another process may be writing its header.
+    mutating func scan(
+        with keyring: Keyring?, isLast: Bool, _ visit: (RecordBlock) -> Void
+    ) throws(StorageError) -> SegmentScan {
         let bytes = try files.contents(of: file)
-        return try parse(bytes) { bytes throws(LogError) in
-            try SegmentScan(bytes, of: name, isLast: isLast, visit: visit)
+        try findKey(in: keyring, for: bytes)
+        return try scan(bytes, isLast: isLast, visit)
+    }
+
+    private func scan(
+        _ bytes: [UInt8], isLast: Bool, _ visit: (RecordBlock) -> Void
+    ) throws(StorageError) -> SegmentScan {
+        try parse(bytes) { bytes throws(LogError) in
+            try SegmentScan(bytes, of: name, key: key, isLast: isLast, visit: visit)
         }
     }
 

@@ -27,7 +27,8 @@ struct LogRecovery {
 
     /// Reads the log in `directory` and passes each record to `replay`, in log order.
     init(
-        directory: String, node: NodeID, files: any FileSystem, replay: @escaping (ReplayedRecord) throws -> Void
+        directory: String, node: NodeID, keyring: Keyring?, files: any FileSystem,
+        replay: @escaping (ReplayedRecord) throws -> Void
     ) throws(StorageError) {
         self.directory = directory
         self.node = node
@@ -38,10 +39,11 @@ struct LogRecovery {
             throw .segmentTwice(number: name.number)
         }
         noteLost(try SegmentList(directory: directory, files: files).read(), beside: names)
-        for name in names {
+        let keys = try LogRecovery.keys(of: names, in: directory, keyring, files)
+        for (name, key) in zip(names, keys) {
             log.nextNumber = max(log.nextNumber, name.number + 1)
             let isLast = name == names.last
-            let segment = try SegmentFile(name, in: directory, files, mode: isLast ? .update : .read)
+            let segment = try SegmentFile(name, key: key, in: directory, files, mode: isLast ? .update : .read)
             defer { segment.close() }
             if let sealed = try sealed(segment) {
                 try replaySealed(segment, sealed.footer, sealed.indexes)
@@ -65,6 +67,18 @@ struct LogRecovery {
     static func names(in directory: String, _ files: any FileSystem) throws(StorageError) -> [SegmentName] {
         guard files.exists(directory) else { return [] }
         return try files.names(in: directory).compactMap(SegmentName.init(fileName:)).sorted()
+    }
+
+    /// Finds the key of each segment, or throws. It only reads, so a wrong key cannot be repaired like damage.
+    static func keys(
+        of names: [SegmentName], in directory: String, _ keyring: Keyring?, _ files: any FileSystem
+    ) throws(StorageError) -> [SegmentKey?] {
+        try names.map { name throws(StorageError) in
+            var segment = try SegmentFile(name, key: nil, in: directory, files)
+            defer { segment.close() }
+            try segment.findKey(in: keyring)
+            return segment.key
+        }
     }
 
     // MARK: Sealed segments
@@ -104,8 +118,8 @@ struct LogRecovery {
         log.report.segments += 1
         log.segments.append(
             SegmentState(
-                name: segment.name, fileBytes: try files.size(of: segment.file), accountedBytes: footer.accountedBytes,
-                isDamaged: log.report.corruptions.count > damageBefore))
+                name: segment.name, key: segment.key, fileBytes: try files.size(of: segment.file),
+                accountedBytes: footer.accountedBytes, isDamaged: log.report.corruptions.count > damageBefore))
     }
 
     // MARK: Other segments
@@ -139,7 +153,7 @@ struct LogRecovery {
         log.report.segmentsScanned += 1
         log.segments.append(
             SegmentState(
-                name: segment.name, fileBytes: fileBytes, accountedBytes: scan.accountedBytes,
+                name: segment.name, key: segment.key, fileBytes: fileBytes, accountedBytes: scan.accountedBytes,
                 isDamaged: log.report.corruptions.count > damageBefore))
     }
 
@@ -152,7 +166,7 @@ struct LogRecovery {
     private func seal(
         _ segment: SegmentFile, _ header: SegmentHeader, at length: Int, _ blocks: [RecordBlock]
     ) throws(StorageError) -> Int {
-        var writer = SegmentWriter(resuming: header, at: length)
+        var writer = SegmentWriter(resuming: header, at: length, encryption: segment.key?.encryption)
         for block in blocks { writer.adopt(block) }
         writer.seal()
         do throws(StorageError) {
