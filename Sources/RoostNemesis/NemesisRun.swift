@@ -208,6 +208,7 @@ package struct NemesisRun {
             }
         } catch {
             report.violations.append("the cluster is incomplete after a heal: \(error)")
+            report.violations += cluster.nodes.filter { !$0.isRunning }.map { "the process of \($0.name) has ended" }
         }
     }
 

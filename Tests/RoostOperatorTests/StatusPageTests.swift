@@ -30,7 +30,7 @@ import Testing
             StatusPage(nodes: nodes, ring: Samples.ring, progress: nil).lines.suffix(3) == [
                 "Cluster key new: active on n1; accepted by n2; missing on n3; no answer from n4.",
                 "Cluster key old: active on n2 and n3; accepted by n1; no answer from n4.",
-                "n1 is sealing its log with data key b. Parts still use key a and no key.",
+                "n1 is encrypting its log with data key b. Parts still use key a and no key.",
             ])
     }
 

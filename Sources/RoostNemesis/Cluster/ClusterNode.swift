@@ -13,7 +13,7 @@ final class ClusterNode {
         let prefix: [String]
         let dataDirectory: URL
         let log: URL
-        /// The file with the cluster key.
+        /// The file with the key for links, gossip and the log.
         let key: URL
     }
 
@@ -53,7 +53,7 @@ final class ClusterNode {
             place.prefix + [
                 place.roost, "node", "--name", name, "--data", place.dataDirectory.path, "--listen", address.authority,
                 "--admin-listen", "127.0.0.1:0", "--peer-listen", peerAddress, "--seeds", seeds,
-                "--cluster-key", place.key.path,
+                "--cluster-key", place.key.path, "--data-key", place.key.path,
                 "--free-bytes-min", "\(ClusterNode.freeBytesMin)", "--password-cost", "4",
             ]
         process.standardInput = FileHandle.nullDevice

@@ -61,7 +61,7 @@ public struct NodeStatus: Equatable, Sendable {
     public var mediaBytes: Int
     /// The ids of its cluster keys, the active one first.
     public var clusterKeys: [MasterKey.ID]
-    /// The ids of the keys that seal its log, the active one first; `nil` stands for parts that are not sealed.
+    /// The ids of the keys that encrypt its log, the active one first; `nil` stands for plain segments.
     public var dataKeys: [MasterKey.ID?]
     /// Whether it refuses new messages because the disk is full.
     public var isDiskFull: Bool

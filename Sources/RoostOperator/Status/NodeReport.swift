@@ -26,7 +26,7 @@ public struct NodeReport: Codable, Equatable, Sendable {
     public var mediaBytes: Int?
     /// The ids of its cluster keys, the active one first.
     public var clusterKeys: [String]?
-    /// The ids of the keys that seal its log, the active one first; `nil` stands for parts that are not sealed.
+    /// The ids of the keys that encrypt its log, the active one first; `nil` stands for plain segments.
     public var dataKeys: [String?]?
     /// Whether it refuses new messages because its disk is full.
     public var diskFull: Bool

@@ -21,6 +21,6 @@ extension StatusPage {
     private func dataKeyLine(_ node: NodeReport) -> String? {
         guard let keys = node.dataKeys, keys.count > 1, let active = keys[0] else { return nil }
         let old = keys.dropFirst().map { $0.map { "key \($0)" } ?? "no key" }
-        return "\(node.name) is sealing its log with data key \(active). Parts still use \(NameList.text(old))."
+        return "\(node.name) is encrypting its log with data key \(active). Parts still use \(NameList.text(old))."
     }
 }

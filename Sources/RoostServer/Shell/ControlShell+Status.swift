@@ -74,7 +74,7 @@ extension ControlShell {
                     standing: NodeStatus.Standing(of: local.id, in: record), slotsArriving: sum(\.slotsArriving),
                     bytesPulled: sum(\.bytesCopied), slotsQuarantined: sum(\.slotsQuarantined),
                     mediaBytes: mediaUsage.bytes, clusterKeys: keys.keyring?.keys.map(\.id) ?? [],
-                    wallMilliseconds: Clock.wallMilliseconds))
+                    dataKeys: log.keysInUse, wallMilliseconds: Clock.wallMilliseconds))
         }
     }
 

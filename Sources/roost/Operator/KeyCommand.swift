@@ -101,7 +101,7 @@ struct KeyCommand: ParsableCommand {
     struct Remove: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Remove a key that is not active.",
-            discussion: "The key moves to FILE.ID.removed, because data that it has sealed is lost without it.")
+            discussion: "The key moves to FILE.ID.removed, because data that it has encrypted is lost without it.")
         @OptionGroup var options: Options
         @Argument(help: "The id of the key.")
         var id: String
