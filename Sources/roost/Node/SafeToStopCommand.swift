@@ -14,11 +14,15 @@ struct SafeToStopCommand: AsyncParsableCommand {
 
     @Argument(help: "The node's name.")
     var name: String
+    @ParentCommand var parent: NodeCommand
     @OptionGroup var node: NodeOption
     @Flag(help: "Print JSON.")
     var json = false
 
     func run() async throws {
+        // `roost node` has a `--data` too, and takes it wherever it stands.
+        var node = node
+        node.data = node.data ?? parent.data
         let answer = try await node.get("/admin/v1/safe-to-stop?node=\(name)", as: SafeToStop.self)
         if json { Output.line(try JSONLine.text("safeToStop", answer)) } else { Output.line(answer.line) }
         guard answer.safe else { throw ExitCode.failure }
