@@ -32,7 +32,7 @@ extension ControlMachine: FuzzedMachine {
             votePersisted(token, now: now, into: &actions)
         case .adopt(let record), .removed(let record), .outvoted(let record): _ = RingTable(record)
         case .link, .changeAnswer, .initAnswer, .memberChanged, .identityConflict, .datagramDropped, .forked,
-            .ringRefused:
+            .ringRefused, .unsupportedVersion:
             break
         }
     }

@@ -25,6 +25,7 @@ struct Roost: AsyncParsableCommand {
         subcommands: [
             NodeCommand.self, InitCommand.self, StatusCommand.self, RingCommand.self, AddCommand.self,
             RemoveCommand.self, ReplaceCommand.self, ForgetCommand.self, RebalanceCommand.self, UserCommand.self,
+            UpgradeCommand.self,
             QueueCommand.self, GroupCommand.self, ChatCommand.self, MediaCommand.self, LogCommand.self,
             DemoCommand.self,
         ])

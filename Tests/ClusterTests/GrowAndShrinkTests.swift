@@ -138,7 +138,7 @@ extension TestCluster {
         let process = try RoostProcess(node.arguments, output: directory.appending(path: "\(node.name)-again.log"))
         let code = try await process.exitCode()
         let printed = try await process.printed()
-        return code > 0 && printed.contains("roost add \(node.name)")
+        return code == 3 && printed.contains("roost add \(node.name)")
     }
 
     /// Runs `body` with an additional node that the cluster knows and that waits to be added.

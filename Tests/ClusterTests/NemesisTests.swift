@@ -18,5 +18,20 @@ extension ClusterProcessTests {
             #expect(report.strikes.count >= 4)
             #expect(report.filesStored > 10 && report.filesChecked == report.filesStored)
         }
+
+        @Test(.timeLimit(.minutes(4)))
+        func `a rolling upgrade of five nodes loses nothing, nor does the way back`() async throws {
+            var options = NemesisOptions(roost: try RoostBinary.path())
+            options.form = .long
+            options.only = "rolling upgrade"
+            options.nodes = 5
+            options.isIsolated = false
+            options.workload.rate = 200
+            options.slack = 3
+            var run = try NemesisRun(options) { print($0) }
+            let report = try await run.run()
+            #expect(report.isFaultless, "\(report.text)")
+            #expect(report.strikes.count == 1 && report.totals.acknowledged > 500)
+        }
     }
 }

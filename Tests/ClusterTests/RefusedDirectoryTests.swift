@@ -25,7 +25,7 @@ extension ClusterProcessTests {
                 try cluster.restore(cluster[3], from: old)
                 for _ in 1...2 {
                     let refusal = try await cluster.refusal(of: cluster[3])
-                    try #require(refusal.code == 1, "\(refusal.printed)")
+                    try #require(refusal.code == 3, "\(refusal.printed)")
                     try #require(refusal.printed.contains("is an older copy"), "\(refusal.printed)")
                     try #require(refusal.printed.contains("roost replace n3"), "\(refusal.printed)")
                 }
@@ -54,7 +54,7 @@ extension ClusterProcessTests {
                 let latest = try cluster.copy(of: cluster[3])
                 try cluster.restore(cluster[3], from: old)
                 let refusal = try await cluster.refusal(of: cluster[3])
-                try #require(refusal.code == 1, "\(refusal.printed)")
+                try #require(refusal.code == 3, "\(refusal.printed)")
                 try #require(refusal.printed.contains("durable records of its log"), "\(refusal.printed)")
 
                 // The right directory is not mistaken for the copy, although both were opened the same number of times.
@@ -77,7 +77,7 @@ extension ClusterProcessTests {
                 let copy = try cluster.copy(of: cluster[3])
                 let elsewhere = cluster.elsewhere(cluster[3], data: copy)
                 let refusal = try await cluster.refusal(of: elsewhere)
-                try #require(refusal.code == 1, "\(refusal.printed)")
+                try #require(refusal.code == 3, "\(refusal.printed)")
                 try #require(refusal.printed.contains(cluster[3].peerAddress), "\(refusal.printed)")
                 try await cluster.say(21...40, from: alice, to: bob)
                 try #require(await alice.ends.isEmpty, "clients must stay connected")

@@ -92,6 +92,7 @@ final class Cluster {
                 prefix: network?.prefix(number) ?? [], dataDirectory: data,
                 log: directory.appending(path: "n\(number).log")),
             disk: disk)
+        node.pretendedVersions = nodes.first?.pretendedVersions
         nodes.append(node)
         return node
     }

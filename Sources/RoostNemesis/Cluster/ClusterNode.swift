@@ -23,6 +23,8 @@ final class ClusterNode {
     let disk: SmallDisk?
     /// Whether it is in the ring. Before that it waits and accepts no clients.
     var isMember = false
+    /// The versions that its next process claims to support; `nil` for the program's own.
+    var pretendedVersions: String?
     private var process: Process?
 
     private static let stopSecondsMax = 20.0
@@ -53,6 +55,7 @@ final class ClusterNode {
                 "--admin-listen", "127.0.0.1:0", "--peer-listen", peerAddress, "--seeds", seeds,
                 "--free-bytes-min", "\(ClusterNode.freeBytesMin)", "--password-cost", "4",
             ]
+        if let pretendedVersions { process.arguments? += ["--pretend-versions", pretendedVersions] }
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = handle
         process.standardError = handle

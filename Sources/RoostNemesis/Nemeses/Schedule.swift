@@ -72,7 +72,7 @@ struct Schedule {
             KillNode.Role.allCases.map { KillNode($0) } + Partition.Shape.allCases.map { Partition($0) }
                 + [
                     PauseNode(), StopNode(), CutClients(), FullDisk(nodes: 1), FullDisk(nodes: 2), CorruptSegments(),
-                    HostileClients(),
+                    HostileClients(), RollingUpgrade(),
                 ]
         }
     }

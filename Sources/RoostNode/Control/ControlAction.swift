@@ -26,6 +26,8 @@ public enum ControlAction: Equatable, Sendable {
         case notAMember(epoch: Epoch)
         /// It does not descend from this node's ring: it belongs to another cluster, or records in between are missing.
         case doesNotFollow(epoch: Epoch)
+        /// It proposes a version that this program does not support.
+        case unsupportedVersion(ClusterVersion)
     }
 
     /// Send a gossip datagram.
@@ -45,6 +47,8 @@ public enum ControlAction: Equatable, Sendable {
     /// The cluster was rescued without this node's history: the record belongs to the cluster's chain, and this node's
     /// ring does not. The node must stop serving and exit.
     case outvoted(EpochRecord)
+    /// The cluster has a version that this program does not support. The node must stop serving and exit.
+    case unsupportedVersion(ClusterVersion)
     /// Use this ring from now on.
     case adopt(EpochRecord)
     /// The answer to an `init`.

@@ -137,6 +137,10 @@ extension ControlMachine {
     private func isNext(_ bytes: [UInt8], from peer: NodeID, into actions: inout [ControlAction]) -> Bool {
         guard let record else { return false }
         do throws(RingError) {
+            if let version = try versions.unsupportedVersion(of: bytes, current: record) {
+                actions.append(.ringRefused(from: peer, .unsupportedVersion(version)))
+                return false
+            }
             let next = try EpochRecord(decoding: bytes)
             if next.follows(record) { return true }
             // A late message about an epoch that was decided in the meantime. Not an error.

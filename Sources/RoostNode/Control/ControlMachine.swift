@@ -21,6 +21,8 @@ public struct ControlMachine: Sendable {
     public let local: MemberDescription
     /// The current ring; `nil` while the node waits for one.
     public private(set) var record: EpochRecord?
+    /// The versions that this node and the others support.
+    public internal(set) var versions: KnownVersions
     private var recordHash: [UInt8] = []
     /// A new record that is being written to disk and will then be adopted.
     var undecided: EpochRecord?
@@ -83,14 +85,17 @@ public struct ControlMachine: Sendable {
     ///   - record: the ring on disk; `nil` if the node waits for one.
     ///   - vote: the vote on disk, if any.
     ///   - seeds: addresses of peers, `host:port`. They may be wrong, dead, duplicated or this node's own.
+    ///   - offer: what this program supports.
     ///   - settings: the timing of the gossip.
     ///   - random: the source for random choices.
     public init(
         local: MemberDescription, record: EpochRecord?, vote: EpochVote? = nil, seeds: [String],
+        offer: VersionOffer = VersionOffer(),
         settings: MembershipSettings = MembershipSettings(), random: SeededRandom
     ) {
         var random = random
         self.local = local
+        versions = KnownVersions(node: local.id, own: offer)
         membership = MembershipMachine(
             local: local, seeds: seeds, settings: settings, random: SeededRandom(seed: random.next()))
         self.random = random
@@ -266,7 +271,8 @@ public struct ControlMachine: Sendable {
         }
         do throws(RingError) {
             let record = try EpochRecord.first(
-                clusterID: UniqueID.random(using: &random), members: members, slotCount: initialization.slotCount)
+                clusterID: UniqueID.random(using: &random), members: members, slotCount: initialization.slotCount,
+                clusterVersion: versions.firstVersion(for: nodes.map(\.id)))
             undecided = record
             actions.append(.persist(record))
         } catch {
@@ -351,6 +357,9 @@ public struct ControlMachine: Sendable {
         guard undecided == nil else { return }
         let learned: EpochRecord
         do throws(RingError) {
+            if let version = try versions.unsupportedVersion(of: bytes, current: record) {
+                return actions.append(.unsupportedVersion(version))
+            }
             learned = try EpochRecord(decoding: bytes)
         } catch {
             actions.append(.ringRefused(from: peer, .malformed(error)))

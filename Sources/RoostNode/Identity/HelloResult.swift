@@ -22,6 +22,8 @@ public enum HelloResult: Equatable, Sendable {
         case ownDirectoryIsOlder(Rollback)
         /// This node remembers a later state of the peer than the peer reports.
         case peerIsOlder(Rollback)
+        /// The two programs support no common version.
+        case noCommonVersion
         /// This node is stopping.
         case over
     }

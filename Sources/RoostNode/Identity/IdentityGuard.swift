@@ -13,6 +13,8 @@ public struct IdentityGuard: Equatable, Sendable {
     public let node: NodeID
     /// The boot counter and process of this incarnation. The position is that of the log at startup.
     public let own: NodeIncarnation
+    /// What this program supports.
+    public let offer: VersionOffer
     /// The log's position at startup; `nil` if parts of the log were damaged.
     private let recovered: UInt64?
     private var memory: KnownIncarnations
@@ -28,10 +30,15 @@ public struct IdentityGuard: Equatable, Sendable {
     ///   - own: its incarnation, with the position found at startup.
     ///   - isLogDamaged: whether parts of the log are unreadable, in which case its end is unknown.
     ///   - memory: the memory of the other nodes, read from disk.
+    ///   - offer: what this program supports.
     ///   - now: the time.
-    public init(node: NodeID, own: NodeIncarnation, isLogDamaged: Bool, memory: KnownIncarnations, now: Instant) {
+    public init(
+        node: NodeID, own: NodeIncarnation, isLogDamaged: Bool, memory: KnownIncarnations,
+        offer: VersionOffer = VersionOffer(), now: Instant
+    ) {
         self.node = node
         self.own = own
+        self.offer = offer
         recovered = isLogDamaged ? nil : own.position
         self.memory = memory
         keptAt = now
@@ -47,7 +54,7 @@ public struct IdentityGuard: Equatable, Sendable {
         PeerHello(
             cluster: cluster, node: node,
             incarnation: NodeIncarnation(boot: own.boot, process: own.process, position: position),
-            remembered: memory.incarnation(of: peer))
+            remembered: memory.incarnation(of: peer), offer: offer)
     }
 
     /// Decides whether to accept a link after a hello, at either end.
@@ -69,7 +76,7 @@ public struct IdentityGuard: Equatable, Sendable {
         }) {
             return .answered(.peerIsOlder(rollback))
         }
-        return .accepted
+        return offer.agreement(with: hello.offer) == nil ? .answered(.noCommonVersion) : .accepted
     }
 
     /// Notes the incarnation of a peer, from a link in either direction.

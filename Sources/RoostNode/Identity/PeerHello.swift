@@ -10,12 +10,18 @@ public struct PeerHello: Equatable, Sendable {
     public var incarnation: NodeIncarnation
     /// The sender's memory of the recipient; `nil` if it has none.
     public var remembered: NodeIncarnation?
+    /// What the sender's program supports.
+    public var offer: VersionOffer
 
     /// Makes a hello.
-    public init(cluster: ClusterID, node: NodeID, incarnation: NodeIncarnation, remembered: NodeIncarnation? = nil) {
+    public init(
+        cluster: ClusterID, node: NodeID, incarnation: NodeIncarnation, remembered: NodeIncarnation? = nil,
+        offer: VersionOffer = VersionOffer()
+    ) {
         self.cluster = cluster
         self.node = node
         self.incarnation = incarnation
         self.remembered = remembered
+        self.offer = offer
     }
 }

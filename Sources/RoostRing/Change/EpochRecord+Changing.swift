@@ -26,6 +26,9 @@ extension EpochRecord {
             try draft.abort()
         case .acceptLoss(let lost):
             try draft.goOn(without: lost)
+        case .raiseVersion(let version):
+            guard version > clusterVersion else { throw .nothingToChange }
+            draft.clusterVersion = version
         }
         let record = draft.record
         do throws(RingError) {
@@ -44,7 +47,7 @@ extension RingChange {
     fileprivate var movesReplicas: Bool {
         switch self {
         case .add, .keep, .remove, .replace, .abort, .acceptLoss: true
-        case .pause, .resume, .limit: false
+        case .pause, .resume, .limit, .raiseVersion: false
         }
     }
 }

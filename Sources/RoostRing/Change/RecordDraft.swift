@@ -16,12 +16,14 @@ struct RecordDraft {
     var handoff: HandoffSettings
     private var rescue: Rescue
     var slots: [Entry]
+    var clusterVersion: ClusterVersion
 
     init(_ record: EpochRecord) {
         previous = record
         members = record.members
         handoff = record.handoff
         rescue = record.rescue
+        clusterVersion = record.clusterVersion
         func nodes(_ places: [UInt16]) -> [NodeID] { places.map { record.members[Int($0)].id } }
         slots = record.slots.map { entry in
             Entry(
@@ -44,7 +46,7 @@ struct RecordDraft {
                 SlotEntry(
                     version: entry.version, owners: entry.owners.compactMap { places[$0] },
                     next: entry.next.compactMap { places[$0] }, lossVersion: entry.lossVersion)
-            })
+            }, clusterVersion: clusterVersion)
     }
 
     // MARK: Members

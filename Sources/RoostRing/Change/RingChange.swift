@@ -22,6 +22,8 @@ public enum RingChange: Equatable, Sendable {
     /// Gives up the disks of these members for good. Slots that lost a majority of their owners continue with the
     /// remaining data, and data that only those disks had is lost.
     case acceptLoss([NodeID])
+    /// Raises the cluster's version. Programs that do not support it cannot be members from then on.
+    case raiseVersion(ClusterVersion)
 }
 
 extension RingChange {
@@ -34,7 +36,7 @@ extension RingChange {
     public var joiningNode: NodeID? {
         switch self {
         case .add(let member), .replace(_, with: let member): member.id
-        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss: nil
+        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .raiseVersion: nil
         }
     }
 }

@@ -5,12 +5,10 @@ extension EpochRecord {
     /// The longest encoding that is accepted: a thousand members with the longest names and addresses.
     public static let bytesMax = 2 * 1024 * 1024
 
-    private static let formatVersion: UInt8 = 5
-
     /// Encodes the record, in about 6.5 bytes a slot for three members. Equal records have equal bytes.
     public func encode() -> [UInt8] {
         var writer = ByteWriter(capacity: 1024 + slots.count * 7)
-        writer.write(EpochRecord.formatVersion)
+        writer.write(clusterVersion)
         writer.write(clusterID)
         writer.writeCounter(number)
         writer.writeRaw(previousHash)
@@ -55,7 +53,7 @@ extension EpochRecord {
     }
 
     /// Decodes a record and checks every rule, because it may come from a peer. A decoded record encodes to the same
-    /// bytes again.
+    /// bytes again. Callers first check in the ``RecordHeader`` that they support its version.
     ///
     /// Throws ``RingError/malformed(_:)`` if the bytes are invalid, and another error if the record breaks a rule.
     public init(decoding bytes: [UInt8]) throws(RingError) {
@@ -74,8 +72,10 @@ extension EpochRecord {
 
     private static func read(_ bytes: [UInt8]) throws(ByteReaderError) -> EpochRecord {
         var reader = ByteReader(bytes)
-        guard try reader.readByte() == formatVersion else { throw .invalidValue(field: "epoch record version") }
-        let clusterID = try reader.readUniqueID()
+        let header = try RecordHeader(from: &reader)
+        guard header.clusterVersion >= supportedVersions.lowerBound else {
+            throw .invalidValue(field: "epoch record version")
+        }
         let number = try reader.readCounter()
         let previousHash = try reader.readRaw(SHA256.digestBytes)
         var ancestors: [UInt64] = []
@@ -107,8 +107,9 @@ extension EpochRecord {
         }
         try reader.finish()
         return EpochRecord(
-            clusterID: clusterID, number: number, previousHash: previousHash, ancestors: ancestors, members: members,
-            voters: voters, handoff: handoff, rescue: rescue, slots: slots)
+            clusterID: header.clusterID, number: number, previousHash: previousHash, ancestors: ancestors,
+            members: members,
+            voters: voters, handoff: handoff, rescue: rescue, slots: slots, clusterVersion: header.clusterVersion)
     }
 
     private static func readMember(from reader: inout ByteReader) throws(ByteReaderError) -> Member {

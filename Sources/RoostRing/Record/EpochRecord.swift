@@ -23,6 +23,8 @@ public struct EpochRecord: Equatable, Sendable {
     public let rescue: Rescue
     /// One entry for each slot.
     public let slots: [SlotEntry]
+    /// The version of the formats that members write to disk and gossip. Only an operator raises it; it never falls.
+    public let clusterVersion: ClusterVersion
 
     /// The number of slots, which is the same in all records of a cluster.
     public var slotCount: SlotCount {
@@ -43,7 +45,8 @@ public struct EpochRecord: Equatable, Sendable {
     ///
     /// Throws when there are no members or too many, when two share an id or a name, or when a field of one is invalid.
     public static func first(
-        clusterID: ClusterID, members: [Member], slotCount: SlotCount = .standard
+        clusterID: ClusterID, members: [Member], slotCount: SlotCount = .standard,
+        clusterVersion: ClusterVersion = EpochRecord.supportedVersions.upperBound
     ) throws(RingError) -> EpochRecord {
         let members = members.sorted { $0.id < $1.id }
         try check(members)
@@ -54,13 +57,14 @@ public struct EpochRecord: Equatable, Sendable {
         }
         return EpochRecord(
             clusterID: clusterID, number: 1, previousHash: noHash, ancestors: [], members: members,
-            voters: chooseVoters(members), handoff: HandoffSettings(), rescue: .none, slots: slots)
+            voters: chooseVoters(members), handoff: HandoffSettings(), rescue: .none, slots: slots,
+            clusterVersion: clusterVersion)
     }
 
     /// Creates a record from unchecked fields.
     init(
         clusterID: ClusterID, number: Epoch, previousHash: [UInt8], ancestors: [UInt64], members: [Member],
-        voters: [NodeID], handoff: HandoffSettings, rescue: Rescue, slots: [SlotEntry]
+        voters: [NodeID], handoff: HandoffSettings, rescue: Rescue, slots: [SlotEntry], clusterVersion: ClusterVersion
     ) {
         self.clusterID = clusterID
         self.number = number
@@ -71,6 +75,7 @@ public struct EpochRecord: Equatable, Sendable {
         self.handoff = handoff
         self.rescue = rescue
         self.slots = slots
+        self.clusterVersion = clusterVersion
     }
 
     /// The SHA-256 of the encoding, computed on each call.
@@ -79,7 +84,7 @@ public struct EpochRecord: Equatable, Sendable {
     /// Whether this record directly follows `previous`.
     public func follows(_ previous: EpochRecord) -> Bool {
         clusterID == previous.clusterID && slots.count == previous.slots.count && number - 1 == previous.number
-            && previousHash == previous.hash
+            && previousHash == previous.hash && clusterVersion >= previous.clusterVersion
     }
 
     /// Whether this record is a later one of the same chain. The check is exact for the last ``ancestorsMax`` records;

@@ -38,6 +38,10 @@ struct AdminRefusal: Error {
                     "\(name) is alive: remove it instead. If it has just died, wait a few seconds and retry")
             case .otherCluster(let name, let cluster):
                 AdminRefusal(.conflict, "OTHER_CLUSTER", "\(name) belongs to cluster \(cluster)")
+            case .unsupportedVersion(let name, let version):
+                AdminRefusal(
+                    .conflict, "UNSUPPORTED_VERSION",
+                    "\(name) does not support version \(version): restart it with a release that does")
             case .wasRemoved(let name):
                 AdminRefusal(
                     .conflict, "WAS_REMOVED", "\(name) was removed earlier: start it with an empty data directory")

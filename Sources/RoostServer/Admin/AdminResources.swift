@@ -49,6 +49,7 @@ struct AdminResources: Sendable {
                 body: ResponseBody(byteBuffer: ByteBuffer(string: await metrics.text())))
         }
         addChanges(to: router)
+        addUpgrade(to: router)
     }
 
     private func addChanges(to router: Router<ResourceContext>) {
@@ -110,7 +111,7 @@ struct AdminResources: Sendable {
         }
     }
 
-    private func change(_ request: RingRequest) async throws(AdminRefusal) -> RingChangedAnswer {
+    func change(_ request: RingRequest) async throws(AdminRefusal) -> RingChangedAnswer {
         let answer: RingChangeAnswer
         do throws(RingRequestError) {
             answer = try await control.change(request)

@@ -1,5 +1,6 @@
 import Configuration
 import RoostCore
+import RoostNode
 import RoostTransport
 import SystemPackage
 
@@ -22,6 +23,8 @@ public struct NodeSettings: Equatable, Sendable {
     public var seeds: [String]
     /// The node's availability zone.
     public var zone: String
+    /// The versions and capabilities that the node offers to its peers. Only tests change them.
+    public var offer = VersionOffer(release: RoostVersion.text)
     /// The number of event loops. Each serves a shard of the node's slots.
     public var loops: Int
     /// The free space in bytes below which new messages are refused; 0 means 5 % of the disk, at least 1 GiB.

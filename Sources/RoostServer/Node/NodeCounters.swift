@@ -12,6 +12,7 @@ final class NodeCounters: Sendable {
     private let framesSent: [Counter]
     private let framesRefused = Counter(label: "roost_client_frames_refused_total")
     private let errors: [ErrorCode: Counter]
+    private let peerVersionsRefused = Counter(label: "roost_peer_version_refusals_total")
     private let peersRefused = Counter(label: "roost_peer_refusals_total")
 
     init() {
@@ -58,6 +59,11 @@ final class NodeCounters: Sendable {
 
     func frameRefused() {
         framesRefused.increment()
+    }
+
+    /// A hello offered no version that this program supports.
+    func peerVersionRefused() {
+        peerVersionsRefused.increment()
     }
 
     func peerRefused() {

@@ -20,13 +20,45 @@ final class NodeHealth: HealthService {
         var lines: [String?] = Array(repeating: nil, count: Part.allCases.count)
         var pulses: [LoopLiveness] = []
         var cluster: ClusterID?
+        var observer: (@Sendable () -> Void)?
     }
 
     private let state = Mutex(State())
+    private let recordsReplayed = Atomic<Int>(0)
 
     /// Sets the reason why this part keeps the node from serving clients; `nil` if it does not.
     func set(_ part: Part, _ reason: String?) {
-        state.withLock { $0.lines[part.rawValue] = reason }
+        let observer = state.withLock { state -> (@Sendable () -> Void)? in
+            guard state.lines[part.rawValue] != reason else { return nil }
+            state.lines[part.rawValue] = reason
+            return state.observer
+        }
+        observer?()
+    }
+
+    /// Calls `observer` after each change of a reason, on the thread that made it. It must not wait.
+    func observe(_ observer: @escaping @Sendable () -> Void) {
+        state.withLock { $0.observer = observer }
+    }
+
+    /// Notes that the start has read one more record of the log.
+    func recordReplayed() {
+        recordsReplayed.wrappingAdd(1, ordering: .relaxed)
+    }
+
+    /// The node's state for its supervisor.
+    var condition: SupervisorMachine.Condition {
+        let (lines, pulses) = state.withLock { ($0.lines, $0.pulses) }
+        let phase: SupervisorMachine.Phase =
+            if lines[Part.stop.rawValue] != nil {
+                .stopping
+            } else if lines[Part.start.rawValue] != nil {
+                .starting(recordsReplayed: recordsReplayed.load(ordering: .relaxed))
+            } else {
+                .running
+            }
+        let stuck = NodeHealth.stuck(pulses, for: Limits.loopSilenceMax)
+        return .init(phase: phase, obstacles: lines.compactMap { $0 } + stuck, isStuck: !stuck.isEmpty)
     }
 
     /// Sets the cluster that the node belongs to.

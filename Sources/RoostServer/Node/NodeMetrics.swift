@@ -1,6 +1,7 @@
 import Metrics
 import NIOCore
 import RoostNode
+import RoostRing
 import RoostStorage
 
 /// All metrics in Prometheus text format.
@@ -12,6 +13,9 @@ struct NodeMetrics: Sendable {
         let status = await withCheckedContinuation { continuation in
             control.loop.execute { control.ownStatus { continuation.resume(returning: $0) } }
         }
+        let (version, offer) = await control.read { ($0.record?.clusterVersion, $0.versions.own) }
+        Gauge(label: "roost_cluster_version").record(version ?? 0)
+        Gauge(label: "roost_highest_supported_version").record(offer.versions.upperBound)
         Gauge(label: "roost_ring_epoch").record(status.epoch)
         Gauge(label: "roost_ring_slots_owned").record(status.slots)
         Gauge(label: "roost_sessions").record(status.sessions)

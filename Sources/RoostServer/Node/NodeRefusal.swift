@@ -1,8 +1,14 @@
 import RoostCore
 import RoostNode
+import RoostRing
 
-/// Why a node must not serve with its data directory. It refuses to start, or stops with exit code 1.
+/// Why a node must not serve with its data directory. It refuses to start, or stops with ``exitCode``.
 public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {
+    /// Tells a supervisor not to start the node again: an operator must act first.
+    public static let exitCode: Int32 = 3
+
+    /// The cluster has a version that this program does not support.
+    case unsupportedVersion(ClusterVersion, offer: VersionOffer)
     /// The node was removed from the cluster. Its data is outdated, and the others no longer accept it.
     case removed(node: String, directory: String, cluster: ClusterID, epoch: Epoch)
     /// The directory is an older copy: a peer remembers newer data of this node.
@@ -17,6 +23,16 @@ public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {
     /// The error for the operator.
     public var description: String {
         switch self {
+        case .unsupportedVersion(let version, let offer) where version > offer.versions.upperBound:
+            """
+            this program is too old: the cluster has version \(version), and the program supports \
+            \(offer.versionsText). Install the release that the other nodes run, and keep the data directory
+            """
+        case .unsupportedVersion(let version, let offer):
+            """
+            this program is too new: the cluster has version \(version), and the program supports \
+            \(offer.versionsText). Upgrade one version at a time, and after each run: roost upgrade finalize
+            """
         case .removed(let node, let directory, let cluster, let epoch):
             """
             this node was removed from cluster \(cluster) at epoch \(epoch). To add it again, start it with an empty \
@@ -49,7 +65,7 @@ public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {
     var isForGood: Bool {
         switch self {
         case .rolledBack, .outvoted: true
-        case .removed, .cloned, .refusedBefore: false
+        case .removed, .cloned, .refusedBefore, .unsupportedVersion: false
         }
     }
 

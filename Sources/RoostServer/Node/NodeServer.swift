@@ -54,6 +54,7 @@ public struct NodeServer: Sendable {
         let directory = try DataDirectory.open(settings.dataDirectory)
         let health = NodeHealth()
         health.set(.start, "starting: the node is reading its data directory")
+        SupervisorNotifier.start(health: health, logger: logger)
         // The port opens first: the next steps can take long, and operators need to see the state meanwhile.
         let operators = try await AdminPort.open(settings, in: directory, health: health, logger: quietLogger)
         do {
@@ -82,7 +83,7 @@ public struct NodeServer: Sendable {
         let local = MemberDescription(
             id: directory.nodeID, name: settings.name, zone: settings.zone, address: settings.advertise,
             clientAddress: settings.clientAdvertise, boot: directory.boot)
-        let record = try directory.read(RingFile.name).map { try EpochRecord(decoding: $0) }
+        let record = try RingFile.read(in: directory, offer: settings.offer)
         let vote = try directory.read(VoteFile.name).map { try EpochVote(decoding: $0) }
         if let record, !record.members.contains(where: { $0.id == local.id }) {
             throw NodeRefusal.removed(
@@ -113,6 +114,7 @@ public struct NodeServer: Sendable {
         let log = try LogService.open(directory, options: options, logger: logger) { entry in
             let isOfMany = LogFormat.kindsOfManySlots.contains(entry.kind)
             let own = entry.slot.shard(of: machines.count)
+            health.recordReplayed()
             for shard in machines.indices where isOfMany || shard == own {
                 do throws(ByteReaderError) {
                     try machines[shard].replay(
@@ -129,7 +131,8 @@ public struct NodeServer: Sendable {
             logRouter.deliver(completions, to: shard)
         }
         let identityGuard = SharedIdentityGuard(
-            node: local.id, boot: local.boot, process: process, memory: memory(in: directory), log: log)
+            node: local.id, boot: local.boot, process: process, memory: memory(in: directory), log: log,
+            offer: settings.offer)
         repairs.connect(log)
         if !log.report.corruptions.isEmpty {
             let slots = repairs.damaged(log.report.corruptions)
@@ -160,7 +163,7 @@ public struct NodeServer: Sendable {
         }
         let peers = shards.map { ShardPeers(shard: $0, identityGuard: identityGuard, logger: logger) }
         let machine = ControlMachine(
-            local: local, record: record, vote: vote, seeds: settings.seeds,
+            local: local, record: record, vote: vote, seeds: settings.seeds, offer: settings.offer,
             random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
         let media = try MediaGateway.open(settings.media, in: directory, node: local.id, logger: logger)
         let control = ControlShell(
@@ -280,7 +283,7 @@ public struct NodeServer: Sendable {
             ringAddress: record?.members.first { $0.id == local.id }?.address)
         let hello = PeerHello(
             cluster: record?.clusterID ?? ClusterID(high: 0, low: 0), node: local.id,
-            incarnation: NodeIncarnation(boot: local.boot, process: process, position: 0))
+            incarnation: NodeIncarnation(boot: local.boot, process: process, position: 0), offer: settings.offer)
         for address in check.suspects(and: last) {
             guard check.isTaken(try await IdentityProbe.ask(address, hello: hello, on: loop).get()) else { continue }
             throw NodeRefusal.cloned(node: local.name, directory: settings.dataDirectory, address: address)

@@ -124,9 +124,9 @@ final class ControlShell: @unchecked Sendable {
     private func publishHealth() {
         let hasRing = machine.record != nil
         health.set(cluster: machine.record?.clusterID)
-        health.set(.ring, hasRing ? nil : "no ring yet: start all nodes, then run roost init on one of them")
-        // A node with its first ring is ready only once it has reached the others.
+        // A node with its first ring is ready only once it has reached the others, so this reason is set first.
         health.set(.reach, hasRing && isCutOff ? "cut off: this node cannot reach enough other nodes" : nil)
+        health.set(.ring, hasRing ? nil : "no ring yet: start all nodes, then run roost init on one of them")
         health.set(.stop, isDraining ? "stopping" : nil)
     }
 
@@ -183,6 +183,8 @@ final class ControlShell: @unchecked Sendable {
             refuse(
                 .outvoted(
                     node: local.name, directory: directory.path, cluster: record.clusterID, epoch: record.number))
+        case .unsupportedVersion(let version):
+            refuse(.unsupportedVersion(version, offer: machine.versions.own))
         case .adopt(let record):
             adopt(record)
         case .initAnswer(let token, let answer):
@@ -277,7 +279,7 @@ final class ControlShell: @unchecked Sendable {
             "ring adopted",
             metadata: [
                 "epoch": "\(record.number)", "cluster": "\(record.clusterID)", "members": "\(record.members.count)",
-                "slots": "\(owned)",
+                "slots": "\(owned)", "version": "\(record.clusterVersion)",
             ])
         let known = machine.members.map(\.description.id)
         identityGuard.with { $0.keep(only: known) }
@@ -298,6 +300,11 @@ final class ControlShell: @unchecked Sendable {
 
     func datagramRefused() {
         counters.datagramDropped("malformed")
+    }
+
+    /// A peer's hello arrived, on any loop.
+    func peerOffered(_ offer: VersionOffer, from peer: NodeID) {
+        loop.execute { [self] in step { machine, actions in machine.offered(offer, by: peer, into: &actions) } }
     }
 
     /// A message about the cluster arrived over a link, on any loop.
@@ -385,6 +392,7 @@ final class ControlShell: @unchecked Sendable {
     func drain() {
         loop.assertInEventLoop()
         isDraining = true
+        publishHealth()
         guard refusal == nil else { return }
         step { machine, actions in machine.leave(now: Clock.now, into: &actions) }
     }
@@ -402,6 +410,14 @@ final class ControlShell: @unchecked Sendable {
 /// The file with the current ring.
 enum RingFile {
     static let name = "ring"
+
+    /// Reads the ring; `nil` if there is none. Refuses a version that the offer does not contain.
+    static func read(in directory: DataDirectory, offer: VersionOffer) throws -> EpochRecord? {
+        guard let bytes = try directory.read(name) else { return nil }
+        let version = try RecordHeader(of: bytes).clusterVersion
+        guard offer.versions.contains(version) else { throw NodeRefusal.unsupportedVersion(version, offer: offer) }
+        return try EpochRecord(decoding: bytes)
+    }
 }
 
 /// The file with this node's votes on the next ring.

@@ -46,6 +46,9 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         case .accepted: break
         case .answered(let reason), .refused(let reason): report(reason, of: hello)
         }
+        if result == .accepted || result == .answered(.noCommonVersion) {
+            control?.peerOffered(hello.offer, from: hello.node)
+        }
         return result
     }
 
@@ -54,6 +57,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
             control?.rolledBack(rollback, rememberedBy: hello.node)
             return
         }
+        if reason == .noCommonVersion { shard.counters.peerVersionRefused() }
         // The kind of the reason only: its details may differ each time.
         let kind = "\(reason)".prefix { $0 != "(" }
         guard repeated.shouldLog("\(hello.node) \(kind)", now: Clock.now) else { return }
@@ -67,6 +71,13 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         case .otherCluster(let cluster):
             logger.warning(
                 "a peer belongs to another cluster", metadata: ["node": "\(hello.node)", "cluster": "\(cluster)"])
+        case .noCommonVersion:
+            logger.error(
+                "refused a peer without a common version: run releases that are at most one version apart",
+                metadata: [
+                    "node": "\(hello.node)", "peer versions": "\(hello.offer.versionsText)",
+                    "own versions": "\(identityGuard.with { $0.offer.versionsText })",
+                ])
         case .peerIsOlder:
             logger.error(
                 "a peer runs on an older copy of its data directory", metadata: ["node": "\(hello.node)"])
@@ -122,8 +133,10 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         identityGuard.with { $0.record(peer.incarnation, of: peer.node) }
         let known = boots.updateValue(peer.incarnation.boot, forKey: peer.node)
         shard.linkUp(peer.node, isNewIncarnation: known.map { $0 < peer.incarnation.boot } ?? false)
-        if shard.shard == 0 {
-            logger.info("link up", metadata: ["node": "\(peer.node)", "boot": "\(peer.incarnation.boot)"])
+        if shard.shard == 0, let agreed = identityGuard.with({ $0.offer.agreement(with: peer.offer) }) {
+            logger.info(
+                "link up",
+                metadata: ["node": "\(peer.node)", "boot": "\(peer.incarnation.boot)", "version": "\(agreed.version)"])
         }
     }
 

@@ -10,12 +10,16 @@ final class SharedIdentityGuard: Sendable {
     private let log: LogService
     private let machine: Mutex<IdentityGuard>
 
-    init(node: NodeID, boot: BootCounter, process: UInt64, memory: KnownIncarnations, log: LogService) {
+    init(
+        node: NodeID, boot: BootCounter, process: UInt64, memory: KnownIncarnations, log: LogService,
+        offer: VersionOffer
+    ) {
         own = NodeIncarnation(boot: boot, process: process, position: log.recoveredPosition)
         self.log = log
         machine = Mutex(
             IdentityGuard(
-                node: node, own: own, isLogDamaged: !log.report.corruptions.isEmpty, memory: memory, now: Clock.now))
+                node: node, own: own, isLogDamaged: !log.report.corruptions.isEmpty, memory: memory, offer: offer,
+                now: Clock.now))
     }
 
     /// The position up to which the log is on stable storage.

@@ -224,6 +224,8 @@ extension Simulation {
             let incarnation = nodes[index].incarnation
             eventQueue.add(
                 .claimed(node: index, incarnation: incarnation, address: address), at: now + latency() + latency())
+        case .unsupportedVersion(let version):
+            violate(.epochChain, "n\(index) sees cluster version \(version), which nobody asked for")
         case .forked(let epoch, let peer):
             violate(.epochChain, "n\(index) and \(peer) have different records of epoch \(epoch)")
         case .ringRefused(let peer, let refusal):

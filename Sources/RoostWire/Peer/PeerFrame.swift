@@ -61,9 +61,8 @@ public enum PeerFrame: Equatable, Sendable {
         case .message:
             return .message(try PeerMessageCodec.read(bytes, in: range.lowerBound + 1..<range.upperBound))
         case .hello:
-            let hello = try PeerHello(from: &reader)
-            try reader.finish()
-            return .hello(hello)
+            // Later versions may append fields.
+            return .hello(try PeerHello(from: &reader))
         case .ping:
             let frame = PeerFrame.ping(nonce: try reader.readUInt64(), position: try reader.readCounter())
             try reader.finish()
@@ -81,8 +80,8 @@ public enum PeerFrame: Equatable, Sendable {
 }
 
 extension PeerHello {
-    /// The start of every hello: `ROOST` and a version. The version rises when old nodes would misread the protocol.
-    public static let magic: [UInt8] = Array("ROOST".utf8) + [3]
+    /// The start of every hello. It and the fields after it never change, because all versions must read them.
+    public static let magic: [UInt8] = Array("ROOST".utf8) + [4]
 
     func write(to writer: inout ByteWriter) {
         writer.writeRaw(PeerHello.magic)
@@ -91,6 +90,7 @@ extension PeerHello {
         incarnation.write(to: &writer)
         writer.write(remembered != nil)
         remembered?.write(to: &writer)
+        offer.write(to: &writer)
     }
 
     init(from reader: inout ByteReader) throws(ByteReaderError) {
@@ -100,6 +100,7 @@ extension PeerHello {
         self.init(
             cluster: try reader.readUniqueID(), node: try reader.readUniqueID(),
             incarnation: try NodeIncarnation(from: &reader),
-            remembered: try reader.readBool() ? try NodeIncarnation(from: &reader) : nil)
+            remembered: try reader.readBool() ? try NodeIncarnation(from: &reader) : nil,
+            offer: try VersionOffer(from: &reader))
     }
 }

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Glibc
+import RoostCore
 import RoostServer
 
 /// `roost node`
@@ -13,6 +15,8 @@ struct NodeCommand: AsyncParsableCommand {
 
             Stop a node with SIGTERM: it disconnects its clients, syncs everything to disk and exits with code 0. Ask \
             `roost node safe-to-stop NAME` first whether users would notice.
+
+            Exit code 3 means that starting the node again is of no use until an operator acts: the last line says why.
             """,
         subcommands: [SafeToStopCommand.self])
 
@@ -98,6 +102,8 @@ struct NodeCommand: AsyncParsableCommand {
     var logLevel: String?
     @Option(help: "A JSON file with any of these settings.")
     var config: String?
+    @Option(help: .private)
+    var pretendVersions: String?
 
     func run() async throws {
         var flags: [String: String] = [:]
@@ -140,7 +146,15 @@ struct NodeCommand: AsyncParsableCommand {
         flags["s3-region"] = s3Region
         flags["s3-credentials"] = s3Credentials
         flags["s3-style"] = s3Style
-        let settings = try await NodeSettings.read(flags: flags, file: config).reachable()
-        try await NodeServer(settings: settings).run()
+        var settings = try await NodeSettings.read(flags: flags, file: config).reachable()
+        if let pretendVersions { try settings.pretend(versions: pretendVersions) }
+        do {
+            try await NodeServer(settings: settings).run()
+        } catch let refusal as NodeRefusal {
+            // The exit code must reach the supervisor even if nobody reads the text.
+            let line = "Error: \(refusal.description.escapedForTerminal)\n"
+            _ = write(STDERR_FILENO, line, line.utf8.count)
+            throw ExitCode(NodeRefusal.exitCode)
+        }
     }
 }

@@ -12,9 +12,13 @@ struct ChangeOptions: ParsableArguments {
     @Flag(help: "Print one JSON object per line: the plan, the progress, the result.")
     var json = false
 
-    /// Asks for confirmation. Fails without a terminal.
+    /// Asks for confirmation, unless `--yes` is given.
     func confirm() throws {
-        guard !yes else { return }
+        if !yes { try ChangeOptions.ask() }
+    }
+
+    /// Asks for confirmation. Fails without a terminal.
+    static func ask() throws {
         guard isatty(STDIN_FILENO) == 1 else {
             throw Refused(
                 "Nothing was changed. To skip the confirmation, which needs a terminal, add --yes."

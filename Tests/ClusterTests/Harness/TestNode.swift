@@ -85,8 +85,8 @@ actor TestNode {
     }
 
     /// Starts a process. Returns when clients can connect.
-    func start() async throws {
-        let process = try RoostProcess(arguments, output: log, prefix: prefix)
+    func start(adding more: [String] = []) async throws {
+        let process = try RoostProcess(arguments + more, output: log, prefix: prefix)
         self.process = process
         let resources = NodeResources(address)
         try await wait(for: "\(name) to listen") {

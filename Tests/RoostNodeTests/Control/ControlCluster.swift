@@ -256,7 +256,7 @@ struct ControlCluster {
             add(.voteWritten(vote, token: token, incarnation: nodes[index].incarnation), to: index, at: written(index))
         case .adopt(let record):
             adopted(record, by: index)
-        case .outvoted:
+        case .outvoted, .unsupportedVersion:
             nodes[index].isOutvoted = true
             nodes[index].isUp = false
         case .removed(let record):

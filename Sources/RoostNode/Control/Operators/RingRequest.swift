@@ -22,6 +22,8 @@ public enum RingRequest: Equatable, Sendable {
     case limit(bytesPerSecond: UInt64)
     /// Cancel the current change: joining nodes go, and leaving nodes stay.
     case abort
+    /// Raise the cluster's version.
+    case raiseVersion(ClusterVersion)
 }
 
 /// Why a request cannot be turned into a ring change.
@@ -42,6 +44,8 @@ public enum RingRequestError: Error, Equatable, Sendable {
     case otherCluster(String, ClusterID)
     /// The node was removed earlier. Its data directory cannot be used again.
     case wasRemoved(String)
+    /// The node's program does not support this version.
+    case unsupportedVersion(String, ClusterVersion)
 }
 
 extension ControlMachine {
@@ -75,6 +79,7 @@ extension ControlMachine {
         case .resume: return .resume
         case .limit(let bytesPerSecond): return .limit(bytesPerSecond: bytesPerSecond)
         case .abort: return .abort
+        case .raiseVersion(let version): return try raise(record, to: version)
         }
     }
 
@@ -103,6 +108,9 @@ extension ControlMachine {
         }
         if let waiting = named.first(where: { $0.status.isPresent && $0.cluster.isZero }) {
             let node = waiting.description
+            if let offer = versions.offer(of: node.id), !offer.versions.contains(record.clusterVersion) {
+                throw .unsupportedVersion(name, record.clusterVersion)
+            }
             return Member(
                 id: node.id, name: node.name, zone: node.zone, address: node.address, clientAddress: node.clientAddress)
         }

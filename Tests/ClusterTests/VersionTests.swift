@@ -1,0 +1,117 @@
+import Foundation
+import NIOHTTP1
+import RoostClient
+import Testing
+
+extension ClusterProcessTests {
+    /// This program beside nodes that claim to be a version older or newer.
+    @Suite(.serialized) struct Versions {
+        private static let older = ["--pretend-versions", "3,4"]
+        private static let newer = ["--pretend-versions", "5,6,unknown-feature"]
+        private static let finalize = ["upgrade", "finalize", "--yes", "--json"]
+
+        @Test(.timeLimit(.minutes(3)))
+        func `neighbouring versions serve together, and the cluster's version keeps the others out`() async throws {
+            try await withNodes { cluster in
+                try await cluster[1].start(adding: Self.older)
+                try await cluster[2].start()
+                try await cluster.join()
+                try await serves(cluster, linkVersion: 4)
+                let early = try await cluster.roost(Self.finalize)
+                #expect(early.code == 1 && early.printed.contains("new release on n1"), "\(early.printed)")
+
+                _ = try await cluster[1].stop()
+                try await refuses(cluster[1], Self.newer, saying: "too new")
+                try await cluster[1].start()
+                try await canFinalize(cluster)
+
+                // The last offer of a silent member does not count.
+                try await cluster[2].kill()
+                let silent = try await cluster[1].operators().request(
+                    .POST, "/admin/v1/upgrade/finalize", json: Array(#"{"version":5}"#.utf8))
+                try #require(String(decoding: silent.body, as: UTF8.self).contains("NODE_DEAD"))
+                try await cluster[2].start()
+                try await canFinalize(cluster)
+
+                #expect(try await cluster.roost(["upgrade", "finalize"]).code == 1, "it needs a confirmation")
+                for previous in [4, 5] {
+                    let printed = try await cluster[1].operate(Self.finalize)
+                    let outcome = try JSONDecoder().decode([String: Int].self, from: Data(printed.utf8))
+                    #expect(outcome == ["previousVersion": previous, "clusterVersion": 5])
+                }
+
+                _ = try await cluster[1].stop()
+                try await refuses(cluster[1], Self.older, saying: "too old")
+                try Data().write(to: cluster[1].log)
+                try await cluster[1].start(adding: Self.newer)
+                try await serves(cluster, linkVersion: 5)
+            }
+        }
+
+        @Test(.timeLimit(.minutes(2)))
+        func `a new node of an unsupported version cannot join`() async throws {
+            try await withNodes { cluster in
+                try await cluster[1].start()
+                _ = try await cluster[1].operate(["init"])
+                try await cluster[2].start(adding: ["--pretend-versions", "6,7"])
+                for node in cluster.nodes {
+                    try await wait(for: "a refusal") { try log(of: node).contains("without a common version") }
+                    let metrics = String(decoding: try await node.operators().get("/metrics"), as: UTF8.self)
+                    #expect(metrics.contains(/roost_peer_version_refusals_total [1-9]/))
+                    #expect(try !log(of: node).contains("link up"))
+                }
+                let add = try await cluster.roost(["add", "n2", "--yes", "--detach"])
+                #expect(add.code == 1 && add.printed.contains("does not support version 5"), "\(add.printed)")
+
+                _ = try await cluster[2].stop()
+                try await refuses(cluster[2], Self.older, saying: "too old")
+                #expect(await cluster[1].isReady())
+            }
+        }
+
+        @Test func `safe-to-stop asks only the node of the given directory`() async throws {
+            try await withNodes { cluster in
+                let answer = try await cluster.roost(["node", "safe-to-stop", "n1"])
+                #expect(answer.code == 1 && answer.printed.contains(cluster[1].dataDirectory.path), "\(answer.printed)")
+            }
+        }
+
+        private func withNodes(_ body: (TestCluster) async throws -> Void) async throws {
+            let cluster = try TestCluster(2)
+            do {
+                try await body(cluster)
+            } catch {
+                cluster.printLogs()
+                Issue.record(error)
+            }
+            await cluster.end()
+        }
+
+        private func log(of node: TestNode) throws -> String {
+            String(decoding: try Data(contentsOf: node.log), as: UTF8.self)
+        }
+
+        /// A new account needs both nodes, so it proves that their links work.
+        private func serves(_ cluster: TestCluster, linkVersion: Int) async throws {
+            try await cluster.ready(cluster.nodes)
+            try await cluster.empty()
+            _ = try await cluster.register("user\(linkVersion)")
+            let links = try log(of: cluster[1]).split(separator: "\n").filter { $0.contains("link up") }
+            #expect(links.last?.contains("version=\(linkVersion)") == true, "\(links)")
+        }
+
+        private func canFinalize(_ cluster: TestCluster) async throws {
+            try await wait(for: "all members to support version 5") {
+                try await cluster.roost(["upgrade", "status"]).printed.contains("All members support version 5")
+            }
+        }
+
+        private func refuses(_ node: TestNode, _ release: [String], saying text: String) async throws {
+            let process = try RoostProcess(node.arguments + release, output: node.log)
+            let code = try? await process.exitCode(seconds: 20)
+            await process.signal(SIGKILL)
+            try #require(code == 3)
+            #expect(try log(of: node).contains("Error: this program is \(text)"))
+        }
+    }
+}
