@@ -94,6 +94,7 @@ final class Cluster {
                 prefix: network?.prefix(number) ?? [], dataDirectory: data,
                 log: directory.appending(path: "n\(number).log"), key: directory.appending(path: Cluster.keyName)),
             disk: disk)
+        node.pretendedVersions = nodes.first?.pretendedVersions
         nodes.append(node)
         return node
     }

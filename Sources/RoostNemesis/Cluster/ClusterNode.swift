@@ -25,6 +25,8 @@ final class ClusterNode {
     let disk: SmallDisk?
     /// Whether it is in the ring. Before that it waits and accepts no clients.
     var isMember = false
+    /// The versions that its next process claims to support; `nil` for the program's own.
+    var pretendedVersions: String?
     private var process: Process?
 
     private static let stopSecondsMax = 20.0
@@ -56,6 +58,7 @@ final class ClusterNode {
                 "--cluster-key", place.key.path, "--data-key", place.key.path,
                 "--free-bytes-min", "\(ClusterNode.freeBytesMin)", "--password-cost", "4",
             ]
+        if let pretendedVersions { process.arguments? += ["--pretend-versions", pretendedVersions] }
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = handle
         process.standardError = handle
