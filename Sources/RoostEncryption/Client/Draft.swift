@@ -48,7 +48,7 @@ struct UnreadMessage: Equatable, Sendable {
     /// The time between two tries, in milliseconds. Each one begins a session.
     static let pause: UInt64 = 3600 * 1000
     /// How long after `drained` the first try is made, in milliseconds: the message may be on its way again.
-    static let patience: UInt64 = 10 * 1000
+    static let firstTryDelay: UInt64 = 10 * 1000
     /// The maximum number of such messages. Further ones are lost.
     static let countMax = 1000
     /// The maximum number from one person, so that nobody can use up all places.
@@ -66,7 +66,7 @@ struct UnreadMessage: Equatable, Sendable {
 /// Facts about a person besides the keys.
 struct PersonState: Equatable, Sendable {
     /// A view that did not agree with this device's chains.
-    struct Doubt: Equatable, Sendable {
+    struct Mismatch: Equatable, Sendable {
         let view: ChainView
         let to: UserName
         /// The person was told, and nothing is sent.
@@ -79,11 +79,11 @@ struct PersonState: Equatable, Sendable {
     var isVerified = false
     /// A verified contact has a new identity, to which the person has not agreed.
     var hasNewIdentity = false
-    var doubt: Doubt?
+    var mismatch: Mismatch?
     /// When this device last answered each of their devices by itself, in milliseconds since 1970.
     var answeredAt: [DeviceID: UInt64] = [:]
     /// When this person last wrote to them, in milliseconds since 1970.
     var writtenAt: UInt64 = 0
 
-    var isBlocked: Bool { hasNewIdentity || doubt?.isReported == true }
+    var isBlocked: Bool { hasNewIdentity || mismatch?.isReported == true }
 }

@@ -10,7 +10,7 @@ extension EncryptedSession {
         /// replace its body and send it again: its number is still free.
         case post(Post)
         /// Nothing has to be sent: this is a note to oneself, and there is no other device.
-        case settled(DraftID)
+        case completedLocally(DraftID)
         /// Show this message and keep it. Ignore it if the history has a message with this id.
         case show(Message)
         /// Show "waiting for this message" in its place.
@@ -22,7 +22,7 @@ extension EncryptedSession {
         /// Save these records, and end the transaction.
         case save([SessionRecord])
         /// Fetch the keys of an account, with the chain's entries from this number on. Answer with
-        /// ``EncryptedSession/take(_:now:random:)`` or ``EncryptedSession/keysFailed(of:_:now:random:)``.
+        /// ``EncryptedSession/apply(_:now:random:)`` or ``EncryptedSession/keysFailed(of:_:now:random:)``.
         case fetchKeys(UserName, from: Int)
         /// Append this entry to the own chain, as number `at`. Answer with
         /// ``EncryptedSession/chainAnswered(_:now:random:)``.

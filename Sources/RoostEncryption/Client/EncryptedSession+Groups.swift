@@ -99,7 +99,7 @@ extension EncryptedSession {
         guard let members = keys[draft.to]?.members, members.isAgreed, members.version >= draft.version,
             link.fetching.isDisjoint(with: members.members), !drafts.contains(where: { $0.keyOf == draft.to })
         else { return .waits }
-        let unknown = members.members.filter { keys[$0].chain.entries.isEmpty && link.askAgainAt[$0] == nil }
+        let unknown = members.members.filter { keys[$0].chain.entries.isEmpty && link.refetchAt[$0] == nil }
         return unknown.isEmpty ? .ready : .lacksKeys(Array(unknown.prefix(EncryptedSession.fetchesMax)))
     }
 
@@ -134,8 +134,8 @@ extension EncryptedSession {
     // MARK: Reading
 
     /// Saves sender keys, and opens the messages that waited for them.
-    mutating func take(_ groupKeys: GroupKeys, from writer: Reader, now: UInt64) {
-        keys.take(groupKeys, from: writer.user, writer.device)
+    mutating func apply(_ groupKeys: GroupKeys, from writer: Reader, now: UInt64) {
+        keys.apply(groupKeys, from: writer.user, writer.device)
         if writer.user == user, !groupKeys.lists.isEmpty {
             lists = Array((lists + groupKeys.lists).suffix(EncryptedSession.listsMax))
             changes.insert(.lists)

@@ -50,16 +50,16 @@ extension EncryptedSession {
         output.requests.append(.fetchKeys(user, from: keys[user].chain.entries.count))
     }
 
-    mutating func askAgain(_ user: UserName, at: UInt64) {
-        link.askAgainAt[user] = min(link.askAgainAt[user] ?? .max, at)
+    mutating func scheduleRefetch(_ user: UserName, at: UInt64) {
+        link.refetchAt[user] = min(link.refetchAt[user] ?? .max, at)
     }
 
     /// The nodes have answered ``Action/fetchKeys(_:from:)``.
-    public mutating func take(
+    public mutating func apply(
         _ answer: KeysAnswer, now: UInt64, random: inout some Randomness
     ) -> [Action] {
         guard link.fetching.remove(answer.user) != nil else { return [] }
-        link.askAgainAt[answer.user] = nil
+        link.refetchAt[answer.user] = nil
         if let known = keys[answer.user].chain.identity, known != answer.identity {
             takeNewIdentity(of: answer.user)
         } else {
@@ -76,10 +76,10 @@ extension EncryptedSession {
         guard link.fetching.remove(user) != nil else { return [] }
         link.fetchAgain.remove(user)
         switch failure {
-        case .unavailable: askAgain(user, at: now.adding(EncryptedSession.failurePause))
+        case .unavailable: scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause))
         case .none where user == self.user: beginChain(now: now)
         case .none:
-            askAgain(user, at: now.adding(EncryptedSession.noKeysPause))
+            scheduleRefetch(user, at: now.adding(EncryptedSession.noKeysPause))
             if drafts.contains(where: { $0.to == Address(user) && $0.posted == nil }) { tellKeyless(user) }
             openWaiting(from: user, now: now)
         }
@@ -106,7 +106,7 @@ extension EncryptedSession {
         } catch {
             count(error.code)
             distrust(user)
-            askAgain(user, at: now.adding(EncryptedSession.doubtPause))
+            scheduleRefetch(user, at: now.adding(EncryptedSession.mismatchPause))
             return openWaiting(from: user, now: now)
         }
         let added = keys[user].chain.devices.filter { before.keys(of: $0.id) == nil }
@@ -123,15 +123,15 @@ extension EncryptedSession {
             comparePrekey(answer.prekeys[keys.own.device], now: now)
             ownChainFetched(now: now, random: &random)
         }
-        settleDoubts(about: user, now: now)
+        recheckMismatches(about: user, now: now)
         openWaiting(from: user, now: now)
     }
 
     /// A chain that does not fit is never taken. The person decides whether to go on.
     private mutating func distrust(_ user: UserName) {
-        guard people[user]?.doubt?.isReported != true else { return }
+        guard people[user]?.mismatch?.isReported != true else { return }
         let view = ChainView(of: keys[user].chain, keys[user].chain)
-        changePerson(user) { $0.doubt = PersonState.Doubt(view: view, to: user, isReported: true) }
+        changePerson(user) { $0.mismatch = PersonState.Mismatch(view: view, to: user, isReported: true) }
         tell(.chainsDiffer(user))
     }
 
@@ -147,7 +147,7 @@ extension EncryptedSession {
             }
         }
         link.fetched[answer.user] = Fetched(at: now, prekeys: prekeys)
-        if isIncomplete { askAgain(answer.user, at: now.adding(EncryptedSession.newDevicePause)) }
+        if isIncomplete { scheduleRefetch(answer.user, at: now.adding(EncryptedSession.newDevicePause)) }
     }
 
     private mutating func isUsable(_ published: [UInt8], of reader: Reader, _ keys: DeviceKeys?) -> Bool {
@@ -193,7 +193,7 @@ extension EncryptedSession {
         changePerson(user) {
             $0.hasNewIdentity = false
             $0.isVerified = false
-            $0.doubt = nil
+            $0.mismatch = nil
             $0.answeredAt = [:]
         }
     }

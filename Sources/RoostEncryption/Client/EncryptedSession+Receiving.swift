@@ -43,7 +43,7 @@ extension EncryptedSession {
                 compare(opened, incoming.place)
             }
             if opened.needsAnswer { answer(incoming.writer, now: now) }
-            take(opened.content, opened.id, incoming, now: now)
+            apply(opened.content, opened.id, incoming, now: now)
         } catch {
             refused(incoming, error.code, now: now, mayFetch: mayFetch)
         }
@@ -64,7 +64,7 @@ extension EncryptedSession {
             // The sender key of a group can arrive after the message.
             if code != .session || !incoming.place.to.isGroup { count(code) }
             guard let message = EncryptedSession.id(of: incoming.body) else { return }
-            keep(incoming, as: message, nextTryAt: link.hasDrained ? now.adding(UnreadMessage.patience) : nil)
+            keep(incoming, as: message, nextTryAt: link.hasDrained ? now.adding(UnreadMessage.firstTryDelay) : nil)
             if !incoming.isControl { output.transaction.append(.waiting(incoming.place, message)) }
         case .duplicate, .replay, .format, .signature, .zeroSecret, .chain, .members, .device:
             count(code)
@@ -100,11 +100,11 @@ extension EncryptedSession {
 
     // MARK: What a message says
 
-    private mutating func take(_ content: Content, _ id: MessageID, _ incoming: Incoming, now: UInt64) {
+    private mutating func apply(_ content: Content, _ id: MessageID, _ incoming: Incoming, now: UInt64) {
         switch content {
         case .answer: break
         case .groupKeys(let groupKeys):
-            take(groupKeys, from: incoming.writer, now: now)
+            apply(groupKeys, from: incoming.writer, now: now)
         case .resend(let ids): resend(ids, to: incoming.writer, now: now)
         case .resent(let id, let json): replace(id, json, from: incoming.place.from, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .fileRequest, .fileAnswer, .unknown:
@@ -122,7 +122,7 @@ extension EncryptedSession {
                 // A message that was sent again cannot send others again.
                 if case .resent = content { throw Refused(.format, "a resent message holds another one") }
                 dropUnread(waiting.id)
-                take(content, id, incoming, now: now)
+                apply(content, id, incoming, now: now)
             } catch {
                 count(error.code)
             }
@@ -147,31 +147,31 @@ extension EncryptedSession {
 
     private mutating func compare(_ opened: KeyStore.Opened, _ place: Incoming.Place) {
         if opened.agreement == .same {
-            if people[place.from]?.doubt != nil { changePerson(place.from) { $0.doubt = nil } }
+            if people[place.from]?.mismatch != nil { changePerson(place.from) { $0.mismatch = nil } }
             return
         }
-        guard people[place.from]?.doubt == nil, let recipient = place.to.user else { return }
-        changePerson(place.from) { $0.doubt = PersonState.Doubt(view: opened.view, to: recipient) }
+        guard people[place.from]?.mismatch == nil, let recipient = place.to.user else { return }
+        changePerson(place.from) { $0.mismatch = PersonState.Mismatch(view: opened.view, to: recipient) }
         // The missing entries may be new.
         for user in Set([place.from, recipient]).sorted() { fetchKeys(of: user) }
     }
 
     /// How often to ask whether chains agree again, in milliseconds.
-    static let doubtPause: UInt64 = 3600 * 1000
+    static let mismatchPause: UInt64 = 3600 * 1000
 
     /// Decides about views that did not agree, as soon as both chains were fetched.
-    mutating func settleDoubts(about fetched: UserName, now: UInt64) {
+    mutating func recheckMismatches(about fetched: UserName, now: UInt64) {
         for (user, person) in people.sorted(by: { $0.key < $1.key }) {
-            guard let doubt = person.doubt, fetched == user || fetched == doubt.to,
-                link.fetching.isDisjoint(with: [user, doubt.to])
+            guard let mismatch = person.mismatch, fetched == user || fetched == mismatch.to,
+                link.fetching.isDisjoint(with: [user, mismatch.to])
             else { continue }
-            if doubt.view.compare(with: keys[user].chain, keys[doubt.to].chain) == .same {
-                changePerson(user) { $0.doubt = nil }
+            if mismatch.view.compare(with: keys[user].chain, keys[mismatch.to].chain) == .same {
+                changePerson(user) { $0.mismatch = nil }
                 continue
             }
-            askAgain(user, at: now.adding(EncryptedSession.doubtPause))
-            guard !doubt.isReported else { continue }
-            changePerson(user) { $0.doubt?.isReported = true }
+            scheduleRefetch(user, at: now.adding(EncryptedSession.mismatchPause))
+            guard !mismatch.isReported else { continue }
+            changePerson(user) { $0.mismatch?.isReported = true }
             tell(.chainsDiffer(user))
         }
     }

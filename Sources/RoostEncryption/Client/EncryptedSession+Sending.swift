@@ -4,7 +4,7 @@ extension EncryptedSession {
     /// How long the prekeys of an answer are used, in milliseconds.
     private static let prekeysFresh: UInt64 = 10 * 60 * 1000
     /// How long messages wait for the first prekey of a new device, in milliseconds.
-    private static let newDevicePatience: UInt64 = 10 * 1000
+    private static let newDeviceTimeout: UInt64 = 10 * 1000
 
     /// Writes a message to a user or a group. It is safe on this device when the transaction ends, and leaves as soon
     /// as it can be encrypted.
@@ -106,10 +106,10 @@ extension EncryptedSession {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
         if keys[other].chain.entries.isEmpty {
-            return link.askAgainAt[other] == nil ? .lacksKeys([other]) : .waits
+            return link.refetchAt[other] == nil ? .lacksKeys([other]) : .waits
         }
         // A contact may have a new identity, which `STALE_KEYS` does not show.
-        if link.fetched[other] == nil, link.askAgainAt[other] == nil { return .lacksKeys([other]) }
+        if link.fetched[other] == nil, link.refetchAt[other] == nil { return .lacksKeys([other]) }
         let beginning =
             draft.renews
             ? keys.readers(of: other) : keys.readersWithoutSession(of: other, now: now)
@@ -121,14 +121,14 @@ extension EncryptedSession {
             return now.elapsed(since: fetched.at) >= EncryptedSession.prekeysFresh
         }
         guard unfetched.isEmpty else {
-            return unfetched.contains { link.askAgainAt[$0] != nil } ? .waits : .lacksKeys(unfetched.sorted())
+            return unfetched.contains { link.refetchAt[$0] != nil } ? .waits : .lacksKeys(unfetched.sorted())
         }
         // A new device publishes its prekey a moment after it was added.
         let isNew = lacking.contains { reader in
             guard let learnedAt = link.learnedAt[reader], link.fetched[reader.user]?.prekeys[reader] == nil else {
                 return false
             }
-            return now.elapsed(since: learnedAt) < EncryptedSession.newDevicePatience
+            return now.elapsed(since: learnedAt) < EncryptedSession.newDeviceTimeout
         }
         return isNew ? .waits : .ready
     }
@@ -140,7 +140,7 @@ extension EncryptedSession {
         let readers = keys.readers(of: other)
         if other == user, readers.isEmpty {
             drop(index)
-            output.transaction.append(.settled(draft.id))
+            output.transaction.append(.completedLocally(draft.id))
             return true
         }
         let prekeys = [user, other].reduce(into: [Reader: [UInt8]]()) { all, user in
@@ -166,7 +166,7 @@ extension EncryptedSession {
                 return true
             }
             link.fetched[other] = nil
-            askAgain(other, at: now.adding(EncryptedSession.prekeysFresh))
+            scheduleRefetch(other, at: now.adding(EncryptedSession.prekeysFresh))
             tellKeyless(other)
             return false
         }

@@ -54,7 +54,7 @@ public struct EncryptedSession: Equatable, Sendable {
         /// The last answers, by account.
         var fetched: [UserName: Fetched] = [:]
         /// Accounts to ask again at a time: the last answer was an error, or lacked a new device's prekey.
-        var askAgainAt: [UserName: UInt64] = [:]
+        var refetchAt: [UserName: UInt64] = [:]
         /// When a device was first seen in a chain that was known before.
         var learnedAt: [Reader: UInt64] = [:]
         var hasReportedLinking = false
@@ -122,9 +122,9 @@ public struct EncryptedSession: Equatable, Sendable {
         link.isOnline = true
         // A restart may have forgotten these questions.
         let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
-        let doubted = people.flatMap { user, person in person.doubt.map { [user, $0.to] } ?? [] }
+        let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }
         let signers = news.compactMap(\.news.signature?.user)
-        for user in Set([user] + waiting + doubted + signers).sorted() { fetchKeys(of: user) }
+        for user in Set([user] + waiting + mismatched + signers).sorted() { fetchKeys(of: user) }
         pump(now: now, random: &random)
         return finish()
     }
@@ -138,7 +138,7 @@ public struct EncryptedSession: Equatable, Sendable {
     public mutating func drained(now: UInt64, random: inout some Randomness) -> [Action] {
         forgetOld(now: now)
         for index in unread.indices where unread[index].message != nil && unread[index].nextTryAt == nil {
-            unread[index].nextTryAt = now.adding(UnreadMessage.patience)
+            unread[index].nextTryAt = now.adding(UnreadMessage.firstTryDelay)
             changes.insert(.unread(unread[index].id))
         }
         if isListed { renewPrekey(now: now, random: &random) }
@@ -155,8 +155,8 @@ public struct EncryptedSession: Equatable, Sendable {
     /// Does what is due. Call it about once a second.
     public mutating func wake(now: UInt64, random: inout some Randomness) -> [Action] {
         guard link.isOnline else { return [] }
-        for (user, at) in link.askAgainAt.sorted(by: { $0.key < $1.key }) where now >= at {
-            link.askAgainAt[user] = nil
+        for (user, at) in link.refetchAt.sorted(by: { $0.key < $1.key }) where now >= at {
+            link.refetchAt[user] = nil
             fetchKeys(of: user)
         }
         if let drainedAt = link.drainedAt {
@@ -186,7 +186,7 @@ public struct EncryptedSession: Equatable, Sendable {
     /// ``Notice/chainsDiffer(_:)``.
     public mutating func agree(to user: UserName, now: UInt64, random: inout some Randomness) -> [Action] {
         if people[user]?.hasNewIdentity == true { forgetIdentity(of: user) }
-        changePerson(user) { $0.doubt = nil }
+        changePerson(user) { $0.mismatch = nil }
         fetchKeys(of: user)
         pump(now: now, random: &random)
         return finish()

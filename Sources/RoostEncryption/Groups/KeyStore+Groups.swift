@@ -104,7 +104,7 @@ extension KeyStore {
     }
 
     /// Saves the sender keys of a `group keys` message, as far as they may be believed.
-    public mutating func take(_ keys: GroupKeys, from user: UserName, _ device: DeviceID) {
+    public mutating func apply(_ keys: GroupKeys, from user: UserName, _ device: DeviceID) {
         let believable = keys.believable(from: user, device, own: own.user)
         for key in believable.keys {
             self[Reader(user: key.user, device: key.device)].add(key.senderKey, for: key.group)

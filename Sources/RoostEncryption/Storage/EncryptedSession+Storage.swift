@@ -134,7 +134,7 @@ extension UnreadMessage: StoredValue {
     }
 }
 
-extension PersonState.Doubt: StoredValue {
+extension PersonState.Mismatch: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         self.init(view: try reader.read(), to: try reader.readUserName(), isReported: try reader.readBool())
     }
@@ -151,7 +151,7 @@ extension PersonState: StoredValue {
         isAccepted = try reader.readBool()
         isVerified = try reader.readBool()
         hasNewIdentity = try reader.readBool()
-        doubt = try reader.readOptional()
+        mismatch = try reader.readOptional()
         for _ in 0..<(try reader.readCount(limit: DeviceChain.entriesMax)) {
             let device = try reader.readUInt64()
             answeredAt[device] = try reader.readMilliseconds()
@@ -163,7 +163,7 @@ extension PersonState: StoredValue {
         writer.write(isAccepted)
         writer.write(isVerified)
         writer.write(hasNewIdentity)
-        writer.writeOptional(doubt)
+        writer.writeOptional(mismatch)
         writer.writeCount(answeredAt.count)
         for (device, at) in answeredAt.sorted(by: { $0.key < $1.key }) {
             writer.writeFixed(device)

@@ -113,16 +113,16 @@ export async function changeMembers(members, { version, added = [], removed = []
 }
 
 /**
- * Agrees to a list for which another device of this account vouches.
+ * Agrees to a list that another device of this account has confirmed.
  *
  * @param {Members} members
  * @param {{ group: string, version: number, hash: Uint8Array }[]} lists
  * @returns {Members}
  */
-export function withVouched(members, lists) {
-    const isVouched = lists.some(({ group, version, hash }) => {
+export function withConfirmed(members, lists) {
+    const isConfirmed = lists.some(({ group, version, hash }) => {
         const ours = group === members.group ? members.hashes.get(version) : undefined;
         return !!ours && isSame(ours, hash);
     });
-    return isVouched ? { ...members, agreed: true } : members;
+    return isConfirmed ? { ...members, agreed: true } : members;
 }

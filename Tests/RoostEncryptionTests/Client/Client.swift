@@ -19,7 +19,7 @@ struct Client {
     private var numbers: [Address: StreamNumber] = [:]
     private(set) var shown: [EncryptedSession.Message] = []
     private(set) var lost: [MessageID] = []
-    private(set) var settled: Set<EncryptedSession.DraftID> = []
+    private(set) var completedLocally: Set<EncryptedSession.DraftID> = []
 
     // Lost when the client is killed
     private(set) var requests: [EncryptedSession.Action] = []
@@ -53,7 +53,7 @@ struct Client {
             case .show(let message):
                 if !shown.contains(where: { $0.id == message.id }) { shown.append(message) }
             case .lost(_, let id): lost.append(id)
-            case .settled(let id): settled.insert(id)
+            case .completedLocally(let id): completedLocally.insert(id)
             case .waiting: break
             case .notice(let notice): notices.append(notice)
             case .save(let changed): for record in changed { records[record] = session.bytes(of: record) }

@@ -87,7 +87,7 @@ struct Cluster {
         case stale(other: UInt32)
     }
 
-    mutating func take(
+    mutating func accept(
         _ post: EncryptedSession.Post, _ number: StreamNumber, from writer: Reader, now: UInt64,
         fault: (Reader) -> Fault?
     ) -> Outcome {

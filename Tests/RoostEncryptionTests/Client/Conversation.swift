@@ -41,14 +41,14 @@ struct Conversation {
     mutating func register(_ name: String, _ device: DeviceID) throws -> Reader {
         let reader = Reader(user: .test(name), device: device)
         clients[reader] = try Client(reader, random: &random)
-        try settle()
+        try runUntilIdle()
         return reader
     }
 
     /// Adds a device as people do: the new one shows a code, and the person types it on an old one.
     mutating func link(_ device: DeviceID, by old: Reader) throws -> Reader {
         let new = try beginLink(device, by: old)
-        try settle()
+        try runUntilIdle()
         return new
     }
 
@@ -56,7 +56,7 @@ struct Conversation {
     mutating func beginLink(_ device: DeviceID, by old: Reader) throws -> Reader {
         let new = Reader(user: old.user, device: device)
         clients[new] = try Client(new, random: &random)
-        try settle()
+        try runUntilIdle()
         var code: LinkCode?
         try pass(to: new) { session, _, random in
             let started = session.startLinking(random: &random)
@@ -77,7 +77,7 @@ struct Conversation {
 
     mutating func remove(_ device: DeviceID, by other: Reader) throws {
         try pass(to: other) { session, _, _ in try session.remove(device) }
-        try settle()
+        try runUntilIdle()
     }
 
     // MARK: Events
@@ -170,7 +170,7 @@ struct Conversation {
         let client = try #require(clients[reader])
         let index = client.sendable[dice.below(client.sendable.count)]
         let next = client.outbound[index]
-        let outcome = cluster.take(next.post, next.number, from: reader, now: now) { _ in
+        let outcome = cluster.accept(next.post, next.number, from: reader, now: now) { _ in
             let roll = dice.below(100)
             return roll < lostPercent ? .lost : roll < lostPercent + changedPercent ? .changed : nil
         }
@@ -214,12 +214,12 @@ struct Conversation {
         guard let (user, answer) = clients[reader]?.answers.removeFirst() else { return }
         try pass(to: reader, canKill: true) { session, now, random in
             guard let answer else { return session.keysFailed(of: user, .none, now: now, random: &random) }
-            return session.take(answer, now: now, random: &random)
+            return session.apply(answer, now: now, random: &random)
         }
     }
 
     /// Lets everybody work until nothing is left to do. Nobody is killed meanwhile.
-    mutating func settle(hours: Int = 0) throws {
+    mutating func runUntilIdle(hours: Int = 0) throws {
         let killedBefore = killedPercent
         killedPercent = 0
         defer { killedPercent = killedBefore }
@@ -245,7 +245,7 @@ struct Conversation {
 
     /// Each text was shown once on each device that had to get it, and nowhere else.
     func checkEverythingWasRead(sourceLocation: SourceLocation = #_sourceLocation) {
-        for (name, text) in written where clients[name.writer]?.settled.contains(name.id) != true {
+        for (name, text) in written where clients[name.writer]?.completedLocally.contains(name.id) != true {
             let readers = text.readers
             #expect(readers != nil, "\(text.text) was never sent", sourceLocation: sourceLocation)
             for (reader, client) in clients where cluster.devices(of: reader.user).contains(reader.device) {

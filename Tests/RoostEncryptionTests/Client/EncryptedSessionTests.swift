@@ -27,7 +27,7 @@ import Testing
         let alice = try conversation.register("alice", 1)
         let bob = try conversation.register("bob", 11)
         try talk(&conversation, [alice, bob], texts: 60, seed: 1)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         conversation.checkEverythingWasRead()
         for client in conversation.clients.values { #expect(client.allFailures.isEmpty) }
     }
@@ -41,7 +41,7 @@ import Testing
         readers.append(try conversation.link(12, by: readers[1]))
         readers.append(try conversation.link(13, by: readers[3]))
         try talk(&conversation, readers, texts: 40, seed: seed + 100)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         conversation.checkEverythingWasRead()
         for (reader, client) in conversation.clients { #expect(client.allFailures.isEmpty, "\(reader)") }
     }
@@ -55,7 +55,7 @@ import Testing
             readers.append(try conversation.beginLink(device, by: readers[1]))
             try talk(&conversation, readers, texts: 20, seed: seed + 100 * device, pause: 300)
         }
-        try conversation.settle()
+        try conversation.runUntilIdle()
         conversation.checkEverythingWasRead()
         for (reader, client) in conversation.clients { #expect(client.allFailures.isEmpty, "\(reader)") }
     }
@@ -67,7 +67,7 @@ import Testing
         readers.append(try conversation.link(2, by: readers[0]))
         conversation.killedPercent = 15
         try talk(&conversation, readers, texts: 60, seed: seed)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         conversation.checkEverythingWasRead()
         for (reader, client) in conversation.clients { #expect(client.allFailures.isEmpty, "\(reader)") }
     }
@@ -80,7 +80,7 @@ import Testing
         conversation.killedPercent = 5
         for month: UInt64 in 1...4 {
             try talk(&conversation, readers, texts: 15, seed: seed + 100 * month, pause: 4 * EncryptedSessionTests.day)
-            try conversation.settle()
+            try conversation.runUntilIdle()
         }
         conversation.checkEverythingWasRead()
         for (reader, client) in conversation.clients {
@@ -95,7 +95,7 @@ import Testing
         let readers = [try conversation.register("alice", 1), try conversation.register("bob", 11)]
         conversation.lostPercent = 30
         try talk(&conversation, readers, texts: 60, seed: seed)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         conversation.checkEverythingWasRead()
         for (reader, client) in conversation.clients { #expect(client.allFailures.isEmpty, "\(reader)") }
     }
@@ -108,7 +108,7 @@ import Testing
         (conversation.changedPercent, conversation.killedPercent) = (25, 5)
         try talk(&conversation, readers, texts: 40, seed: seed)
         conversation.changedPercent = 0
-        try conversation.settle(hours: 6)
+        try conversation.runUntilIdle(hours: 6)
         conversation.checkEverythingWasRead()
         #expect(Set(conversation.clients.values.flatMap(\.allFailures.keys)) == [.tampered])
         for (reader, client) in conversation.clients { #expect(client.lost.isEmpty, "\(reader)") }
@@ -119,10 +119,10 @@ import Testing
         let (alice, bob) = (try conversation.register("alice", 1), try conversation.register("bob", 11))
         let tablet = try conversation.link(12, by: bob)
         try conversation.write("to both", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         try conversation.remove(12, by: bob)
         try conversation.write("to the telephone", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         #expect(conversation.clients[bob]?.shown.map(\.content) == [.text("to both"), .text("to the telephone")])
         #expect(conversation.clients[tablet]?.shown.map(\.content) == [.text("to both")])
     }
@@ -131,11 +131,11 @@ import Testing
         var conversation = Conversation(seed: 1)
         let alice = try conversation.register("alice", 1)
         try conversation.write("hello", from: alice, to: .test("bob"))
-        try conversation.settle()
+        try conversation.runUntilIdle()
         #expect(conversation.clients[alice]?.notices == [.hasNoKeys(.test("bob"))])
         #expect(conversation.clients[alice]?.outbound.isEmpty == true)
         let bob = try conversation.register("bob", 11)
-        try conversation.settle(hours: 1)
+        try conversation.runUntilIdle(hours: 1)
         #expect(conversation.clients[bob]?.shown.map(\.content) == [.text("hello")])
     }
 
@@ -144,20 +144,20 @@ import Testing
         var conversation = Conversation(seed: 1)
         let (alice, bob) = (try conversation.register("alice", 1), try conversation.register("bob", 11))
         try conversation.write("to the old one", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         if isVerified { try conversation.pass(to: alice) { session, _, _ in session.verify(bob.user) } }
         conversation.forget(bob.user)
         let new = try conversation.register("bob", 15)
         try conversation.restart(alice)
         try conversation.write("to the new one", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         #expect(conversation.clients[alice]?.notices == [.newIdentity(bob.user, mustAgree: isVerified)])
         #expect(conversation.clients[new]?.shown.isEmpty == isVerified)
         if isVerified {
             try conversation.pass(to: alice) { session, now, random in
                 session.agree(to: bob.user, now: now, random: &random)
             }
-            try conversation.settle()
+            try conversation.runUntilIdle()
         }
         #expect(conversation.clients[new]?.shown.map(\.content) == [.text("to the new one")])
     }
@@ -167,11 +167,11 @@ import Testing
         var conversation = Conversation(seed: 1)
         let (alice, bob) = (try conversation.register("alice", 1), try conversation.register("bob", 11))
         try conversation.write("to the old one", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         conversation.forget(bob.user)
         let new = try conversation.register("bob", 15)
         try conversation.write("for old eyes only", from: alice, to: bob.user)
-        try conversation.settle(hours: 6)
+        try conversation.runUntilIdle(hours: 6)
         #expect(conversation.clients[alice]?.notices == [.newIdentity(bob.user, mustAgree: false)])
         #expect(conversation.clients[new]?.shown.isEmpty == true)
         #expect(conversation.clients[new]?.lost.count == 1)
@@ -181,20 +181,20 @@ import Testing
         var conversation = Conversation(seed: 1)
         let (alice, bob) = (try conversation.register("alice", 1), try conversation.register("bob", 11))
         try conversation.write("before", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         _ = try conversation.link(12, by: bob)
         try conversation.write("to both", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         let genuine = try #require(conversation.cluster.chains[bob.user])
         var shorter = DeviceChain(user: bob.user)
         try shorter.append(genuine.entries[0])
         conversation.cluster.forge(bob.user, shorter)
         try conversation.write("secret", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         #expect(conversation.clients[alice]?.notices == [.chainsDiffer(bob.user)])
         #expect(conversation.clients[bob]?.shown.count == 2)
         conversation.cluster.forge(bob.user, genuine)
-        try conversation.settle(hours: 2)
+        try conversation.runUntilIdle(hours: 2)
         #expect(conversation.clients[bob]?.shown.last?.content == .text("secret"))
     }
 
@@ -208,12 +208,12 @@ import Testing
             try old.append(contentsOf: genuine.entries.prefix(count))
             conversation.cluster.forge(bob.user, old)
             for reader in [bob, tablet] { try conversation.restart(reader) }
-            try conversation.settle()
+            try conversation.runUntilIdle()
             #expect(conversation.cluster.chains[bob.user] == genuine)
             for reader in [bob, tablet] { #expect(conversation.cluster.prekeys[reader] != nil) }
         }
         try conversation.write("hello", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         conversation.checkEverythingWasRead()
     }
 
@@ -221,7 +221,7 @@ import Testing
         var conversation = Conversation(seed: 1)
         let (alice, bob) = (try conversation.register("alice", 1), try conversation.register("bob", 11))
         try conversation.write("before", from: alice, to: bob.user)
-        try conversation.settle()
+        try conversation.runUntilIdle()
         var random = GeneratedRandomness(SeededRandom(seed: 9))
         var session = try #require(conversation.clients[alice]).session
         let now = conversation.now
@@ -229,7 +229,7 @@ import Testing
         #expect(session.agree(to: bob.user, now: now, random: &random).contains(.fetchKeys(bob.user, from: 1)))
         let old = try #require(conversation.cluster.keys(of: bob.user, from: 1))
         #expect(!session.stale(composed.id, other: 2).contains(.fetchKeys(bob.user, from: 1)))
-        #expect(session.take(old, now: now, random: &random) == [.fetchKeys(bob.user, from: 1)])
+        #expect(session.apply(old, now: now, random: &random) == [.fetchKeys(bob.user, from: 1)])
     }
 
     @Test func `the server cannot give a new device a false account`() throws {
@@ -247,7 +247,7 @@ import Testing
             let keys = KeysAnswer(
                 user: own.user, identity: chain.heads[1], length: 2, from: 0, entries: chain.entries, prekeys: [:])
             // The second answer is for the question that came with the tag.
-            let actions = session.take(keys, now: 0, random: &random) + session.take(keys, now: 0, random: &random)
+            let actions = session.apply(keys, now: 0, random: &random) + session.apply(keys, now: 0, random: &random)
             #expect(session.isListed == isLinked)
             #expect(actions.contains(.notice(.linkForged)) == !isLinked)
         }
@@ -264,7 +264,7 @@ import Testing
                 try session.add(evil.party, tag: guessed.request(from: evil.party), code: real)
             }
         }
-        try conversation.settle()
+        try conversation.runUntilIdle()
         #expect(conversation.cluster.devices(of: alice.user) == [1])
     }
 }

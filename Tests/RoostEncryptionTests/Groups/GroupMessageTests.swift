@@ -50,7 +50,7 @@ import Testing
             guard case .groupKeys(let read) = try world.read(sent, by: reader).content else {
                 throw Refused(.format, "no keys")
             }
-            world.stores[reader]?.take(read, from: writer.user, writer.device)
+            world.stores[reader]?.apply(read, from: writer.user, writer.device)
         }
         store = try #require(world.stores[writer])
         let sealed = try store.seal(try Content.text(text).json(), toGroup: group, random: &world.random)
@@ -85,7 +85,7 @@ import Testing
         // Carol tells bob that alice's key is her own.
         let key = try #require(world.stores[world.alice]?[group]?.ownKey?.key)
         let stolen = GroupKeys(keys: [.init(group: group, user: carol.user, device: carol.device, senderKey: key)])
-        world.stores[world.bob]?.take(stolen, from: carol.user, carol.device)
+        world.stores[world.bob]?.apply(stolen, from: carol.user, carol.device)
         let moved = World.Sent(route: Route(from: carol.user, device: carol.device, to: group), body: sent.body)
         #expect(code { _ = try read(moved, by: world.bob) } != nil)
         #expect(try read(sent, by: world.bob).content == .text("from alice"))
@@ -155,7 +155,7 @@ import Testing
             guard case .groupKeys(let read) = try world.read(sent, by: tablet).content else {
                 throw Refused(.format, "no keys")
             }
-            world.stores[tablet]?.take(read, from: world.bob.user, world.bob.device)
+            world.stores[tablet]?.apply(read, from: world.bob.user, world.bob.device)
         }
         #expect(world.stores[tablet]?[group]?.members.isAgreed == true)
         let second = try speak("after", as: world.alice)

@@ -49,7 +49,7 @@ import Testing
         for length in numbers {
             for from in numbers {
                 _ = session.connected(now: 0, random: &random)
-                _ = session.take(try answer(length, from), now: 0, random: &random)
+                _ = session.apply(try answer(length, from), now: 0, random: &random)
                 #expect(session.keys.ownChain.entries.isEmpty)
             }
         }

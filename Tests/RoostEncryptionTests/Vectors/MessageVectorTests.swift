@@ -109,7 +109,7 @@ import Testing
             chain: vector.senderKey.chain.secret, signing: vector.senderKey.secret.secret, madeAt: 0)
         let key = SenderKey(chain: vector.senderKey.chain.secret, next: 0, publicKey: vector.senderKey.public.bytes)
         #expect(writer[group]?.ownKey?.key == key)
-        reader.take(
+        reader.apply(
             GroupKeys(keys: [GroupKeys.Key(group: group, user: alice, device: 1, senderKey: key)]), from: alice, 1)
         let route = Route(from: alice, device: 1, to: group)
         for message in vector.messages {

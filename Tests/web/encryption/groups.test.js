@@ -2,7 +2,7 @@
 
 import { writeContent } from "../../../Sources/Web/encryption/content.js";
 import { openGroupMessage, readGroupBody, sealGroupMessage } from "../../../Sources/Web/encryption/group-message.js";
-import { changeMembers, enterGroup, signMembers, withVouched } from "../../../Sources/Web/encryption/members.js";
+import { changeMembers, enterGroup, signMembers, withConfirmed } from "../../../Sources/Web/encryption/members.js";
 import { signingKey } from "../../../Sources/Web/encryption/primitives.js";
 import { systemRandomness as random } from "../../../Sources/Web/encryption/randomness.js";
 import { believable, prepareSenderKey, senderKeyLifetimeMs } from "../../../Sources/Web/encryption/sender-key.js";
@@ -160,8 +160,8 @@ test("nothing is said before a trusted member has confirmed the list", async () 
     same([confirmed.agreement, confirmed.members.agreed], ["same", true]);
 
     const hash = /** @type {Uint8Array} */ (honest.hashes.get(1));
-    holds(withVouched(honest, [{ group, version: 1, hash }]).agreed, "another own device vouches for it");
-    holds(!withVouched(unsigned, [{ group, version: 1, hash }]).agreed, "that was another list");
+    holds(withConfirmed(honest, [{ group, version: 1, hash }]).agreed, "another own device confirms it");
+    holds(!withConfirmed(unsigned, [{ group, version: 1, hash }]).agreed, "that was another list");
 });
 
 test("a device speaks only for itself, but own devices pass on all keys", () => {
