@@ -6,7 +6,7 @@ struct ComparisonCommand: AsyncParsableCommand {
         commandName: "comparison", abstract: "Combine the reports of ./bench/compare into one table.",
         discussion: """
             The directory contains ROUND.SUBJECT.full.json, ROUND.SUBJECT.paced.json and, if idle sockets were \
-            measured, ROUND.SUBJECT.idle.json. If a round of a subject is incomplete, it is left out.
+            measured, ROUND.SUBJECT.idle.json. If a round of a server is incomplete, it is left out.
             """,
         shouldDisplay: false)
 
@@ -24,10 +24,10 @@ struct ComparisonCommand: AsyncParsableCommand {
         let count = names.compactMap { $0.split(separator: ".").first.flatMap { Int($0) } }.max() ?? 0
         var rounds: [ComparedServer: [ComparisonRound]] = [:]
         for round in 1...max(1, count) {
-            for subject in ComparedServer.allCases {
-                let prefix = "\(round).\(subject.rawValue)"
+            for server in ComparedServer.allCases {
+                let prefix = "\(round).\(server.rawValue)"
                 guard names.isSuperset(of: ["\(prefix).full.json", "\(prefix).paced.json"]) else { continue }
-                rounds[subject, default: []].append(
+                rounds[server, default: []].append(
                     try self.round(prefix, hasIdle: names.contains("\(prefix).idle.json")))
             }
         }

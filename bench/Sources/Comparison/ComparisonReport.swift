@@ -4,7 +4,7 @@ import Foundation
 struct ComparisonReport: Report, Codable {
     /// The results of one server.
     struct Row: Codable {
-        var subject: ComparedServer
+        var server: ComparedServer
         /// Messages with a receipt in each second, with full windows.
         var messagesPerSecond: Spread
         /// The CPU time of all server processes in that time, for each message.
@@ -22,8 +22,8 @@ struct ComparisonReport: Report, Codable {
         var idleBytesPerSocket: Spread?
         var promise: String
 
-        init(_ subject: ComparedServer, _ rounds: [ComparisonRound]) {
-            self.subject = subject
+        init(_ server: ComparedServer, _ rounds: [ComparisonRound]) {
+            self.server = server
             messagesPerSecond = Spread(rounds.map(\.full.messagesPerSecond))
             cpuMicrosecondsPerMessage = Spread(rounds.compactMap(\.full.serverCPUMicrosecondsPerMessage))
             generatorCores = Spread(
@@ -34,7 +34,7 @@ struct ComparisonReport: Report, Codable {
             pacedP99Microseconds = Spread(rounds.map { Double($0.paced.delivered.p99Microseconds) })
             let idle = rounds.compactMap(\.idle).map { Double($0.residentBytesPerSocket) }
             idleBytesPerSocket = idle.isEmpty ? nil : Spread(idle)
-            promise = subject.promise
+            promise = server.promise
         }
     }
 
@@ -73,11 +73,11 @@ struct ComparisonReport: Report, Codable {
         window = first.full.window
         bodyBytes = first.full.bodyBytes
         idleSockets = rounds.values.joined().compactMap(\.idle?.sockets).max() ?? 0
-        rows = ComparedServer.allCases.compactMap { subject in rounds[subject].map { Row(subject, $0) } }
+        rows = ComparedServer.allCases.compactMap { server in rounds[server].map { Row(server, $0) } }
     }
 
-    func row(_ subject: ComparedServer) -> Row? {
-        rows.first { $0.subject == subject }
+    func row(_ server: ComparedServer) -> Row? {
+        rows.first { $0.server == server }
     }
 
     var text: String {
@@ -90,7 +90,7 @@ struct ComparisonReport: Report, Codable {
             "",
         ]
         lines += ComparisonTable(self).lines
-        let limited = rows.filter { $0.generatorCores.median > 0.95 }.map(\.subject.name)
+        let limited = rows.filter { $0.generatorCores.median > 0.95 }.map(\.server.name)
         if !limited.isEmpty {
             lines += [
                 "",

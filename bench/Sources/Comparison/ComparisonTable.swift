@@ -10,7 +10,7 @@ struct ComparisonTable {
         ]
         let rows = report.rows.map { row -> [String] in
             [
-                row.subject.name,
+                row.server.name,
                 ComparisonTable.cell(row.messagesPerSecond, base?.messagesPerSecond, digits: 0),
                 ComparisonTable.cell(row.cpuMicrosecondsPerMessage, base?.cpuMicrosecondsPerMessage, digits: 1),
                 decimal(row.pacedMessagesPerSecond.median, 0) + "/s",

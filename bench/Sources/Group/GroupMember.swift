@@ -40,7 +40,7 @@ final class GroupMember: SessionClientOwner {
 
     func perform(_ action: ClientSession.Action) {
         switch action {
-        case .show(let message): take(message)
+        case .show(let message): handle(message)
         case .tick(let id, .sent): sent(id)
         case .refused(_, let code, _): load.errors["\(code)", default: 0] += 1
         case .note(let error): load.errors["\(error.code)", default: 0] += 1
@@ -70,7 +70,7 @@ final class GroupMember: SessionClientOwner {
         load.sentLatency.record((load.now.nanoseconds - began) / 1000)
     }
 
-    private func take(_ message: ClientSession.ReceivedMessage) {
+    private func handle(_ message: ClientSession.ReceivedMessage) {
         let (header, body) = message.content.parts
         guard message.from == load.group else { return load.foreign += 1 }
         if let last = lastNumber[message.key], message.number != last + 1 { load.gaps += 1 }

@@ -31,7 +31,7 @@ struct LoadCounters: Sendable {
     /// Refusals by code.
     var errors: [ErrorCode: Int] = [:]
     /// The reasons why connections ended.
-    var endings: [String: Int] = [:]
+    var closeReasons: [String: Int] = [:]
 
     mutating func add(_ other: LoadCounters) {
         written += other.written
@@ -48,6 +48,6 @@ struct LoadCounters: Sendable {
         unanswered += other.unanswered
         overdue += other.overdue
         errors.merge(other.errors, uniquingKeysWith: +)
-        endings.merge(other.endings, uniquingKeysWith: +)
+        closeReasons.merge(other.closeReasons, uniquingKeysWith: +)
     }
 }

@@ -56,6 +56,6 @@ final class LoadReceiver {
         link = nil
         guard !shard.isStopping else { return }
         shard.counters.disconnects += 1
-        shard.counters.endings["receiver: \(why)", default: 0] += 1
+        shard.counters.closeReasons["receiver: \(why)", default: 0] += 1
     }
 }

@@ -92,7 +92,7 @@ struct LoadRun: Sendable {
             if ready == plans.count * 2 { break }
             let counters = try await load.counters()
             if counters.disconnects > 0 {
-                throw BenchFailure("a connection ended before the run: \(counters.endings)")
+                throw BenchFailure("a connection ended before the run: \(counters.closeReasons)")
             }
             guard ContinuousClock.now < deadline else {
                 throw BenchFailure(
@@ -120,7 +120,7 @@ struct LoadRun: Sendable {
                     + "\(now.errors.values.reduce(0, +)) errors, \(faults) faults, \(now.disconnects) disconnects")
             if now.disconnects == plans.count * 2 {
                 progress.end()
-                throw BenchFailure("every connection was lost: \(now.endings)")
+                throw BenchFailure("every connection was lost: \(now.closeReasons)")
             }
             last = now
             lastAt = at

@@ -101,7 +101,7 @@ final class LoadSender {
         link = nil
         guard !shard.isStopping else { return }
         shard.counters.disconnects += 1
-        shard.counters.endings["sender: \(why)", default: 0] += 1
+        shard.counters.closeReasons["sender: \(why)", default: 0] += 1
     }
 
     // MARK: Sending

@@ -99,7 +99,7 @@ final class SimulatedUser: SessionClientOwner {
 
     func perform(_ action: ClientSession.Action) {
         switch action {
-        case .show(let message): take(message)
+        case .show(let message): handle(message)
         case .tick(let id, let tick): ticked(id, tick)
         case .typing: workload.counts.typingSeen += 1
         case .presence: workload.counts.presenceSeen += 1
@@ -154,27 +154,27 @@ final class SimulatedUser: SessionClientOwner {
         composedAt[id] = tick == .read || !composed.isToPerson ? nil : composed
     }
 
-    private func take(_ message: ClientSession.ReceivedMessage) {
+    private func handle(_ message: ClientSession.ReceivedMessage) {
         let (header, body) = message.content.parts
         guard workload.plan.knows(message.from) else { return workload.counts.fromStrangers += 1 }
         guard header.kind == .plain else { return }
-        guard let told = MixedMessage(body, padding: workload.padding) else { return workload.counts.damaged += 1 }
-        guard told.run == workload.plan.run else { return workload.counts.stale += 1 }
-        let source = Source(author: told.author, conversation: told.conversation)
+        guard let parsed = MixedMessage(body, padding: workload.padding) else { return workload.counts.damaged += 1 }
+        guard parsed.run == workload.plan.run else { return workload.counts.stale += 1 }
+        let source = Source(author: parsed.author, conversation: parsed.conversation)
         let upTo = receivedUpTo[source, default: 0]
-        guard told.number > upTo else { return workload.counts.duplicates += 1 }
-        if told.number != upTo + 1 { workload.counts.misordered += 1 }
-        receivedUpTo[source] = told.number
+        guard parsed.number > upTo else { return workload.counts.duplicates += 1 }
+        if parsed.number != upTo + 1 { workload.counts.misordered += 1 }
+        receivedUpTo[source] = parsed.number
         workload.counts.received += 1
         // The latency of a message to an offline person would only measure the absence.
-        if told.nanoseconds >= onlineSince.nanoseconds {
-            let microseconds = (client.now.nanoseconds - min(told.nanoseconds, client.now.nanoseconds)) / 1000
-            switch told.conversation {
+        if parsed.nanoseconds >= onlineSince.nanoseconds {
+            let microseconds = (client.now.nanoseconds - min(parsed.nanoseconds, client.now.nanoseconds)) / 1000
+            switch parsed.conversation {
             case .person: workload.shownLatency.record(microseconds)
             case .group: workload.shownInGroupsLatency.record(microseconds)
             }
         }
-        guard told.author != index, workload.random.below(10) < SimulatedUser.readOfTen else { return }
+        guard parsed.author != index, workload.random.below(10) < SimulatedUser.readOfTen else { return }
         unread[message.key] = (message.from, message.number)
         if readAt == .distantFuture { readAt = client.now + .milliseconds(UInt64(200 + workload.random.below(1800))) }
     }

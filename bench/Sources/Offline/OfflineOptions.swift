@@ -25,7 +25,7 @@ struct OfflineOptions: ParsableArguments {
     var loops = 1
 
     @Option(help: "Seconds to watch the size of the data after the queues are empty.")
-    var settle = 60
+    var cleaningSeconds = 60
 
     @Flag(help: "Kill and restart each node, one after the other, while the queues are full; needs ./cluster/up.")
     var restart = false
@@ -47,8 +47,8 @@ struct OfflineOptions: ParsableArguments {
         guard window >= 1, window <= Limits.unsentMessagesMax else {
             throw ValidationError("--window must be 1 to \(Limits.unsentMessagesMax)")
         }
-        guard loops >= 1, loops <= 64, settle >= 0 else {
-            throw ValidationError("--loops must be 1 to 64, and --settle at least 0")
+        guard loops >= 1, loops <= 64, cleaningSeconds >= 0 else {
+            throw ValidationError("--loops must be 1 to 64, and --cleaning-seconds at least 0")
         }
     }
 }

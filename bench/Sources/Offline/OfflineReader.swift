@@ -44,7 +44,7 @@ final class OfflineReader: ClientSocketDelegate {
 
     func received(_ frame: ServerFrame, on socket: ClientSocket) {
         switch frame {
-        case .message(let message): take(message)
+        case .message(let message): handle(message)
         case .error(let error): shard.counts.refusals["\(error.code)", default: 0] += 1
         case .drained: shard.counts.drained += 1
         case .welcome: shard.counts.welcomed += 1
@@ -63,10 +63,10 @@ final class OfflineReader: ClientSocketDelegate {
         self.socket = nil
         guard !isClosing else { return }
         shard.counts.disconnects += 1
-        shard.counts.endings["reader: \(end)", default: 0] += 1
+        shard.counts.closeReasons["reader: \(end)", default: 0] += 1
     }
 
-    private func take(_ message: ServerFrame.Message) {
+    private func handle(_ message: ServerFrame.Message) {
         due[message.key] = message.number
         guard var stream = streams[message.key] else {
             shard.counts.stale += 1

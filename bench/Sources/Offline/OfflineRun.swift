@@ -133,9 +133,9 @@ struct OfflineRun: Sendable {
         report.usersDrained = try await latency(load, \.drainLatency)
         // The readers are done, and a node would close their silent connections.
         try await load.each { $0.closeReaders() }
-        let settled = try await waitForCleaning(servers, since: after, progress, into: &report)
+        let cleaned = try await waitForCleaning(servers, since: after, progress, into: &report)
         progress.end()
-        report.cleaning = PhaseUse(messages: total, from: after, to: settled)
+        report.cleaning = PhaseUse(messages: total, from: after, to: cleaned)
         report.counts = try await load.collect(\.counts).reduce(into: OfflineCounts()) { $0.add($1) }
     }
 
@@ -146,7 +146,9 @@ struct OfflineRun: Sendable {
     ) async throws -> ClusterSample {
         var sample = drained
         var second = 0
-        while second <= options.settle || sample.metrics.pendingMessages > 0 && second <= OfflineRun.dropSecondsMax {
+        while second <= options.cleaningSeconds
+            || sample.metrics.pendingMessages > 0 && second <= OfflineRun.dropSecondsMax
+        {
             sample = try await ClusterSample.take(of: servers, nodes: nodes)
             let seconds = drained.at.duration(to: sample.at).seconds
             if sample.metrics.pendingMessages == 0, report.droppedSeconds == nil { report.droppedSeconds = seconds }
@@ -155,7 +157,7 @@ struct OfflineRun: Sendable {
                     seconds: seconds, logBytes: sample.metrics.logBytes, segmentBytes: sample.segmentBytes,
                     pendingCopies: sample.metrics.pendingMessages))
             progress.show(
-                "after the drain \(second)/\(options.settle) s: log \(sample.metrics.logBytes / 1_048_576) MiB, "
+                "after the drain \(second)/\(options.cleaningSeconds) s: log \(sample.metrics.logBytes / 1_048_576) MiB, "
                     + "\(sample.metrics.pendingMessages) copies pending")
             second += 1
             try await Task.sleep(until: drained.at.advanced(by: .seconds(second)), clock: .continuous)
@@ -165,7 +167,7 @@ struct OfflineRun: Sendable {
 
     private func checkConnections(_ load: LoopSet<OfflineShard>) async throws {
         let counts = try await load.collect(\.counts).reduce(into: OfflineCounts()) { $0.add($1) }
-        guard counts.disconnects == 0 else { throw BenchFailure("connections were lost: \(counts.endings)") }
+        guard counts.disconnects == 0 else { throw BenchFailure("connections were lost: \(counts.closeReasons)") }
     }
 
     private func latency(

@@ -48,7 +48,7 @@ struct OfflineCounts: Codable, Sendable {
     var corrupted = 0
     var disconnects = 0
     var refusals: [String: Int] = [:]
-    var endings: [String: Int] = [:]
+    var closeReasons: [String: Int] = [:]
 
     mutating func add(_ other: OfflineCounts) {
         sent += other.sent
@@ -62,6 +62,6 @@ struct OfflineCounts: Codable, Sendable {
         corrupted += other.corrupted
         disconnects += other.disconnects
         refusals.merge(other.refusals, uniquingKeysWith: +)
-        endings.merge(other.endings, uniquingKeysWith: +)
+        closeReasons.merge(other.closeReasons, uniquingKeysWith: +)
     }
 }

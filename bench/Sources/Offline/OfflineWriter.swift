@@ -77,7 +77,7 @@ final class OfflineWriter: ClientSocketDelegate {
         self.socket = nil
         guard !isClosing else { return }
         shard.counts.disconnects += 1
-        shard.counts.endings["writer: \(end)", default: 0] += 1
+        shard.counts.closeReasons["writer: \(end)", default: 0] += 1
     }
 
     private func sent(_ stream: UInt64, upTo: StreamNumber) {

@@ -58,7 +58,7 @@ struct PeerIdleCommand: AsyncParsableCommand {
             while try await held.readyCount() < batch.endIndex {
                 let counters = try await held.counters()
                 guard counters.disconnects == 0, ContinuousClock.now < deadline else {
-                    throw BenchFailure("some sockets could not log in: \(counters.endings)")
+                    throw BenchFailure("some sockets could not log in: \(counters.closeReasons)")
                 }
                 try await Task.sleep(for: .milliseconds(2))
             }

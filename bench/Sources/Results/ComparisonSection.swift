@@ -15,7 +15,7 @@ struct ComparisonSection {
         for row in report.rows {
             let ratio = base.map { row.messagesPerSecond.median / max(1, $0.messagesPerSecond.median) }
             let cells = [
-                row.subject.name, cell(row.messagesPerSecond, digits: 0), ratio.map { decimal($0, 2) } ?? "–",
+                row.server.name, cell(row.messagesPerSecond, digits: 0), ratio.map { decimal($0, 2) } ?? "–",
                 cell(row.cpuMicrosecondsPerMessage, digits: 1),
                 cell(row.pacedP50Microseconds, digits: 1, unit: 1000) + ", "
                     + cell(row.pacedP99Microseconds, digits: 0, unit: 1000) + " ms",
@@ -35,7 +35,7 @@ struct ComparisonSection {
 
     var charts: [any Chart] {
         func bars(_ value: (ComparisonReport.Row) -> Double) -> [(name: String, value: Double)] {
-            report.rows.map { ($0.subject.name, value($0)) }
+            report.rows.map { ($0.server.name, value($0)) }
         }
         return [
             BarChart(

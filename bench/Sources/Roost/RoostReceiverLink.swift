@@ -25,7 +25,7 @@ final class RoostReceiverLink: ReceiverLink, ClientSocketDelegate {
     func received(_ frame: ServerFrame, on socket: ClientSocket) {
         switch frame {
         case .drained: receiver.becameReady()
-        case .message(let message): take(message)
+        case .message(let message): handle(message)
         case .error(let error): receiver.refused(error.code)
         case .welcome, .accepted, .sent, .receipt, .state, .pong, .bye, .presence, .groupReceipt, .typing, .read,
             .request:
@@ -47,7 +47,7 @@ final class RoostReceiverLink: ReceiverLink, ClientSocketDelegate {
         receiver.ended("\(end)")
     }
 
-    private func take(_ message: ServerFrame.Message) {
+    private func handle(_ message: ServerFrame.Message) {
         guard message.key == key else {
             receiver.receivedStale()
             staleAcks[message.key] = message.number

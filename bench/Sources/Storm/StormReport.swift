@@ -32,7 +32,7 @@ struct StormReport: KeptReport {
     }
 
     /// Combines the measurements of all processes.
-    mutating func take(_ allCounts: [StormMessage], busiestServerThread: Double) {
+    mutating func record(_ allCounts: [StormMessage], busiestServerThread: Double) {
         let outcomes = allCounts.compactMap(\.outcome)
         let first = outcomes.map(\.firstEndedNanoseconds).min() ?? 0
         let last = outcomes.map(\.lastDrainedNanoseconds).max() ?? first

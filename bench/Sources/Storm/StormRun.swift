@@ -70,7 +70,7 @@ struct StormRun: Sendable {
         let after = servers.map { $0.sampleIfRunning() }
         report.servers = zip(servers, zip(before, after)).map { ServerUse($0, from: $1.0, to: $1.1) }
         let busiest = serverGauges.map(\.busiest).max() ?? 0
-        report.take(try await allCounts(workers), busiestServerThread: busiest)
+        report.record(try await allCounts(workers), busiestServerThread: busiest)
         report.timeline = await recorder.end()
         report.facts.finish()
         progress.end()

@@ -95,7 +95,7 @@ final class OpenLoopSender: ClientSocketDelegate {
         self.socket = nil
         guard !shard.load.isStopping else { return }
         shard.load.counters.disconnects += 1
-        shard.load.counters.endings["sender: \(end)", default: 0] += 1
+        shard.load.counters.closeReasons["sender: \(end)", default: 0] += 1
     }
 
     private func sent(upTo: StreamNumber) {

@@ -8,7 +8,7 @@ struct SweepReport: KeptReport {
         var misordered = 0
         var corrupted = 0
         var disconnects = 0
-        var endings: [String: Int] = [:]
+        var closeReasons: [String: Int] = [:]
 
         init() {}
 
@@ -19,7 +19,7 @@ struct SweepReport: KeptReport {
             misordered = counters.misordered
             corrupted = counters.corrupted
             disconnects = counters.disconnects
-            endings = counters.endings
+            closeReasons = counters.closeReasons
         }
     }
 
@@ -75,7 +75,7 @@ struct SweepReport: KeptReport {
         lines.append(
             "faults     \(totals.lost) lost, \(totals.duplicates) duplicates, \(totals.misordered) out of order, "
                 + "\(totals.corrupted) damaged, \(totals.disconnects) disconnects")
-        for (end, count) in totals.endings.sorted(by: { $0.key < $1.key }) {
+        for (end, count) in totals.closeReasons.sorted(by: { $0.key < $1.key }) {
             lines.append("           \(count) × \(end)")
         }
         for step in steps {

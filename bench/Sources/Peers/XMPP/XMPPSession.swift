@@ -77,7 +77,7 @@ final class XMPPSession: PeerSocketDelegate {
         while let item = splitter.next(from: &input) {
             switch item {
             case .streamOpened: break
-            case .stanza(let stanza): try take(stanza)
+            case .stanza(let stanza): try handle(stanza)
             case .streamClosed: throw BenchFailure("the server closed the stream")
             }
         }
@@ -97,7 +97,7 @@ final class XMPPSession: PeerSocketDelegate {
                 + "xmlns:stream='http://etherx.jabber.org/streams'>")
     }
 
-    private func take(_ stanza: XMPPStanza) throws {
+    private func handle(_ stanza: XMPPStanza) throws {
         guard !stanza.isElement("stream:error") else { throw unexpected(stanza) }
         switch step {
         case .greeting:
