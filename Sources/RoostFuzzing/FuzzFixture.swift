@@ -26,17 +26,17 @@ public struct FuzzFixture: Sendable {
 
     /// Runs a simulation and captures moments of every kind.
     public init(seed: UInt64 = 1) {
-        let book = Book()
+        let recorder = Recorder()
         var simulation = Simulation(seed: seed, options: SimulationOptions(FuzzFixture.options))
-        simulation.observer = { book.fixture.record($0) }
+        simulation.observer = { recorder.fixture.record($0) }
         _ = simulation.run()
-        self = book.fixture
+        self = recorder.fixture
     }
 
     private init(empty _: Void) {}
 
     /// Collects moments while the simulation runs.
-    private final class Book {
+    private final class Recorder {
         var fixture = FuzzFixture(empty: ())
     }
 

@@ -379,11 +379,11 @@ public struct ShardMachine: Sendable {
             fanOutRefused(token, epoch: epoch, now: now)
         case .facts(let facts):
             gateway.answered(token, by: peer, facts, now: now, into: &actions)
-            gateway.factsTold(token, by: peer, facts, now: now, into: &actions)
+            gateway.factsAnswered(token, by: peer, facts, now: now, into: &actions)
         case .readers(let readers):
-            gateway.readersTold(token, by: peer, readers, now: now, into: &actions)
-        case .unread(let told):
-            gateway.unreadAnswered(token, by: peer, told, now: now, into: &actions)
+            gateway.readersAnswered(token, by: peer, readers, now: now, into: &actions)
+        case .unread(let reported):
+            gateway.unreadAnswered(token, by: peer, reported, now: now, into: &actions)
         case .requests(let requests):
             gateway.requestsAnswered(token, by: peer, requests, now: now, into: &actions)
         case .requested(let slot, let sender, let group):
@@ -435,8 +435,8 @@ public struct ShardMachine: Sendable {
             if !isEqual { repair(slot, from: peer, now: now) }
         case .confirmed:
             confirmed(token, by: peer, into: &actions)
-        case .collected(let told):
-            collected(told, token: token, by: peer, now: now, into: &actions)
+        case .collected(let reported):
+            collected(reported, token: token, by: peer, now: now, into: &actions)
         case .behind:
             collectRefused(token, now: now, into: &actions)
         case .finished:

@@ -32,7 +32,7 @@ public final class S3Client: Sendable {
     private static let pauses = [100...300, 500...1500]
     private static let timeout = Duration.seconds(10)
     /// A reader waits, so a request is not repeated after this many seconds.
-    private static let patienceSeconds: UInt64 = 5
+    private static let retryWindowSeconds: UInt64 = 5
     /// The slowest rate at which an object may be written.
     private static let bytesPerSecondMin = 1 << 20
 
@@ -94,7 +94,7 @@ public final class S3Client: Sendable {
         content: S3Content? = nil, accepting status: Int = 200
     ) async throws(S3Failure) -> S3Answer {
         var pauses = S3Client.pauses[...]
-        let end = surroundings.seconds() + S3Client.patienceSeconds
+        let end = surroundings.seconds() + S3Client.retryWindowSeconds
         while true {
             do throws(S3Failure) {
                 // Each attempt has its own signature, because the old one may be too old.

@@ -65,12 +65,12 @@ extension ClusterProcessTests {
 
                 // Now the owner that was away has to answer in place of one that was not.
                 try await cluster[2].kill()
-                let said = await alice.ticks.count / 2
-                try await bob.hear(said)
+                let written = await alice.ticks.count / 2
+                try await bob.hear(written)
                 try await carol.connect(to: cluster[3])
                 try await carol.drained()
-                try #require(await bob.received == (1...said).map(String.init))
-                try #require(await carol.received == (1...said).map(String.init))
+                try #require(await bob.received == (1...written).map(String.init))
+                try #require(await carol.received == (1...written).map(String.init))
             }
         }
 

@@ -30,8 +30,8 @@ extension ClusterProcessTests {
                 try await wait(for: "alice and bob to exchange messages") { await alice.ticks.count > 20 }
                 talk.cancel()
                 try await alice.all(.delivered)
-                let said = await alice.ticks.count
-                try #require(await bob.received(from: alice) == (1...said).map(String.init))
+                let written = await alice.ticks.count
+                try #require(await bob.received(from: alice) == (1...written).map(String.init))
                 try #require(await alice.errors.isEmpty)
                 try #require(await alice.ends.isEmpty, "their connections must stay open")
                 try #require(await bob.ends.isEmpty)

@@ -54,8 +54,8 @@ extension ClusterProcessTests {
                     "roost demo --nodes http://n1:7400,http://n2:7400,http://n3:7400", on: 2, of: network, directory,
                     output: "demo.txt")
                 let code = try await talk.exitCode(seconds: 30)
-                let told = try await talk.printed()
-                try #require(code == 0, "\(told)")
+                let reported = try await talk.printed()
+                try #require(code == 0, "\(reported)")
             } catch {
                 for node in nodes { print(try await node.printed()) }
                 try await end(nodes, network, directory)

@@ -131,8 +131,8 @@ extension ClusterProcessTests {
                 try await Task.sleep(for: .milliseconds(500))
                 let grown = try logBytes(cluster[1]) - before
                 #expect(grown < 16 << 10, "\(grown) bytes of log for refused requests")
-                let told = await watching.frames.filter { if case .receipt = $0 { true } else { false } }
-                #expect(told.isEmpty, "\(told.prefix(2))")
+                let reported = await watching.frames.filter { if case .receipt = $0 { true } else { false } }
+                #expect(reported.isEmpty, "\(reported.prefix(2))")
                 await client.abort()
                 await watching.abort()
             }

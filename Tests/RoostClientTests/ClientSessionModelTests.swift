@@ -12,7 +12,7 @@ import Testing
         var world = World(seed: seed)
         for _ in 0..<400 { world.step() }
         world.heal()
-        #expect(world.shown == world.said, "seed \(seed)")
+        #expect(world.shown == world.composed, "seed \(seed)")
         #expect(world.alice.session.unsentCount == 0, "seed \(seed)")
         #expect(world.violations.isEmpty, "seed \(seed): \(world.violations)")
     }
@@ -23,7 +23,7 @@ private struct World {
     var random: SeededRandom
     var alice: Peer
     var bob: Peer
-    var said: [String] = []
+    var composed: [String] = []
     var shown: [String] = []
     var violations: [String] = []
     // The node's memory: the bodies by stream, and how far bob's device has acknowledged each.
@@ -42,8 +42,8 @@ private struct World {
     mutating func step() {
         switch random.below(12) {
         case 0...3:
-            let text = "message \(said.count)"
-            said.append(text)
+            let text = "message \(composed.count)"
+            composed.append(text)
             alice.run { _ = $0.compose(to: name("bob"), body: Array(text.utf8), now: $1, into: &$2) }
         case 4: connectAlice()
         case 5:
@@ -77,7 +77,7 @@ private struct World {
     private mutating func exchange(refusing: Bool) {
         for frame in alice.takeWritten() {
             guard case .send(let send) = frame else { continue }
-            if let answer = take(send, refusing: refusing), random.below(4) > 0 || !refusing {
+            if let answer = handle(send, refusing: refusing), random.below(4) > 0 || !refusing {
                 alice.run { $0.received(answer, now: $1, into: &$2) }
             }
         }
@@ -96,7 +96,7 @@ private struct World {
         shown += bob.takeShown()
     }
 
-    private mutating func take(_ send: ClientFrame.Send, refusing: Bool) -> ServerFrame? {
+    private mutating func handle(_ send: ClientFrame.Send, refusing: Bool) -> ServerFrame? {
         let place = held.firstIndex { $0.stream == send.stream } ?? held.endIndex
         if place == held.endIndex { held.append((send.stream, [])) }
         let count = UInt64(held[place].bodies.count)

@@ -81,11 +81,11 @@ import Testing
 
     @Test
     func `reads are sent after the backlog, and repeated after a reconnect until a ping has followed them`() {
-        let said = ClientSession.Action.write(.read(from: "bob", key, upTo: 1))
+        let written = ClientSession.Action.write(.read(from: "bob", key, upTo: 1))
         var client = Client.online()
         _ = client.receive(.message(message(1, "x")))
         #expect(client.read(5) == [.save], "the node may not know yet what is stored here")
-        #expect(client.receive(.drained) == [said, .drained])
+        #expect(client.receive(.drained) == [written, .drained])
         #expect(client.read(1).isEmpty)
         _ = client.receive(.message(message(2, "y")))
         #expect(client.read(2) == [.save, .write(.read(from: "bob", key, upTo: 2))])
@@ -287,8 +287,8 @@ import Testing
         _ = client.connect()
         var greeting = welcome
         greeting.nodes = ["n2.example:7400", "no address", "[::1]:7400"]
-        let told = [NodeAddress(host: "n2.example", port: 7400), NodeAddress(host: "::1", port: 7400)]
-        #expect(client.receive(.welcome(greeting)).contains(.nodes(told)))
+        let reported = [NodeAddress(host: "n2.example", port: 7400), NodeAddress(host: "::1", port: 7400)]
+        #expect(client.receive(.welcome(greeting)).contains(.nodes(reported)))
     }
 
     @Test func `the client waits as long as bye asks`() {

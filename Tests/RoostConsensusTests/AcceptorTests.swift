@@ -25,8 +25,8 @@ import Testing
         #expect(answer == .accepted)
         #expect(accepted == RegisterState(promised: Self.ballot(3), accepted: Self.ballot(3), value: [7]))
 
-        let (again, told) = accepted.preparing(Self.ballot(5))
-        #expect(told == .promised(accepted: Self.ballot(3), value: [7]))
+        let (again, reported) = accepted.preparing(Self.ballot(5))
+        #expect(reported == .promised(accepted: Self.ballot(3), value: [7]))
         #expect(again == RegisterState(promised: Self.ballot(5), accepted: Self.ballot(3), value: [7]))
     }
 

@@ -37,7 +37,7 @@ struct RegisterSimulation {
         case promised(Int, NodeID, Ballot, accepted: Ballot, value: [UInt8])
         case accepted(Int, NodeID, Ballot)
         case conflict(Int, Ballot, promised: Ballot)
-        case told(Int, NodeID, accepted: Ballot, value: [UInt8])
+        case reported(Int, NodeID, accepted: Ballot, value: [UInt8])
     }
 
     private struct Acceptor {
@@ -167,12 +167,12 @@ struct RegisterSimulation {
         carryOut(actions, index)
     }
 
-    private mutating func finishRead(_ index: Int, _ outcome: RegisterReader.Outcome?, isPatient: Bool) {
+    private mutating func finishRead(_ index: Int, _ outcome: RegisterReader.Outcome?, mayWait: Bool) {
         guard operations[index].result == nil, operations[index].proposer == nil else { return }
         switch outcome {
         case .value(let value): end(index, .value(value))
         case .needsRound: propose(index, .keep)
-        case nil: if !isPatient { end(index, .unavailable) }
+        case nil: if !mayWait { end(index, .unavailable) }
         }
     }
 
@@ -188,9 +188,9 @@ struct RegisterSimulation {
             let instant = at(milliseconds: UInt64(now))
             step(index) { $0.timerFired(now: instant, into: &$1) }
         case .timeout(let index):
-            finishRead(index, operations[index].reader?.gaveUpWaiting(), isPatient: false)
+            finishRead(index, operations[index].reader?.gaveUpWaiting(), mayWait: false)
         case .reply(let reply):
-            take(reply)
+            process(reply)
         case .crash(let node):
             crash(node)
         case .restart(let node):
@@ -212,7 +212,7 @@ struct RegisterSimulation {
             }
         case .read(let index, let node):
             guard let state = live(node)?.synced else { return }
-            send(.reply(.told(index, node, accepted: state.accepted, value: state.value)))
+            send(.reply(.reported(index, node, accepted: state.accepted, value: state.value)))
         case .synced(let node, let incarnation, let state, let reply):
             guard live(node)?.incarnation == incarnation else { return }
             with(node) { $0.synced = state }
@@ -220,7 +220,7 @@ struct RegisterSimulation {
         }
     }
 
-    private mutating func take(_ reply: Reply) {
+    private mutating func process(_ reply: Reply) {
         switch reply {
         case .promised(let index, let node, let ballot, let accepted, let value):
             step(index) { $0.promised(by: node, ballot: ballot, accepted: accepted, value: value, into: &$1) }
@@ -229,9 +229,9 @@ struct RegisterSimulation {
         case .conflict(let index, let ballot, let promised):
             let instant = at(milliseconds: UInt64(now))
             step(index) { $0.conflicted(with: promised, ballot: ballot, now: instant, into: &$1) }
-        case .told(let index, let node, let accepted, let value):
+        case .reported(let index, let node, let accepted, let value):
             let outcome = operations[index].reader?.answered(by: node, accepted: accepted, value: value)
-            finishRead(index, outcome, isPatient: true)
+            finishRead(index, outcome, mayWait: true)
         }
     }
 

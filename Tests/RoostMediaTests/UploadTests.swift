@@ -20,12 +20,12 @@ import Testing
 
     @Test func `an older request cannot continue once a newer one does`() throws {
         var upload = OwnedUpload(terms: terms(), nowMilliseconds: 1)
-        try upload.take(UploadClaim(number: 5, tieBreaker: 1), nowMilliseconds: 2)
-        try upload.take(UploadClaim(number: 5, tieBreaker: 2), nowMilliseconds: 3)
+        try upload.accept(UploadClaim(number: 5, tieBreaker: 1), nowMilliseconds: 2)
+        try upload.accept(UploadClaim(number: 5, tieBreaker: 2), nowMilliseconds: 3)
         #expect(throws: MediaRefusal.takenOver(by: 5)) {
-            try upload.take(UploadClaim(number: 5, tieBreaker: 1), nowMilliseconds: 4)
+            try upload.accept(UploadClaim(number: 5, tieBreaker: 1), nowMilliseconds: 4)
         }
-        try upload.take(UploadClaim(number: 6, tieBreaker: 0), nowMilliseconds: 5)
+        try upload.accept(UploadClaim(number: 6, tieBreaker: 0), nowMilliseconds: 5)
     }
 
     @Test func `repeated bytes are skipped, gaps and surplus bytes are refused`() throws {
@@ -79,7 +79,7 @@ import Testing
             }
             #expect(throws: MediaRefusal.ended) { try table.update(token(number)) { _ throws(MediaRefusal) in } }
         }
-        _ = table.expire(nowMilliseconds: UploadTable.lifeMilliseconds)
+        _ = table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds)
         #expect(throws: MediaRefusal.gone) { try table.update(token(1)) { _ throws(MediaRefusal) in } }
     }
 
@@ -98,7 +98,7 @@ import Testing
         table.finish(token(1))
         table.finish(token(3))
         #expect(throws: MediaRefusal.quotaUsedUp) { try table.begin(token(4), terms(20), nowMilliseconds: 0) }
-        let day = UploadTable.lifeMilliseconds
+        let day = UploadTable.lifetimeMilliseconds
         _ = try table.begin(token(4), terms(100, begun: day), nowMilliseconds: day)
     }
 
@@ -107,9 +107,9 @@ import Testing
         _ = try table.begin(token(1), terms(begun: 0), nowMilliseconds: 0)
         _ = try table.begin(token(2), terms(begun: 10), nowMilliseconds: 10)
         table.finish(token(2))
-        #expect(table.expire(nowMilliseconds: UploadTable.lifeMilliseconds - 1) == [])
-        #expect(table.expire(nowMilliseconds: UploadTable.lifeMilliseconds) == [token(1)])
-        #expect(table.expire(nowMilliseconds: UploadTable.lifeMilliseconds + 10) == [token(2)])
+        #expect(table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds - 1) == [])
+        #expect(table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds) == [token(1)])
+        #expect(table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds + 10) == [token(2)])
         #expect(throws: MediaRefusal.gone) { try table.update(token(1)) { _ throws(MediaRefusal) in } }
     }
 }

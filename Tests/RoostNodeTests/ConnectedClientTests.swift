@@ -20,10 +20,10 @@ import Testing
         for device in [1, 2, 1, 2] as [DeviceID] {
             let client = cluster.connect(alice, device)
             let first = Int(client.session % 3)
-            let told = cluster.heard(client).compactMap { frame -> [String]? in
+            let reported = cluster.received(client).compactMap { frame -> [String]? in
                 if case .welcome(let welcome) = frame { welcome.nodes } else { nil }
             }
-            #expect(told == [Array(addresses[first...] + addresses[..<first])])
+            #expect(reported == [Array(addresses[first...] + addresses[..<first])])
         }
     }
 
@@ -31,7 +31,7 @@ import Testing
         let (one, two) = (cluster.connect(alice, 1), cluster.connect(alice, 2, at: 1))
         cluster.send(1, to: "alice", from: one)
         for client in [one, two] {
-            let messages = cluster.heard(client).compactMap { frame -> ServerFrame.Message? in
+            let messages = cluster.received(client).compactMap { frame -> ServerFrame.Message? in
                 if case .message(let message) = frame { message } else { nil }
             }
             #expect(messages.map(\.key) == [StreamKey(device: 1, stream: 1)])

@@ -72,7 +72,7 @@ import Testing
     }
 
     /// The expired numbers that are reported to senders' owners.
-    private func told(_ actions: [ShardAction]) -> [[NumberRuns.Run]] {
+    private func reported(_ actions: [ShardAction]) -> [[NumberRuns.Run]] {
         actions.compactMap { action in
             guard case .send(_, .request(let request)) = action, case .receipt(let receipt, _) = request.kind,
                 receipt.user == alice, receipt.reader == bob, receipt.key == key
@@ -105,7 +105,7 @@ import Testing
         #expect(append.records == expected)
         let actions = written(append)
         #expect(actions.contains(.freed(segment: 2, bytes: 74)) && actions.contains(.freed(segment: 4, bytes: 74)))
-        #expect(told(actions) == [[try run(1, 1), try run(3, 3)]])
+        #expect(reported(actions) == [[try run(1, 1), try run(3, 3)]])
         #expect(shard.counts.pendingMessages == 3, "the numbers wait for the device")
         #expect(shard.counts.pendingBytes == 10 + 2 * MessageContent.expired.bytes.count)
         #expect(appends(look(at: 200)).isEmpty, "it expires only once")
@@ -115,12 +115,12 @@ import Testing
         let stored = ReplicaRecord.watermark(.init(user: bob, by: .device(2), key: key, sender: alice, upTo: 1))
         _ = try begin([try account([1, 2]), head(1, expiry: expiry), stored])
         let append = try #require(appends(look(at: 100)).first)
-        #expect(told(written(append)).isEmpty)
+        #expect(reported(written(append)).isEmpty)
     }
 
     @Test mutating func `after a restart, expired messages are known and reported again`() throws {
         let actions = try begin([try account([1]), head(1, expiry: expiry), head(1, expiry: .expired)])
-        #expect(told(actions) == [[try run(1, 1)]], "as soon as there is a ring to find the owners with")
+        #expect(reported(actions) == [[try run(1, 1)]], "as soon as there is a ring to find the owners with")
         #expect(actions.contains(.freed(segment: 2, bytes: 74)))
         #expect(appends(look(at: 100)).isEmpty)
     }

@@ -13,7 +13,7 @@ import Testing
         cluster = try ShardCluster(nodes: 3)
         alice = Address(try cluster.createUser("alice", devices: [1]))
         client = cluster.connect(try cluster.createUser("bob", devices: [9]), 9)
-        _ = cluster.heard(client)
+        _ = cluster.received(client)
     }
 
     /// The replies that name a slot.
@@ -32,7 +32,7 @@ import Testing
 
     @Test mutating func `a reply about a slot of the ring reaches the client`() {
         for reply in replies(about: Slot(1)) { cluster.reply(reply, by: 1, to: client) }
-        #expect(cluster.heard(client).count >= 3)
+        #expect(cluster.received(client).count >= 3)
     }
 
     @Test mutating func `a reply about a slot that the ring does not have is ignored`() {
@@ -40,6 +40,6 @@ import Testing
             cluster.reply(reply, by: 1, to: client)
             cluster.reply(reply, by: 1, to: client, session: 12_345)
         }
-        #expect(cluster.heard(client) == [])
+        #expect(cluster.received(client) == [])
     }
 }

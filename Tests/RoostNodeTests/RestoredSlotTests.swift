@@ -104,10 +104,10 @@ import Testing
     @Test func `the record of a repair is not kept if the damage is gone`() throws {
         let slot = Slot(2)
         let later = DamagedBytes(segment: 5, from: 64, upTo: 128)
-        for told in [[], [later]] {
+        for reported in [[], [later]] {
             var shard = try shard(remembering: [part], of: slot)
             var actions: [ShardAction] = []
-            shard.slotsDamaged([SlotDamage(slot: slot, parts: told)], now: now, into: &actions)
+            shard.slotsDamaged([SlotDamage(slot: slot, parts: reported)], now: now, into: &actions)
             shard.ringAdopted(try ring, now: now, into: &actions)
             let record = ReplicaRecord.restored(slot, [part]).logRecord(slot: slot)
             #expect(ShardMachine.freedSegments(in: actions) == [9])

@@ -46,10 +46,10 @@ import Testing
             let request = ReplicaRequest(slot: slot, version: table.version(of: slot), kind: kind)
             shard.peerSent(.request(request), from: node, now: .zero, into: &actions)
         }
-        let told = actions.compactMap { action -> GatewayToken? in
+        let reported = actions.compactMap { action -> GatewayToken? in
             guard case .send(_, .reply(let reply)) = action, reply.kind == .deviceRemoved else { return nil }
             return reply.token
         }
-        #expect(told == [8])
+        #expect(reported == [8])
     }
 }

@@ -44,8 +44,8 @@ struct ShardHandoffTests {
                 guard case .pull(let token, _) = request.kind else { continue }
                 if request.slot == slot { return token }
                 // All other slots are empty.
-                let said = hears(.page(CopyPage(items: [], next: nil)), token: token)
-                let mark = try #require(ShardHandoffTests.append(.merged, in: said))
+                let emitted = hears(.page(CopyPage(items: [], next: nil)), token: token)
+                let mark = try #require(ShardHandoffTests.append(.merged, in: emitted))
                 var ended: [ShardAction] = []
                 let place = LogLocation(segment: 1, blockOffset: 0, index: 0)
                 shard.appended(mark, locations: [place], now: now, into: &ended)
@@ -76,22 +76,22 @@ struct ShardHandoffTests {
         let state = RegisterState(promised: ballot, accepted: ballot, value: [1])
         let page = CopyPage(items: [.register(user, state)], next: nil)
         for _ in 0..<3 {
-            let said = hears(.page(page), token: try pull())
-            let token = try #require(ShardHandoffTests.append(.register, in: said))
+            let emitted = hears(.page(page), token: try pull())
+            let token = try #require(ShardHandoffTests.append(.register, in: emitted))
             var actions: [ShardAction] = []
             shard.appendRefused(token, now: now, into: &actions)
         }
-        let said = hears(.page(page), token: try pull())
-        let token = try #require(ShardHandoffTests.append(.register, in: said))
-        #expect(ShardHandoffTests.append(.merged, in: said) == nil, "the log may still refuse it")
+        let emitted = hears(.page(page), token: try pull())
+        let token = try #require(ShardHandoffTests.append(.register, in: emitted))
+        #expect(ShardHandoffTests.append(.merged, in: emitted) == nil, "the log may still refuse it")
         var actions: [ShardAction] = []
         shard.appended(token, locations: [LogLocation(segment: 1, blockOffset: 0, index: 0)], now: now, into: &actions)
         #expect(ShardHandoffTests.append(.merged, in: actions) != nil)
     }
 
     @Test mutating func `a slot that is damaged after its merge is merged again and not reported as complete`() throws {
-        let said = hears(.page(CopyPage(items: [], next: nil)), token: try pull())
-        let mark = try #require(ShardHandoffTests.append(.merged, in: said))
+        let emitted = hears(.page(CopyPage(items: [], next: nil)), token: try pull())
+        let mark = try #require(ShardHandoffTests.append(.merged, in: emitted))
         var actions: [ShardAction] = []
         shard.appended(mark, locations: [LogLocation(segment: 1, blockOffset: 0, index: 0)], now: now, into: &actions)
         #expect(actions.contains(.merged(slot, version: version)))
@@ -104,8 +104,8 @@ struct ShardHandoffTests {
 
     @Test mutating func `refused records are logged again, even without other appends`() throws {
         let state = RegisterState(promised: ballot, accepted: ballot, value: [1])
-        let said = hears(.page(CopyPage(items: [.register(user, state)], next: nil)), token: try pull())
-        let token = try #require(ShardHandoffTests.append(.register, in: said))
+        let emitted = hears(.page(CopyPage(items: [.register(user, state)], next: nil)), token: try pull())
+        let token = try #require(ShardHandoffTests.append(.register, in: emitted))
         let place = LogLocation(segment: 7, blockOffset: 0, index: 0)
         var actions: [ShardAction] = []
         shard.appended(token, locations: [place], now: now, into: &actions)
@@ -140,10 +140,11 @@ struct ShardHandoffTests {
                     body: [UInt8](repeating: 1, count: 100))
             ])
         var before = shard
-        var said: [ShardAction] = []
+        var emitted: [ShardAction] = []
         before.peerSent(
-            .request(.init(slot: slot, version: version, kind: .replicate(batch))), from: owner, now: now, into: &said)
-        guard case .append(let messages, _, _) = said.first else { return #expect(said.count == 1) }
+            .request(.init(slot: slot, version: version, kind: .replicate(batch))), from: owner, now: now,
+            into: &emitted)
+        guard case .append(let messages, _, _) = emitted.first else { return #expect(emitted.count == 1) }
         let account = Account(
             name: try #require(user.user),
             password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),

@@ -104,7 +104,7 @@ struct Conversation {
     }
 
     /// Waits as long as the pushing replica may take, then looks for gaps.
-    mutating func losesPatience() -> [SessionAction] {
+    mutating func timesOut() -> [SessionAction] {
         now = now + SessionMachine.gapTimeout
         return step { machine, now, actions in machine.repairGaps(now: now, into: &actions) }
     }

@@ -21,7 +21,7 @@ import Testing
         var session = Conversation.subscribing()
         #expect(session.pushed(1).isEmpty)
         #expect(session.backlog([pending(top: 1)]).isEmpty, "not drained: 1 waits")
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
         let answer = session.fetched([1])
         #expect(answer == [.frame(.message(message(1))), .frame(.drained)])
     }
@@ -34,8 +34,8 @@ import Testing
         #expect(
             session.step { machine, now, actions in machine.repairGaps(now: now, into: &actions) }.isEmpty,
             "the pushing replica gets some time")
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
-        #expect(session.losesPatience().isEmpty, "one fetch at a time")
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
+        #expect(session.timesOut().isEmpty, "one fetch at a time")
         #expect(released(session.fetched([2, 3])) == [2, 3])
         #expect(!session.machine.hasGap)
     }
@@ -45,38 +45,38 @@ import Testing
         _ = session.pushed(2)
         #expect(released(session.pushed(1)) == [1])
         #expect(session.machine.hasGap, "2 was not kept: the mailbox is the buffer")
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
         #expect(released(session.fetched([2])) == [2])
     }
 
     @Test func `a number that is only announced is fetched`() {
         var session = Conversation.live()
         #expect(session.announced(1).isEmpty)
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
         #expect(released(session.fetched([1])) == [1])
     }
 
     @Test func `a fetch with a gap releases the messages before it and tries again`() {
         var session = Conversation.live()
         _ = session.announced(4)
-        _ = session.losesPatience()
+        _ = session.timesOut()
         let answer = session.fetched([1, 2, 4])
         #expect(released(Array(answer.prefix(2))) == [1, 2])
         #expect(answer.dropFirst(2) == [.fetch(fromAlice, from: 3, count: Limits.windowDefault - 2)])
         #expect(
             session.fetched([]).isEmpty, "no owner has 3: it was never `sent`, and is fetched again only after a pause")
         #expect(session.machine.hasGap)
-        #expect(session.losesPatience().isEmpty, "the pause grows after a fetch without a result")
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 3, count: Limits.windowDefault - 2)])
+        #expect(session.timesOut().isEmpty, "the pause grows after a fetch without a result")
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 3, count: Limits.windowDefault - 2)])
         #expect(released(session.pushed(3)) == [3], "the sender has sent it again")
     }
 
     @Test func `a fetch without a majority is repeated`() {
         var session = Conversation.live()
         _ = session.announced(1)
-        _ = session.losesPatience()
+        _ = session.timesOut()
         session.machine.fetchFailed(fromAlice, now: session.now)
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
     }
 
     @Test func `an unexpected answer to a fetch releases nothing`() {
@@ -89,7 +89,7 @@ import Testing
         #expect(released(session.pushed(1)) == [1])
         #expect(released(session.pushed(2)) == [2])
         #expect(session.pushed(3).isEmpty)
-        #expect(session.losesPatience().isEmpty, "the window has no room")
+        #expect(session.timesOut().isEmpty, "the window has no room")
         #expect(
             session.acks(1) == [
                 .acknowledge(fromAlice, upTo: 1, sender: alice), .fetch(fromAlice, from: 3, count: 1),
@@ -109,7 +109,7 @@ import Testing
     @Test func `a fetch releases only as many messages as the window allows`() {
         var session = Conversation.live(window: 2)
         _ = session.announced(5)
-        _ = session.losesPatience()
+        _ = session.timesOut()
         #expect(released(session.fetched([1, 2, 3])) == [1, 2])
     }
 
@@ -117,7 +117,7 @@ import Testing
         var session = Conversation.live()
         session.machine.stalled()
         #expect(session.pushed(1).isEmpty)
-        #expect(session.losesPatience().isEmpty, "nothing is fetched for a full socket")
+        #expect(session.timesOut().isEmpty, "nothing is fetched for a full socket")
         let resumed = session.step { machine, now, actions in machine.resumed(now: now, into: &actions) }
         #expect(resumed == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
         #expect(released(session.fetched([1])) == [1])
@@ -135,7 +135,7 @@ import Testing
             #expect(released(actions) == [number])
         }
         _ = session.announced(9)
-        #expect(session.losesPatience().isEmpty)
+        #expect(session.timesOut().isEmpty)
         #expect(
             session.acks(1) == [
                 .acknowledge(fromAlice, upTo: 1, sender: alice),
@@ -170,7 +170,7 @@ import Testing
         var session = Conversation.live(window: 1)
         _ = session.pushed(1)
         _ = session.announced(4, watermark: 3)
-        #expect(session.losesPatience().isEmpty, "the released messages are still on their way and use the window")
+        #expect(session.timesOut().isEmpty, "the released messages are still on their way and use the window")
         #expect(session.acks(1) == [.fetch(fromAlice, from: 4, count: 1)], "the owners know that already")
     }
 
@@ -209,13 +209,13 @@ import Testing
     @Test func `a backlog larger than the window arrives in parts`() {
         var session = Conversation.subscribing(window: 2)
         _ = session.backlog([pending(top: 5)])
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 1, count: 2)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 1, count: 2)])
         #expect(released(session.fetched([1, 2])) == [1, 2])
         #expect(session.acks(2) == [.acknowledge(fromAlice, upTo: 2, sender: alice)])
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 3, count: 2)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 3, count: 2)])
         #expect(released(session.fetched([3, 4])) == [3, 4])
         #expect(session.acks(4) == [.acknowledge(fromAlice, upTo: 4, sender: alice)])
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 5, count: 2)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 5, count: 2)])
         #expect(session.fetched([5]) == [.frame(.message(message(5))), .frame(.drained)])
     }
 
@@ -223,7 +223,7 @@ import Testing
         var session = Conversation.live()
         #expect(
             session.step { machine, _, actions in machine.backlogGrew([pending(top: 1)], into: &actions) }.isEmpty)
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
     }
 }
 
@@ -249,7 +249,7 @@ import Testing
     @Test func `a fetch skips lost numbers`() {
         var session = Conversation.live()
         _ = session.announced(9)
-        _ = session.losesPatience()
+        _ = session.timesOut()
         let frames = [message(4, lostFrom: 1), message(7), message(9, lostFrom: 8)]
         let answer = session.step { machine, now, actions in
             machine.fetched(fromAlice, frames, watermark: 0, now: now, into: &actions)
@@ -274,12 +274,12 @@ import Testing
         var session = Conversation.subscribing()
         #expect(session.backlog([pending(top: 3)]).isEmpty)
         #expect(released(session.pushed(1)) == [1])
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
         session.machine.forgetBacklog()
         #expect(!session.machine.hasGap)
         #expect(session.pushed(2).isEmpty, "not before the remaining owners have answered")
         #expect(session.backlog([pending(top: 2)]).isEmpty)
-        #expect(session.losesPatience() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 1)])
         #expect(session.fetched([2]) == [.frame(.message(message(2))), .frame(.drained)])
     }
 }

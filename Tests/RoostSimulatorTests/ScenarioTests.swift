@@ -29,7 +29,7 @@ struct ScenarioTests {
         arguments: [
             (Scenario.bothOnline, Mutant.gapNotRepaired), (.oneAway, .gapNotRepaired), (.bothAway, .gapNotRepaired),
             (.travelling, .gapNotRepaired), (.lostPhone, .passOverHeld), (.groupWithThreeAway, .gapNotRepaired),
-            (.removedInFlight, .streamFromOne), (.twoAdmins, .promiseBroken), (.disappearing, .expiryNotTold),
+            (.removedInFlight, .streamFromOne), (.twoAdmins, .promiseBroken), (.disappearing, .expiryNotReported),
             (.neverStops, .oneShareForAll),
         ])
     func `a scenario fails when the rule that it covers is broken`(scenario: Scenario, mutant: Mutant) {

@@ -306,8 +306,8 @@ private struct KeyedValues {
 
     @Test func `a damaged segment is kept until it is repaired`() throws {
         let scratch = try ScratchDirectory()
-        let told = Told()
-        let log = try OpenLog(scratch.data, segmentBytesMax: 10_000) { $0.onCorruption = { told.take($0) } }
+        let reported = CorruptionReports()
+        let log = try OpenLog(scratch.data, segmentBytesMax: 10_000) { $0.onCorruption = { reported.record($0) } }
         var locations: [LogLocation] = []
         for number in 0..<100 { locations += try log.append([.numbered(number)]) }
         let first = try #require(scratch.segments().first)
@@ -319,7 +319,7 @@ private struct KeyedValues {
             log.service.release(segment: location.segment, bytes: UInt32(LogFormat.accountedBytes(bodyBytes: 240)))
         }
         #expect(log.inbox.next(within: 0.5) == nil, "no record is offered")
-        #expect(told.all.map(\.slots) == [.these([Slot(3)])], "the segment is read once and then left alone")
+        #expect(reported.all.map(\.slots) == [.these([Slot(3)])], "the segment is read once and then left alone")
         #expect(FileManager.default.fileExists(atPath: first))
         log.service.repaired(segment: ofFirst[0].segment)
         let next = try #require(log.inbox.next())

@@ -167,7 +167,7 @@ import Testing
         let failures = Mutex<[StorageError]>([])
         let failed = DispatchSemaphore(value: 0)
         let box = FailureBox(failures: { error in failures.withLock { $0.append(error) } }, done: failed)
-        let log = try OpenLog(scratch.data, files: files) { $0.onFailure = { box.take($0) } }
+        let log = try OpenLog(scratch.data, files: files) { $0.onFailure = { box.record($0) } }
         let error = StorageError.system(call: "fdatasync", path: "x", code: EIO)
         files.failSyncs(error)
         #expect(log.service.append([.numbered(1)], durability: .durable, shard: 0, token: 1))
@@ -185,7 +185,7 @@ private struct FailureBox: @unchecked Sendable {
     let failures: (StorageError) -> Void
     let done: DispatchSemaphore
 
-    func take(_ error: StorageError) {
+    func record(_ error: StorageError) {
         failures(error)
         done.signal()
     }

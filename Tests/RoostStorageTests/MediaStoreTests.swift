@@ -368,7 +368,7 @@ import Testing
         let store = try open()
         _ = await store.ask(.begin(token(1), terms()))
         _ = await store.ask(.append(token(1), Self.claim, offset: 0), [1, 2, 3])
-        clock.pass(UploadTable.lifeMilliseconds - 1)
+        clock.pass(UploadTable.lifetimeMilliseconds - 1)
         store.expireUploads()
         #expect(await store.ask(.claim(token(1), by: alice, Self.claim)).offset == 3)
         clock.pass(1)

@@ -126,8 +126,8 @@ import Testing
         // A start does not read the bodies of a sealed segment. The damage appears on a later read, and is reported
         // once.
         try damage(try #require(scratch.segments().last), at: Int(locations[5].blockOffset) + 100, scratch)
-        let told = Told()
-        let sealed = try OpenLog(scratch.data) { $0.onCorruption = { told.take($0) } }
+        let reported = CorruptionReports()
+        let sealed = try OpenLog(scratch.data) { $0.onCorruption = { reported.record($0) } }
         #expect(sealed.replayed.count == 20)
         for _ in 0..<2 {
             let bodies = try sealed.replayedBodies()
@@ -135,7 +135,7 @@ import Testing
             #expect(bodies.filter { $0 != nil }.count == 19)
         }
         sealed.close()
-        #expect(told.all.map(\.slots) == [.these([Slot(5)])])
+        #expect(reported.all.map(\.slots) == [.these([Slot(5)])])
 
         // Without its footer, the segment is scanned block by block. It is no longer the newest, so none of it counts
         // as torn.
@@ -225,9 +225,9 @@ import Testing
         var random = SeededRandom(seed: seed)
         var remembered: UInt64 = 0
         var written: UInt64 = 0
-        for life in 0..<12 {
+        for incarnation in 0..<12 {
             let log = try OpenLog(scratch.data, segmentBytesMax: 4000)
-            #expect(log.service.recoveredPosition >= remembered, "life \(life)")
+            #expect(log.service.recoveredPosition >= remembered, "life \(incarnation)")
             #expect(log.service.recoveredPosition == written + 1)
             for number in 0..<random.below(30) {
                 _ = try log.append([.numbered(number)], token: UInt64(number) + 1)
@@ -268,14 +268,14 @@ import Testing
 }
 
 /// Collects the reported damage.
-final class Told: @unchecked Sendable {
+final class CorruptionReports: @unchecked Sendable {
     // `@unchecked`: `entries` is protected by `lock`.
     private let lock = NSLock()
     private var entries: [LogCorruption] = []
 
     var all: [LogCorruption] { lock.withLock { entries } }
 
-    func take(_ corruptions: [LogCorruption]) {
+    func record(_ corruptions: [LogCorruption]) {
         lock.withLock { entries += corruptions }
     }
 }

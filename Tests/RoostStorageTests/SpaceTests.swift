@@ -43,9 +43,9 @@ import Testing
         _ = try log.append([.numbered(0)])
         files.setOutOfSpace(true)
         #expect(log.service.append([.numbered(1)], durability: .durable, shard: 0, token: 1))
-        let told = try #require(log.inbox.next())
-        guard case .diskFull(true) = told.completion else {
-            Issue.record("\(told)")
+        let reported = try #require(log.inbox.next())
+        guard case .diskFull(true) = reported.completion else {
+            Issue.record("\(reported)")
             return
         }
         #expect(log.inbox.next(within: 0.3) == nil)

@@ -105,8 +105,9 @@ import Testing
     func `random frames survive encoding and decoding`(encoding: ClientEncoding, seed: UInt64) throws {
         var frames = RandomFrames(seed: seed)
         for _ in 0..<100 {
-            let said = frames.clientFrame()
-            #expect(try ClientFrameCodec.decodeClientFrame(ClientFrameCodec.encode(said, encoding), encoding) == said)
+            let written = frames.clientFrame()
+            #expect(
+                try ClientFrameCodec.decodeClientFrame(ClientFrameCodec.encode(written, encoding), encoding) == written)
             let answered = frames.serverFrame()
             #expect(
                 try ClientFrameCodec.decodeServerFrame(ClientFrameCodec.encode(answered, encoding), encoding)
@@ -121,23 +122,23 @@ import Testing
         var frames = RandomFrames(seed: seed)
         for _ in 0..<30 {
             let bytes = ClientFrameCodec.encode(frames.clientFrame(), encoding)
-            for length in 0..<bytes.count { take(Array(bytes[..<length]), encoding) }
+            for length in 0..<bytes.count { feed(Array(bytes[..<length]), encoding) }
             for _ in 0..<50 {
                 var damaged = bytes
                 for _ in 0...frames.random.below(4) {
                     damaged[frames.random.below(damaged.count)] = UInt8(truncatingIfNeeded: frames.random.next())
                 }
-                take(damaged, encoding)
+                feed(damaged, encoding)
             }
         }
         for _ in 0..<1000 {
             let count = frames.random.below(64)
-            take((0..<count).map { _ in UInt8(truncatingIfNeeded: frames.random.next()) }, encoding)
+            feed((0..<count).map { _ in UInt8(truncatingIfNeeded: frames.random.next()) }, encoding)
         }
     }
 
     /// Decodes the bytes as a client's and as a node's frame. Every accepted frame must be encodable again.
-    private func take(_ bytes: [UInt8], _ encoding: ClientEncoding) {
+    private func feed(_ bytes: [UInt8], _ encoding: ClientEncoding) {
         do throws(WireError) {
             let frame = try ClientFrameCodec.decodeClientFrame(bytes, encoding)
             #expect(!ClientFrameCodec.encode(frame, encoding).isEmpty)

@@ -7,7 +7,7 @@ import RoostFiles
 /// key of its own for links, and the links of a removed device end at once.
 public struct FileLink: Equatable, Sendable {
     /// How long a link is valid.
-    public static let lifeSeconds: UInt64 = 600
+    public static let lifetimeSeconds: UInt64 = 600
 
     /// The types that a link can have. A browser shows or plays them, but runs nothing inside.
     public static let types: [String] = [
@@ -51,6 +51,6 @@ public struct FileLink: Equatable, Sendable {
         }
         guard type.isEmpty || FileLink.types.contains(type) else { return false }
         // The clock of the node that made the link may be ahead.
-        return nowSeconds < untilSeconds && untilSeconds - nowSeconds <= 2 * FileLink.lifeSeconds
+        return nowSeconds < untilSeconds && untilSeconds - nowSeconds <= 2 * FileLink.lifetimeSeconds
     }
 }

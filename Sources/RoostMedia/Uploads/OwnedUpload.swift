@@ -26,7 +26,7 @@ public struct OwnedUpload: Equatable, Sendable {
     public var isComplete: Bool { written == terms.length }
 
     /// Lets a request continue the upload. Throws if a newer one does already.
-    public mutating func take(_ claim: UploadClaim, nowMilliseconds: UInt64) throws(MediaRefusal) {
+    public mutating func accept(_ claim: UploadClaim, nowMilliseconds: UInt64) throws(MediaRefusal) {
         guard claim >= self.claim else { throw .takenOver(by: self.claim.number) }
         self.claim = claim
         touchedMilliseconds = max(touchedMilliseconds, nowMilliseconds)

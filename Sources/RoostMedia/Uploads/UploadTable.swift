@@ -21,7 +21,7 @@ public struct UploadTable: Sendable {
     }
 
     /// An unfinished upload ends after this time, and a finished one is forgotten.
-    public static let lifeMilliseconds: UInt64 = 24 * 3600 * 1000
+    public static let lifetimeMilliseconds: UInt64 = 24 * 3600 * 1000
     /// An upload that had no request for this long makes room for another one.
     public static let idleMilliseconds: UInt64 = 60 * 1000
 
@@ -108,7 +108,7 @@ public struct UploadTable: Sendable {
         guard let terms = uploads[token]?.terms else { return }
         remove(token)
         if ended.count >= UploadTable.endedMax { ended.removeAll() }
-        ended[token] = terms.begunMilliseconds + UploadTable.lifeMilliseconds
+        ended[token] = terms.begunMilliseconds + UploadTable.lifetimeMilliseconds
     }
 
     /// Removes an unfinished upload. The bytes that did not arrive are not counted.
@@ -120,14 +120,14 @@ public struct UploadTable: Sendable {
 
     /// Removes the uploads whose time is over. Returns them, finished ones included.
     public mutating func expire(nowMilliseconds now: UInt64) -> [UploadToken] {
-        func isOver(_ terms: UploadTerms) -> Bool { now >= terms.begunMilliseconds + UploadTable.lifeMilliseconds }
+        func isOver(_ terms: UploadTerms) -> Bool { now >= terms.begunMilliseconds + UploadTable.lifetimeMilliseconds }
         var over = uploads.filter { isOver($0.value.terms) }.map(\.key)
         for token in over { remove(token) }
         over += finished.filter { isOver($0.value) }.map(\.key)
         finished = finished.filter { !isOver($0.value) }
         ended = ended.filter { now < $0.value }
         uses = uses.filter {
-            !$0.value.tokens.isEmpty || now < $0.value.sinceMilliseconds + UploadTable.lifeMilliseconds
+            !$0.value.tokens.isEmpty || now < $0.value.sinceMilliseconds + UploadTable.lifetimeMilliseconds
         }
         return over.sorted { $0.description < $1.description }
     }
@@ -143,7 +143,7 @@ public struct UploadTable: Sendable {
     /// An account's uploads, with a new count of bytes if the last one is a day old.
     private func use(of account: UserName, nowMilliseconds now: UInt64) -> Use {
         guard var use = uses[account] else { return Use(sinceMilliseconds: now) }
-        guard now >= use.sinceMilliseconds + UploadTable.lifeMilliseconds else { return use }
+        guard now >= use.sinceMilliseconds + UploadTable.lifetimeMilliseconds else { return use }
         use.sinceMilliseconds = now
         use.bytes = use.tokens.reduce(0) { $0 + (uploads[$1]?.terms.length ?? 0) }
         return use

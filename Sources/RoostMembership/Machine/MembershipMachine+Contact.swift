@@ -13,7 +13,7 @@ extension MembershipMachine {
         let interval = isAlone ? settings.contactIntervalAlone : settings.contactInterval
         nextContactAt = now + interval + randomSpan(below: TimeSpan(nanoseconds: interval.nanoseconds / 10))
         var addresses = seeds.filter { !isAnswered($0) }.map(\.address)
-        for record in table.records where record.isInRing && !(record.isPresent && record.isHeard) {
+        for record in table.records where record.isInRing && !(record.isPresent && record.isDiscovered) {
             if !addresses.contains(record.description.address) { addresses.append(record.description.address) }
         }
         addresses.shuffle(using: &random)
@@ -26,7 +26,7 @@ extension MembershipMachine {
     private func isAnswered(_ seed: Seed) -> Bool {
         guard !seed.isSelf else { return true }
         guard let node = seed.node, let record = table[node] else { return false }
-        return record.isPresent && record.isHeard
+        return record.isPresent && record.isDiscovered
     }
 
     /// Reads the whole list of one other member, to find news that no rumour has brought.

@@ -36,7 +36,7 @@ extension MembershipMachine {
     /// The current news about a node; `nil` when there is none.
     func update(about id: NodeID) -> MemberUpdate? {
         if id == local.id { return ownUpdate }
-        guard let record = table[id], record.isHeard || !record.isPresent else { return nil }
+        guard let record = table[id], record.isDiscovered || !record.isPresent else { return nil }
         return switch record.status {
         case .alive: aliveUpdate(about: record)
         case .suspect: .suspect(id, incarnation: record.incarnation, accuser: lastAccuser(of: id))

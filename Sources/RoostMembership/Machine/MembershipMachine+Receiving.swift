@@ -85,7 +85,7 @@ extension MembershipMachine {
                 return .epochForked(epoch, datagram.sender)
             }
         }
-        guard let known = table[datagram.sender], known.isHeard else { return nil }
+        guard let known = table[datagram.sender], known.isDiscovered else { return nil }
         guard datagram.incarnation.boot >= known.incarnation.boot else { return .staleIncarnation(datagram.sender) }
         // A process that is gone may have run on an older copy of the directory and been refused by its peers. The
         // right process may start before the other one is missed. Two processes cannot share an endpoint, so a new
@@ -135,7 +135,7 @@ extension MembershipMachine {
     private mutating func noteProcess(of datagram: GossipDatagram, at endpoint: IPEndpoint) {
         guard let index = table.index(of: datagram.sender) else { return }
         let known = table.records[index]
-        guard known.isHeard, known.process != datagram.process || known.endpoint != endpoint,
+        guard known.isDiscovered, known.process != datagram.process || known.endpoint != endpoint,
             known.incarnation.boot == datagram.incarnation.boot
         else { return }
         table.update(at: index) {

@@ -43,19 +43,19 @@ extension MembershipMachine {
             insert(
                 MemberRecord(
                     description: description, status: .alive, incarnation: incarnation, cluster: cluster,
-                    isInRing: false, isHeard: true))
+                    isInRing: false, isDiscovered: true))
             actions.append(.memberJoined(description))
             return true
         }
         let known = table.records[index]
-        guard !known.isHeard || incarnation > known.incarnation else { return false }
-        let isRestarted = known.isHeard && incarnation.boot > known.incarnation.boot
+        guard !known.isDiscovered || incarnation > known.incarnation else { return false }
+        let isRestarted = known.isDiscovered && incarnation.boot > known.incarnation.boot
         table.update(at: index) {
             $0.description = description
             $0.status = .alive
             $0.incarnation = incarnation
             $0.cluster = cluster
-            $0.isHeard = true
+            $0.isDiscovered = true
             // A returning node may be another process: the dead one may have run on an older copy of the directory.
             if isRestarted || !known.isPresent { $0.process = nil }
         }

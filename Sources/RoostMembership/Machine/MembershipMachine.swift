@@ -111,7 +111,7 @@ public struct MembershipMachine: Sendable {
     var presentCount: Int { table.presentCount + 1 }
 
     var isAlone: Bool {
-        !table.records.contains { $0.isPresent && $0.isHeard }
+        !table.records.contains { $0.isPresent && $0.isDiscovered }
     }
 
     // MARK: Events
@@ -179,7 +179,7 @@ public struct MembershipMachine: Sendable {
                 insert(
                     MemberRecord(
                         description: member, status: .suspect, incarnation: Incarnation(rawValue: 0), cluster: cluster,
-                        isInRing: true, isHeard: false))
+                        isInRing: true, isDiscovered: false))
             }
         }
     }

@@ -8,7 +8,7 @@ struct MemberRecord: Sendable {
     var cluster: ClusterID
     var isInRing: Bool
     /// Whether the node has been heard of; false while only the ring record names it.
-    var isHeard: Bool
+    var isDiscovered: Bool
     /// The random number of the node's process, which distinguishes it from others with the same identity. `nil` until
     /// it has written to this node since its start.
     var process: UInt64?

@@ -282,7 +282,7 @@ public struct ControlMachine: Sendable {
         fetch = nil
         let before = self.record
         use(record)
-        spread(record, after: before, into: &actions)
+        broadcast(record, after: before, into: &actions)
         endOvertakenProposals(now: now, into: &actions)
         let gone = (before?.members ?? []).filter { member in !record.members.contains { $0.id == member.id } }
         refuseReturns(of: gone, into: &actions)
@@ -304,7 +304,7 @@ public struct ControlMachine: Sendable {
     }
 
     /// Sends a ring that was decided here to all members, including those that it removes. Gossip would take longer.
-    private mutating func spread(
+    private mutating func broadcast(
         _ record: EpochRecord, after before: EpochRecord?, into actions: inout [ControlAction]
     ) {
         guard spreadNext || before == nil && initialization != nil else { return }

@@ -60,7 +60,7 @@ extension GatewayMachine {
         guard let place = owners.firstIndex(of: owner) else { return }
         let wasLive = subscribed.isLive
         subscribed.answered |= 1 << UInt8(place)
-        subscribed.doubtful &= ~(1 << UInt8(place))
+        subscribed.unconfirmed &= ~(1 << UInt8(place))
         for entry in backlog {
             if var merged = subscribed.backlog[entry.key] {
                 repair(&merged, with: entry)
@@ -235,7 +235,7 @@ extension GatewayMachine {
             guard let operation = replications[token], let place = operation.owners.firstIndex(of: owner),
                 operation.durable & 1 << UInt8(place) == 0
             else { continue }
-            askAgain(token, owner: owner, into: &actions)
+            retrySubscription(token, owner: owner, into: &actions)
         }
     }
 
@@ -274,7 +274,7 @@ extension GatewayMachine {
     ) {
         guard let ring, let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription
         else { return }
-        sessions.values[index].subscription?.doubtful |= 1 << UInt8(place)
+        sessions.values[index].subscription?.unconfirmed |= 1 << UInt8(place)
         let soon = now + GatewayMachine.retryInterval
         sessions.values[index].subscription?.retryAt =
             subscribed.retryAt > now ? min(subscribed.retryAt, soon) : soon
@@ -284,7 +284,7 @@ extension GatewayMachine {
 
     /// Sends a batch to one owner again. It is marked as a retry, because the owner may have kept, delivered and
     /// dropped it already.
-    mutating func askAgain(_ token: GatewayToken, owner: NodeID, into actions: inout [ShardAction]) {
+    mutating func retrySubscription(_ token: GatewayToken, owner: NodeID, into actions: inout [ShardAction]) {
         guard let index = replications.index(forKey: token) else { return }
         replications.values[index].request.markAsRetry()
         actions.append(.send(owner, .request(replications.values[index].request)))

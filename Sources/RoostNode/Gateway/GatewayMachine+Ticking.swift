@@ -46,7 +46,7 @@ extension GatewayMachine {
                 replications[token]?.retryAt = now + GatewayMachine.retryInterval
                 for (place, owner) in operation.owners.enumerated()
                 where (operation.durable | operation.refused) & 1 << UInt8(place) == 0 {
-                    askAgain(token, owner: owner, into: &actions)
+                    retrySubscription(token, owner: owner, into: &actions)
                 }
             }
         }

@@ -32,7 +32,7 @@ struct GatewaySession: Sendable {
         /// Owners that have answered, one bit each. Reset with each new version of the slot.
         var answered: UInt8 = 0
         /// Owners that have answered but may have forgotten the session since, one bit each.
-        var doubtful: UInt8 = 0
+        var unconfirmed: UInt8 = 0
         /// Whether a majority of owners has answered. From then on the session has its backlog and keeps it.
         var isLive = false
         /// The merged backlogs from the owners, until the session is live.
@@ -43,7 +43,7 @@ struct GatewaySession: Sendable {
         var deadline: Instant
 
         /// Whether the owner at this index has accepted the session and, as far as we know, still remembers it.
-        func isTaken(by place: Int) -> Bool { answered & ~doubtful & 1 << UInt8(place) != 0 }
+        func isTaken(by place: Int) -> Bool { answered & ~unconfirmed & 1 << UInt8(place) != 0 }
     }
 }
 

@@ -26,12 +26,12 @@ struct GroupPlan: Equatable, Sendable {
         var held: [Held] = []
 
         /// Merges the answer of the owner at this index.
-        mutating func merge(_ told: GatewayReply.Waiting, place: Int) {
-            watermark = max(watermark, told.watermark)
+        mutating func merge(_ reported: GatewayReply.Waiting, place: Int) {
+            watermark = max(watermark, reported.watermark)
             var merged: [Held] = []
-            merged.reserveCapacity(max(held.count, told.numbers.count))
+            merged.reserveCapacity(max(held.count, reported.numbers.count))
             var known = held[...]
-            for number in told.numbers {
+            for number in reported.numbers {
                 while let first = known.first, first.number < number { merged.append(known.removeFirst()) }
                 var holders: UInt8 = 1 << UInt8(place)
                 if let first = known.first, first.number == number { holders |= known.removeFirst().holders }

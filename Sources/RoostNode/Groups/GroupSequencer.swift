@@ -58,7 +58,7 @@ struct GroupSequencer: Sendable {
     /// Whether the member list was already decided again in this round.
     var hasRepublishedList = false
     /// Streams in which the last round found a gap, or messages held by too few owners. They may be finished already.
-    var doubtful: [StreamKey] = []
+    var incomplete: [StreamKey] = []
     /// Streams that owners must report in this round even without waiting messages.
     var asked: Set<StreamKey> = []
     /// Finished streams that some owner does not know to be finished.

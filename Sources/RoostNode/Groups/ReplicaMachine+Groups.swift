@@ -82,18 +82,18 @@ extension ReplicaMachine {
     /// Answers with the waiting messages. Streams without any are only included if the sequencer asks for them. To know
     /// that a message is finished, the answer of one owner is enough, and a majority contains an owner that knows.
     func sendWaiting(_ collect: ReplicaRequest.Collect, to gateway: NodeID, into actions: inout [ShardAction]) {
-        var told: [GatewayReply.Waiting] = []
+        var reported: [GatewayReply.Waiting] = []
         if let mailbox = entries[collect.group]?.mailbox, let id = collect.group.group {
             let asked = Set(collect.keys)
             for (key, stream) in mailbox.streams.elements where !stream.pending.isEmpty || asked.contains(key) {
-                told.append(
+                reported.append(
                     .init(
                         key: key, author: stream.sender, watermark: stream.watermark(of: id),
                         numbers: stream.pending.filter { $0.location != nil }.map(\.number)))
             }
         }
-        told.sort { $0.key < $1.key }
-        reply(.collected(told), token: collect.token, to: gateway, into: &actions)
+        reported.sort { $0.key < $1.key }
+        reply(.collected(reported), token: collect.token, to: gateway, into: &actions)
     }
 
     // MARK: Finishing

@@ -171,7 +171,7 @@ extension ShardMachine {
         groupSequencers[group]?.step = .finishing
         groupSequencers[group]?.token = gateway.newToken()
         groupSequencers[group]?.answered = 0
-        askAgain(group, now: now, into: &actions)
+        retryStep(group, now: now, into: &actions)
     }
 
     // MARK: Finishing

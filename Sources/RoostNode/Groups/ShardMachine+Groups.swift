@@ -71,7 +71,7 @@ extension ShardMachine {
             } else if now >= sequencer.deadline {
                 giveUpRound(group, now: now)
             } else if now >= sequencer.retryAt {
-                askAgain(group, now: now, into: &actions)
+                retryStep(group, now: now, into: &actions)
             }
         }
     }

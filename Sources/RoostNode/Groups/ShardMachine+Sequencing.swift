@@ -83,13 +83,13 @@ extension ShardMachine {
                 guard case .message(let key, _) = assignment.item else { return nil }
                 return key
             }
-            groupSequencers[group]?.asked = Set(windowed + sequencer.doubtful)
+            groupSequencers[group]?.asked = Set(windowed + sequencer.incomplete)
         }
-        askAgain(group, now: now, into: &actions)
+        retryStep(group, now: now, into: &actions)
     }
 
     /// Repeats the current step's requests to owners that have not answered.
-    mutating func askAgain(_ group: Address, now: Instant, into actions: inout [ShardAction]) {
+    mutating func retryStep(_ group: Address, now: Instant, into actions: inout [ShardAction]) {
         guard let sequencer = groupSequencers[group], let ring else { return }
         groupSequencers[group]?.retryAt = now + GatewayMachine.retryInterval
         switch sequencer.step {
@@ -137,7 +137,7 @@ extension ShardMachine {
     }
 
     mutating func collected(
-        _ told: [GatewayReply.Waiting], token: GatewayToken, by peer: NodeID, now: Instant,
+        _ reported: [GatewayReply.Waiting], token: GatewayToken, by peer: NodeID, now: Instant,
         into actions: inout [ShardAction]
     ) {
         guard let group = group(waitingFor: token, in: .collecting), var waiting = groupSequencers[group]?.waiting
@@ -145,7 +145,7 @@ extension ShardMachine {
             return
         }
         guard let ring, let place = ring.owners(of: ring.slot(of: group)).firstIndex(of: peer) else { return }
-        for stream in told {
+        for stream in reported {
             waiting[stream.key, default: .init(author: stream.author)].merge(stream, place: place)
         }
         groupSequencers[group]?.waiting = waiting
@@ -163,7 +163,7 @@ extension ShardMachine {
         let plan = GroupPlan(
             order: sequencer.order, group: list, waiting: sequencer.waiting, asked: sequencer.asked, owners: owners)
         guard !plan.blocksChanges || isLast || sequencer.answered.nonzeroBitCount == owners.count else { return }
-        groupSequencers[group]?.doubtful = Set(plan.blocking + plan.gapped).sorted()
+        groupSequencers[group]?.incomplete = Set(plan.blocking + plan.gapped).sorted()
         if plan.blocksChanges { compare(group, ring, now: now) }
         assign(plan, group, now: now, into: &actions)
     }

@@ -56,17 +56,18 @@ extension GatewayMachine {
 
     /// Handles an owner's unread counts.
     mutating func unreadAnswered(
-        _ token: GatewayToken, by owner: NodeID, _ told: [GatewayReply.Unread], now: Instant,
+        _ token: GatewayToken, by owner: NodeID, _ reported: [GatewayReply.Unread], now: Instant,
         into actions: inout [ShardAction]
     ) {
-        answered(token, by: owner, now: now, into: &actions) { $0.merge(told) }
+        answered(token, by: owner, now: now, into: &actions) { $0.merge(reported) }
     }
 
     /// Handles an owner's report on the progress of a group's members.
-    mutating func readersTold(
-        _ token: GatewayToken, by owner: NodeID, _ told: [GroupReader], now: Instant, into actions: inout [ShardAction]
+    mutating func readersAnswered(
+        _ token: GatewayToken, by owner: NodeID, _ reported: [GroupReader], now: Instant,
+        into actions: inout [ShardAction]
     ) {
-        answered(token, by: owner, now: now, into: &actions) { $0.merge(told) }
+        answered(token, by: owner, now: now, into: &actions) { $0.merge(reported) }
     }
 
     /// Handles an owner's confirmation that it has erased its side of a conversation.
@@ -78,7 +79,7 @@ extension GatewayMachine {
     }
 
     /// Handles an owner's knowledge of a stream.
-    mutating func factsTold(
+    mutating func factsAnswered(
         _ token: GatewayToken, by owner: NodeID, _ facts: GatewayReply.StreamFacts, now: Instant,
         into actions: inout [ShardAction]
     ) {

@@ -13,10 +13,10 @@ extension GatewayMachine {
 
     /// Handles an owner's list of waiting message requests.
     mutating func requestsAnswered(
-        _ token: GatewayToken, by owner: NodeID, _ told: [MessageRequest], now: Instant,
+        _ token: GatewayToken, by owner: NodeID, _ reported: [MessageRequest], now: Instant,
         into actions: inout [ShardAction]
     ) {
-        answered(token, by: owner, now: now, into: &actions) { $0.merge(told) }
+        answered(token, by: owner, now: now, into: &actions) { $0.merge(reported) }
     }
 
     /// Handles the first messages of a request, read by an owner.
@@ -56,8 +56,8 @@ extension GatewayMachine {
 
 extension MailboxOperation {
     /// Merges an owner's answer. Each owner may lack messages that another one has.
-    mutating func merge(_ told: [MessageRequest]) {
-        for one in told {
+    mutating func merge(_ reported: [MessageRequest]) {
+        for one in reported {
             guard var merged = requests[one.key] else {
                 requests[one.key] = one
                 continue

@@ -51,8 +51,8 @@ struct MailboxOperation: OwnerOperation {
     }
 
     /// Merges an owner's unread counts.
-    mutating func merge(_ told: [GatewayReply.Unread]) {
-        for one in told {
+    mutating func merge(_ reported: [GatewayReply.Unread]) {
+        for one in reported {
             var merged = unread[one.key] ?? one
             merged.top = max(merged.top, one.top)
             merged.seenUpTo = max(merged.seenUpTo, one.seenUpTo)
@@ -62,8 +62,8 @@ struct MailboxOperation: OwnerOperation {
     }
 
     /// Merges an owner's report on group members.
-    mutating func merge(_ told: [GroupReader]) {
-        for one in told {
+    mutating func merge(_ reported: [GroupReader]) {
+        for one in reported {
             let key = ReceiptTable.Key(stream: StreamKey(device: 0, stream: one.since), reader: one.user)
             var merged = readers[key] ?? one
             _ = merged.progress.merge(one.progress)
@@ -72,8 +72,8 @@ struct MailboxOperation: OwnerOperation {
     }
 
     /// Merges an owner's positions.
-    mutating func merge(_ told: [StreamPlace]) {
-        for one in told { places[one.key] = max(places[one.key] ?? 0, one.upTo) }
+    mutating func merge(_ reported: [StreamPlace]) {
+        for one in reported { places[one.key] = max(places[one.key] ?? 0, one.upTo) }
     }
 
     /// The unread counts by sender.

@@ -10,7 +10,7 @@ extension ReplicaMachine {
             case .group: !readersOfTypings(in: notice.to, by: notice.from).isEmpty
             case .claim, .part: false
             }
-        guard isLetThrough, presence.typings.take(notice, age: age, now: now) else { return }
+        guard isLetThrough, presence.typings.store(notice, age: age, now: now) else { return }
         sendTypingNotices(to: notice.to, now: now, into: &actions)
     }
 
@@ -59,7 +59,7 @@ extension ReplicaMachine {
             send(typing, to: subscription, of: entry.slot, now: now, into: &actions)
         }
         // It was the only session, so the notices count as sent to all.
-        if entry.subscriptions.count == 1 { presence.typings.markTold(user, now: now) }
+        if entry.subscriptions.count == 1 { presence.typings.markSent(user, now: now) }
     }
 
     private func send(

@@ -36,7 +36,7 @@ struct TypingTable: Sendable {
     var isEmpty: Bool { users.isEmpty }
 
     /// Stores a notice of the given age. Returns false if it is too old or there is no room.
-    mutating func take(_ notice: TypingNotice, age: TimeSpan, now: Instant) -> Bool {
+    mutating func store(_ notice: TypingNotice, age: TimeSpan, now: Instant) -> Bool {
         guard age < Limits.typingLifetime else { return false }
         let left = TimeSpan(nanoseconds: Limits.typingLifetime.nanoseconds - age.nanoseconds)
         let conversation = Conversation(from: notice.from, group: notice.group)
@@ -76,7 +76,7 @@ struct TypingTable: Sendable {
     }
 
     /// Marks all notices of a user as sent.
-    mutating func markTold(_ user: Address, now: Instant) {
+    mutating func markSent(_ user: Address, now: Instant) {
         guard let typings = users[user] else { return }
         users[user] = typings.mapValues { typing in
             var typing = typing

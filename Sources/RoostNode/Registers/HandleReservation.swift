@@ -65,7 +65,7 @@ public struct HandleReservation: Equatable, Sendable {
     private var stage = Stage.beginning
     private var attempts = 0
     /// Whether the outcome of changing the handle's register was unknown once.
-    private var hasDoubted = false
+    private var hadUnknownOutcome = false
     /// The account's previous handle of the same kind.
     private var before: HandleClaim?
 
@@ -90,9 +90,9 @@ public struct HandleReservation: Equatable, Sendable {
                 return .ended(.unreadable)
             }
         case .refused(let reason): return refused(reason)
-        case .outcomeUnknown where stage == .claiming && !hasDoubted:
+        case .outcomeUnknown where stage == .claiming && !hadUnknownOutcome:
             // Probably many concurrent changes. Read the register to find out: only this claim writes this id.
-            hasDoubted = true
+            hadUnknownOutcome = true
             return read()
         case .unavailable, .outcomeUnknown:
             if case .releasing(let account) = stage { return .ended(.taken(account)) }
@@ -109,14 +109,14 @@ public struct HandleReservation: Equatable, Sendable {
             // The account has this handle already, and its existing id can stay.
             return before?.handle == claim.handle ? withdraw(.taken(account)) : read()
         case .reading:
-            guard !value.isEmpty else { return take(from: nil) }
+            guard !value.isEmpty else { return takeOver(from: nil) }
             let holder = try HandleHolder(decoding: value)
             guard holder != own else { return confirm() }
             stage = .checking(holder)
             return .ask(.read(Address(holder.user)))
         case .checking(let holder):
             let isKnown = value.isEmpty ? false : try Account(decoding: value).knows(holder.id)
-            return isKnown ? withdraw(.anothers) : take(from: holder)
+            return isKnown ? withdraw(.anothers) : takeOver(from: holder)
         case .claiming:
             return confirm()
         case .confirming:
@@ -157,7 +157,7 @@ public struct HandleReservation: Equatable, Sendable {
         return .ask(.read(claim.handle.address))
     }
 
-    private mutating func take(from holder: HandleHolder?) -> Step {
+    private mutating func takeOver(from holder: HandleHolder?) -> Step {
         stage = .claiming
         return .ask(.change(claim.handle.address, .handle(HandleChange(from: holder, to: own))))
     }

@@ -42,8 +42,8 @@ extension ReplicaMachine {
     /// Called when all existing damage has been reported. Whatever was not reported is gone, even if the log remembers
     /// its repair.
     mutating func forgetObsoleteDamage() {
-        let told = damageReportedAtStart
-        forgetDamage { !told.contains($0) }
+        let reported = damageReportedAtStart
+        forgetDamage { !reported.contains($0) }
         damageReportedAtStart = []
     }
 

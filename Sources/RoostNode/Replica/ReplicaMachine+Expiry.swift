@@ -86,14 +86,15 @@ extension ReplicaMachine {
         let all = expired
         expired = []
         return all.compactMap { expired in
-            var told = expired
+            var reported = expired
             guard let mailbox = entries[expired.user]?.mailbox, mailbox.streams[expired.key]?.isHeldBack != true,
                 mayNotice(expired.sender, of: expired.user)
             else {
                 return nil
             }
-            told.numbers.remove(upTo: mailbox.streams[expired.key].map { max($0.deliveredUpTo, $0.goneUpTo) } ?? .max)
-            return told.numbers.isEmpty ? nil : told
+            reported.numbers.remove(
+                upTo: mailbox.streams[expired.key].map { max($0.deliveredUpTo, $0.goneUpTo) } ?? .max)
+            return reported.numbers.isEmpty ? nil : reported
         }
     }
 

@@ -27,7 +27,7 @@ extension ReplicaMachine {
     /// Answers how far each stream goes and how far the person has seen it. Leaves out copies of the user's own
     /// messages, groups that the user has left, and earlier memberships of a group.
     func sendUnread(of user: Address, token: GatewayToken, to gateway: NodeID, into actions: inout [ShardAction]) {
-        var told: [GatewayReply.Unread] = []
+        var reported: [GatewayReply.Unread] = []
         let streams = entries[user]?.mailbox.streams ?? DenseTable()
         let groups = joinedGroups(of: user)
         var memberships: [DeviceID: UInt64] = [:]
@@ -35,16 +35,18 @@ extension ReplicaMachine {
             memberships[key.device] = max(memberships[key.device] ?? 0, key.stream)
         }
         for key in streams.keys.sorted() where !key.isCopy {
-            guard told.count < Limits.unreadStreamsMax, let stream = streams[key], !stream.isHeldBack else { continue }
+            guard reported.count < Limits.unreadStreamsMax, let stream = streams[key], !stream.isHeldBack else {
+                continue
+            }
             if let group = stream.sender.group {
                 guard groups?.contains(group) ?? true, memberships[key.device] == key.stream else { continue }
             }
-            told.append(
+            reported.append(
                 .init(
                     key: key, sender: stream.sender, top: stream.top, seenUpTo: stream.seenUpTo,
                     uncounted: stream.uncounted))
         }
-        reply(.unread(told), token: token, to: gateway, into: &actions)
+        reply(.unread(reported), token: token, to: gateway, into: &actions)
     }
 
     /// The groups that a user may be in; `nil` if none were recorded or this version cannot read them.

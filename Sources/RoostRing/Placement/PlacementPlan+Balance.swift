@@ -22,13 +22,13 @@ extension PlacementPlan {
         guard !takers.isEmpty else { return }
         var random = SeededRandom(seed: takers.reduce(0) { $0 ^ members[$1].id.high ^ members[$1].id.low })
         for slot in slots.indices.shuffled(using: &random) {
-            while let (owner, taker) = directMove(in: slot, mayGive) { replace(owner, by: taker, in: slot) }
+            while let (owner, recipient) = directMove(in: slot, mayGive) { replace(owner, by: recipient, in: slot) }
         }
     }
 
     /// The owner furthest above its share that can hand this slot to a member below its share, and that member.
     private func directMove(in slot: Int, _ mayGive: (PlacementPlan, Int, Int) -> Bool) -> (Int, Int)? {
-        var move: (owner: Int, taker: Int)?
+        var move: (owner: Int, recipient: Int)?
         for (place, owner) in slots[slot].enumerated() where excess(owner) > 0 && mayGive(self, owner, slot) {
             if let move, excess(move.owner) >= excess(owner) { continue }
             var best: Int?
@@ -53,29 +53,29 @@ extension PlacementPlan {
         let unreached = Int.max
         var distances = members.indices.map { excess($0) > 0 ? 0 : unreached }
         guard distances.contains(0) else { return false }
-        var origins: [(giver: Int, slot: Int)?] = Array(repeating: nil, count: members.count)
-        var isSettled = Array(repeating: false, count: members.count)
+        var origins: [(donor: Int, slot: Int)?] = Array(repeating: nil, count: members.count)
+        var isVisited = Array(repeating: false, count: members.count)
         let owned = ownedSlots()
 
         while true {
             var nearest: Int?
-            for member in members.indices where !isSettled[member] && distances[member] != unreached {
+            for member in members.indices where !isVisited[member] && distances[member] != unreached {
                 if let known = nearest, distances[known] <= distances[member] { continue }
                 nearest = member
             }
-            guard let giver = nearest else { return false }
-            if excess(giver) < 0 {
-                follow(origins, to: giver)
+            guard let donor = nearest else { return false }
+            if excess(donor) < 0 {
+                follow(origins, to: donor)
                 return true
             }
-            isSettled[giver] = true
-            for slot in owned[giver] {
-                let distance = distances[giver] + step + (isNew(giver, in: slot) ? 0 : move)
-                let place = slots[slot].firstIndex(of: giver)
-                for taker in members.indices where distance < distances[taker] {
-                    guard allows(taker, in: slot, except: place) else { continue }
-                    distances[taker] = distance
-                    origins[taker] = (giver, slot)
+            isVisited[donor] = true
+            for slot in owned[donor] {
+                let distance = distances[donor] + step + (isNew(donor, in: slot) ? 0 : move)
+                let place = slots[slot].firstIndex(of: donor)
+                for recipient in members.indices where distance < distances[recipient] {
+                    guard allows(recipient, in: slot, except: place) else { continue }
+                    distances[recipient] = distance
+                    origins[recipient] = (donor, slot)
                 }
             }
         }
@@ -89,11 +89,11 @@ extension PlacementPlan {
         return owned
     }
 
-    private mutating func follow(_ origins: [(giver: Int, slot: Int)?], to last: Int) {
-        var taker = last
-        while let (giver, slot) = origins[taker] {
-            replace(giver, by: taker, in: slot)
-            taker = giver
+    private mutating func follow(_ origins: [(donor: Int, slot: Int)?], to last: Int) {
+        var recipient = last
+        while let (donor, slot) = origins[recipient] {
+            replace(donor, by: recipient, in: slot)
+            recipient = donor
         }
     }
 }

@@ -121,12 +121,12 @@ struct PlacementPlan {
     }
 
     /// Replaces an owner with `taker`.
-    mutating func replace(_ owner: Int, by taker: Int, in slot: Int) {
+    mutating func replace(_ owner: Int, by recipient: Int, in slot: Int) {
         guard let place = slots[slot].firstIndex(of: owner) else {
             preconditionFailure("member \(owner) owns no replica of slot \(slot)")
         }
-        slots[slot][place] = taker
+        slots[slot][place] = recipient
         loads[owner] -= 1
-        loads[taker] += 1
+        loads[recipient] += 1
     }
 }

@@ -51,21 +51,21 @@ struct MediaKeeper: Sendable {
 
     private func walk() async {
         /// The other nodes to which all files have been offered.
-        var settled = MediaGateway.Surroundings()
+        var offered = MediaGateway.Surroundings()
         for round in 0... {
             let current = await gateway.surroundings()
             for folder in 0..<256 {
                 store.expireUploads()
                 // While files follow a change of the ring, checks would only delay them.
-                let mayCheck = await gateway.surroundings() == settled
+                let mayCheck = await gateway.surroundings() == offered
                 for listing in await list(folder) {
                     let isDue = (round + Int(listing.file.bytes[2])) % MediaKeeper.checkInterval == 0
                     if await tend(listing), mayCheck, isDue { await check(listing) }
                 }
-                let isSettled = await gateway.surroundings() == settled
-                guard await sleep(isSettled ? MediaKeeper.pause : MediaKeeper.shortPause) else { return }
+                let isUnchanged = await gateway.surroundings() == offered
+                guard await sleep(isUnchanged ? MediaKeeper.pause : MediaKeeper.shortPause) else { return }
             }
-            settled = current
+            offered = current
         }
     }
 

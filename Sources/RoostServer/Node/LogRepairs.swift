@@ -12,7 +12,7 @@ final class LogRepairs: Sendable {
     private let state = Mutex(State())
 
     private struct State {
-        var book = DamageIndex()
+        var damageIndex = DamageIndex()
         /// `nil` until the log is open: it can report damage while it opens.
         var log: LogService?
     }
@@ -45,7 +45,7 @@ final class LogRepairs: Sendable {
                 ])
         }
         let (slots, whole, log) = state.withLock { state in
-            let (slots, whole) = state.book.damaged(corruptions, of: Array(slotCount.slots))
+            let (slots, whole) = state.damageIndex.damaged(corruptions, of: Array(slotCount.slots))
             return (slots, whole, state.log)
         }
         for segment in whole { log?.repaired(segment: segment) }
@@ -61,7 +61,7 @@ final class LogRepairs: Sendable {
 
     /// The slot is complete again, as complete as possible, or no longer owned by this node.
     func restored(_ slot: Slot) {
-        let (whole, log) = state.withLock { ($0.book.restored(slot), $0.log) }
+        let (whole, log) = state.withLock { ($0.damageIndex.restored(slot), $0.log) }
         for segment in whole {
             logger.notice(
                 "repaired or gave up all data of a damaged segment: deleting the segment",

@@ -7,13 +7,13 @@ struct RepeatedMessageFilter: Sendable {
     /// How many texts are remembered. Peers can influence some of them.
     private static let countMax = 256
 
-    private var saidAt: [String: Instant] = [:]
+    private var loggedAt: [String: Instant] = [:]
 
     /// Whether this text should be logged now. If so, it is remembered.
     mutating func shouldLog(_ words: String, now: Instant) -> Bool {
-        if let last = saidAt[words], now.since(last) < RepeatedMessageFilter.pause { return false }
-        if saidAt.count >= RepeatedMessageFilter.countMax { saidAt.removeAll() }
-        saidAt[words] = now
+        if let last = loggedAt[words], now.since(last) < RepeatedMessageFilter.pause { return false }
+        if loggedAt.count >= RepeatedMessageFilter.countMax { loggedAt.removeAll() }
+        loggedAt[words] = now
         return true
     }
 }

@@ -33,7 +33,7 @@ struct OutboundStream: Equatable, Sendable {
     var keys: UInt32 = 0
     /// The length that the client was told on this connection. The client is believed if it then sends a message for a
     /// shorter chain.
-    var toldKeys: UInt32 = 0
+    var reportedKeys: UInt32 = 0
     /// The chains for which the first message was encrypted, until that report comes.
     var unchecked: SeenKeys?
     /// When the current batch was received, in milliseconds since 1970; this time counts for all of its messages. 0 if
@@ -49,7 +49,7 @@ struct OutboundStream: Equatable, Sendable {
     }
 
     /// Adds a message from the client.
-    mutating func take(_ message: OutboundMessage) {
+    mutating func enqueue(_ message: OutboundMessage) {
         taken = max(taken, message.number)
         waiting.append(message)
     }

@@ -16,11 +16,11 @@ extension SessionMachine {
 
     /// The chains' lengths if one is longer than the client knows; otherwise `nil`.
     mutating func newerKeys(than seen: SeenKeys, at place: Int?) -> SeenKeys? {
-        let (other, told) = place.map { (outbound.values[$0].keys, outbound.values[$0].toldKeys) } ?? (0, 0)
-        guard seen.own < ownKeys || max(seen.other, told) < other else { return nil }
+        let (other, reported) = place.map { (outbound.values[$0].keys, outbound.values[$0].reportedKeys) } ?? (0, 0)
+        guard seen.own < ownKeys || max(seen.other, reported) < other else { return nil }
         let current = SeenKeys(own: max(seen.own, ownKeys), other: max(seen.other, other))
         ownKeys = 0
-        if let place { outbound.values[place].toldKeys = max(told, other) }
+        if let place { outbound.values[place].reportedKeys = max(reported, other) }
         return current
     }
 }

@@ -54,7 +54,7 @@ extension SessionMachine {
             }
             isNew = true
             let failed = outbound.values[place]
-            outbound.values[place] = OutboundStream(sentUpTo: failed.sentUpTo, toldKeys: failed.toldKeys)
+            outbound.values[place] = OutboundStream(sentUpTo: failed.sentUpTo, reportedKeys: failed.reportedKeys)
         }
         if isNew, place == nil, outbound.count >= Limits.openStreamsMax { forgetIdleStream() }
         let taken = place.map { outbound.values[$0].taken } ?? 0
@@ -73,10 +73,10 @@ extension SessionMachine {
             actions.append(.frame(.accepted(id: send.id, to: to, stream: key.stream, number: number)))
         }
         if let place {
-            outbound.values[place].take(message)
+            outbound.values[place].enqueue(message)
         } else {
             var stream = OutboundStream()
-            stream.take(message)
+            stream.enqueue(message)
             outbound[key] = stream
         }
         if isNew {
@@ -312,7 +312,7 @@ extension SessionMachine {
         guard !isNumberedHere else { return }
         outbound[key] = OutboundStream(
             state: .failed(at: max(lowest, stream.sentUpTo + 1), because: cause), sentUpTo: stream.sentUpTo,
-            toldKeys: stream.toldKeys)
+            reportedKeys: stream.reportedKeys)
     }
 
     /// Makes room for a new stream by forgetting an idle one, which is opened again at its next use. A failed stream is

@@ -102,11 +102,11 @@ struct Linearizability {
     private static func apply(_ operation: Operation, to account: Account?) -> After? {
         let (changed, refusal) = change(account, by: operation.kind)
         switch operation.answer {
-        case .account(var told):
+        case .account(var reported):
             // Who may write first is changed in between, by operations that are not among these.
-            told?.profile.privacy.firstMessages = .everyone
-            return refusal == nil && told == changed ? After(account: changed) : nil
-        case .refused(let told): return refusal == told ? After(account: account) : nil
+            reported?.profile.privacy.firstMessages = .everyone
+            return refusal == nil && reported == changed ? After(account: changed) : nil
+        case .refused(let reported): return refusal == reported ? After(account: account) : nil
         case .unavailable, .outcomeUnknown, nil: return After(account: refusal == nil ? changed : account)
         }
     }

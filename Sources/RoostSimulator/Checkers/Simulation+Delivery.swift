@@ -32,7 +32,7 @@ extension Simulation {
         // Messages from before the device was linked may have gaps: the device got those that were still stored.
         let owed = owed(message.key, to: reader) ?? 1
         guard
-            message.number <= owed || isToldOfMissing(message, on: reader)
+            message.number <= owed || isNotifiedOfMissing(message, on: reader)
                 || mayFollow(watermark, message, from: from, to: account)
         else {
             violate(.order, "\(name) has stored \(watermark) and got \(message.number) of \(sender)")

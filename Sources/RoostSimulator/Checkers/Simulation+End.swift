@@ -20,9 +20,9 @@ extension Simulation {
         person.left == 0 && person.groupLeft == 0
             && person.groupOutbox.allSatisfy { $0.sentUpTo == $0.produced }
             && person.outbox.allSatisfy { stream in
-                let (stored, told) = due(stream, of: person)
+                let (stored, reported) = due(stream, of: person)
                 return stream.sentUpTo == stream.produced && self.stored(stream, of: person) >= stored
-                    && stream.deliveredUpTo >= told && stream.readUpTo >= readDue(stream, of: person)
+                    && stream.deliveredUpTo >= reported && stream.readUpTo >= readDue(stream, of: person)
             }
     }
 
@@ -33,7 +33,7 @@ extension Simulation {
 
     /// The numbers up to which the reader must have stored a stream and the sender must know it: normally the end of
     /// the stream. If the stream lost its majority: what the remaining owner had, and everything that was `sent` since.
-    private func due(_ stream: Person.Outbox, of person: Person) -> (stored: StreamNumber, told: StreamNumber) {
+    private func due(_ stream: Person.Outbox, of person: Person) -> (stored: StreamNumber, reported: StreamNumber) {
         // A removed device gets no receipts.
         let flow = RunRecord.Stream(sender: person.index, reader: stream.to)
         let last = lastDue(flow, upTo: stream.sentUpTo)
@@ -42,12 +42,14 @@ extension Simulation {
             let sent = record.sent[flow] ?? 0
             return (max(record.kept[flow]?.max() ?? 0, sent > before ? sent : 0), 0)
         }
-        return (last, record.withoutMajority.contains(slot(of: person.name)) || !isTold(person, of: stream) ? 0 : last)
+        return (
+            last, record.withoutMajority.contains(slot(of: person.name)) || !isNotified(person, of: stream) ? 0 : last
+        )
     }
 
     /// Whether a sender learns in the end what its reader has stored. It can at least ask, if the reader shows its
     /// presence by then.
-    private func isTold(_ person: Person, of stream: Person.Outbox) -> Bool {
+    private func isNotified(_ person: Person, of stream: Person.Outbox) -> Bool {
         isShown(stream.to, to: person.index)
     }
 
@@ -57,7 +59,7 @@ extension Simulation {
         guard Simulation.sharesReads(first(of: person.index)), Simulation.sharesReads(stream.to), !isBlocked else {
             return 0
         }
-        return due(stream, of: person).told
+        return due(stream, of: person).reported
     }
 
     /// Checks the state at the end of a run.
@@ -109,7 +111,7 @@ extension Simulation {
             violate(
                 .liveness, "\(reader.name) has stored \(stored) of \(due.stored) messages sent by \(person.name)")
         }
-        if stream.deliveredUpTo < due.told {
+        if stream.deliveredUpTo < due.reported {
             violate(
                 .liveness,
                 "\(person.name) was told of \(stream.deliveredUpTo) of \(stream.sentUpTo) deliveries to \(reader.name)")

@@ -4,7 +4,7 @@ import RoostWire
 /// An outdated or copied directory must stay silent: no peer gets data about users from it, or a vote.
 extension Simulation {
     /// A node sends a frame on an open link.
-    mutating func checkStranger(_ frame: PeerFrame, from index: Int) {
+    mutating func checkForeignNode(_ frame: PeerFrame, from index: Int) {
         guard let foreignDirectory = nodes[index].foreignDirectory else { return }
         switch frame {
         case .message(let message):

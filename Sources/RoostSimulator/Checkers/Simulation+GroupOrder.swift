@@ -27,7 +27,7 @@ extension Simulation {
         // Messages from before a second device was linked may have gaps.
         if let stored = people[person].watermarks[message.key], message.number > stored + 1,
             people[person].first == nil || message.number > owed(in: group, to: person) ?? message.number,
-            !isToldOfMissing(message, on: person)
+            !isNotifiedOfMissing(message, on: person)
         {
             violate(.order, "\(name) has stored \(stored) of group \(group) and got \(message.number)")
             return false

@@ -34,7 +34,7 @@ extension Simulation {
     }
 
     /// Whether a message tells a device that it has missed all messages since the last one that it stored.
-    func isToldOfMissing(_ message: ServerFrame.Message, on device: Int) -> Bool {
+    func isNotifiedOfMissing(_ message: ServerFrame.Message, on device: Int) -> Bool {
         // Messages that are older than the device, or were erased, are not missing.
         let begin = max(owed(message.key, to: device) ?? 1, 1)
         let stored = reach(max(people[device].watermarks[message.key] ?? 0, begin - 1), message.key, on: device)

@@ -7,7 +7,7 @@ import RoostRing
 extension Simulation {
     /// Checks an answer that leaves a replica.
     mutating func checkSynced(_ reply: GatewayReply, by index: Int) {
-        if case .fanOutStored(let slots) = reply.kind { return checkExpanded(slots, token: reply.token, by: index) }
+        if case .fanOutStored(let slots) = reply.kind { return checkFanOutStored(slots, token: reply.token, by: index) }
         guard let request = record.requests[reply.token] else { return }
         let disk = nodes[index].disk.index
         switch (reply.kind, request.kind) {
@@ -44,7 +44,7 @@ extension Simulation {
         groupLoad.fanOuts[fanOut.token] = known
     }
 
-    private mutating func checkExpanded(_ slots: [Slot], token: GatewayToken, by index: Int) {
+    private mutating func checkFanOutStored(_ slots: [Slot], token: GatewayToken, by index: Int) {
         guard let fanOut = groupLoad.fanOuts[token] else { return }
         let disk = nodes[index].disk.index
         for recipient in fanOut.recipients where slots.contains(recipient.slot) {

@@ -97,7 +97,7 @@ struct Person: Sendable {
     /// Messages that were not `sent` when they arrived, or when the client reported them as read.
     var unsentReads: Set<StreamNumber> = []
     /// For each stream, the number up to which messages were reported as read on this connection.
-    var saidRead: [StreamKey: StreamNumber] = [:]
+    var reportedRead: [StreamKey: StreamNumber] = [:]
     /// The client is about to read its messages.
     var isReading = false
     /// The backlog of this connection is complete.

@@ -117,14 +117,15 @@ extension Simulation {
     mutating func hearTyping(_ typing: ServerFrame.Typing, person: Int) {
         guard !isHostile(typing.from) else { return }
         guard let sender = people.firstIndex(where: { $0.user == typing.from }),
-            let heard = record.typings[.init(sender: sender, reader: first(of: person))]
+            let typedAt = record.typings[.init(sender: sender, reader: first(of: person))]
         else { return violate(.presence, "\(people[person].name) is told of somebody who never typed to it") }
         // After a clock jump the age of a notice is unknown.
         guard options.clockJumps == 0 else { return }
-        let end = heard + Limits.typingLifetime + Simulation.clientLatencyMax
+        let end = typedAt + Limits.typingLifetime + Simulation.clientLatencyMax
         if now + .milliseconds(UInt64(typing.milliseconds)) > end {
             violate(
-                .presence, "\(people[person].name) is told that \(typing.from) types, \(now.since(heard)) after it did")
+                .presence,
+                "\(people[person].name) is told that \(typing.from) types, \(now.since(typedAt)) after it did")
         }
     }
 

@@ -6,7 +6,7 @@ extension Simulation {
     mutating func serverFrame(_ person: Int, connection: Int, _ frame: ServerFrame) {
         switch people[person].link {
         case .greeting(let node, connection):
-            noteHeard(frame, person: person, connection: connection)
+            noteReceived(frame, person: person, connection: connection)
             guard case .welcome = frame else { return }
             people[person].link = .online(node: node, connection: connection)
             checkAdmission(of: person, connection: connection)
@@ -19,14 +19,14 @@ extension Simulation {
             resendToGroups(person)
             eventQueue.add(.ask(person: person, connection: connection), at: now + .seconds(5))
         case .online(_, connection):
-            noteHeard(frame, person: person, connection: connection)
+            noteReceived(frame, person: person, connection: connection)
             hear(frame, person: person, connection: connection)
         case .offline, .greeting, .online:
             break
         }
     }
 
-    private mutating func noteHeard(_ frame: ServerFrame, person: Int, connection: Int) {
+    private mutating func noteReceived(_ frame: ServerFrame, person: Int, connection: Int) {
         trace.note(
             now, .hears, UInt64(person), UInt64(connection), frame.fingerprint,
             saying: "\(people[person].name) hears \(frame)")
@@ -65,7 +65,7 @@ extension Simulation {
             hearTyping(typing, person: person)
         case .drained:
             people[person].hasDrained = true
-            people[person].saidRead = [:]
+            people[person].reportedRead = [:]
             sendReads(person)
         case .welcome, .accepted, .read, .pong, .bye, .request:
             break

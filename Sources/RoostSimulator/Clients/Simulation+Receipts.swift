@@ -36,9 +36,9 @@ extension Simulation {
     mutating func sendReads(_ index: Int) {
         guard case .online(_, let connection) = people[index].link, people[index].hasDrained else { return }
         for (key, upTo) in people[index].seen.sorted(by: { $0.key < $1.key })
-        where upTo > people[index].saidRead[key] ?? 0 {
+        where upTo > people[index].reportedRead[key] ?? 0 {
             guard let sender = people.first(where: { $0.device == key.device }) else { continue }
-            people[index].saidRead[key] = upTo
+            people[index].reportedRead[key] = upTo
             noteUnsent(key, upTo, person: index)
             send(.read(from: sender.name, key, upTo: upTo), person: index, connection: connection)
         }
@@ -61,7 +61,7 @@ extension Simulation {
     /// The owners have lost the ack of this message, and perhaps also its `read`.
     mutating func readAgain(_ key: StreamKey, _ number: StreamNumber, person: Int) {
         guard number <= people[person].seen[key] ?? 0 else { return }
-        people[person].saidRead[key] = min(people[person].saidRead[key] ?? 0, number - 1)
+        people[person].reportedRead[key] = min(people[person].reportedRead[key] ?? 0, number - 1)
         readLater(person)
     }
 

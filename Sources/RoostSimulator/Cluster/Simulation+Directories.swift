@@ -81,7 +81,7 @@ extension Simulation {
         return witnesses > 0
     }
 
-    private var isAnyStranger: Bool {
+    private var isAnyForeign: Bool {
         nodes.contains { $0.foreignDirectory == .olderState || $0.foreignDirectory == .clone && $0.isUp }
     }
 
@@ -90,7 +90,7 @@ extension Simulation {
     /// Replaces a node's directory by an earlier state and starts it. The latest state is kept.
     mutating func restore(_ index: Int) {
         let node = nodes[index]
-        guard isFaulty, let copy = copies[node.host], copy.node == index, mayLose(index), !isAnyStranger,
+        guard isFaulty, let copy = copies[node.host], copy.node == index, mayLose(index), !isAnyForeign,
             isRemembered(copy),
             let ring = record.ringRecord
         else {
@@ -125,7 +125,7 @@ extension Simulation {
     }
 
     /// The process with a wrong directory has ended: an operator checks the reason.
-    mutating func strangerEnded(_ index: Int) {
+    mutating func foreignNodeEnded(_ index: Int) {
         guard nodes[index].foreignDirectory == .olderState else { return }
         eventQueue.add(
             .setRight(node: index),
@@ -152,7 +152,7 @@ extension Simulation {
         let node = nodes[index]
         guard let copy = copies[node.host], copy.node == index, !node.isLost, !node.isRemoved,
             node.foreignDirectory == nil,
-            !isAnyStranger, let free = nodes.indices.first(where: { isClonesPlace($0) && nodes[$0].incarnation == 0 })
+            !isAnyForeign, let free = nodes.indices.first(where: { isClonesPlace($0) && nodes[$0].incarnation == 0 })
         else { return }
         let isNoticed = isRemembered(copy)
         guard isNoticed || node.isRunning else { return }
@@ -195,7 +195,7 @@ extension Simulation {
     // MARK: The end
 
     /// Before the liveness phase, operators have found every wrong directory.
-    mutating func endStrangers() {
+    mutating func stopForeignNodes() {
         for index in nodes.indices where nodes[index].foreignDirectory != nil {
             crash(index)
             setRight(index)

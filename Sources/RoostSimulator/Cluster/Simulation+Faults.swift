@@ -108,7 +108,7 @@ extension Simulation {
                 }
             }
         }
-        endStrangers()
+        stopForeignNodes()
         for index in nodes.indices {
             if nodes[index].isPaused { resume(index, incarnation: nodes[index].incarnation) }
             if !nodes[index].isUp, nodes[index].incarnation > 0 { start(index) }

@@ -123,7 +123,7 @@ extension Simulation {
     mutating func send(_ frame: PeerFrame, from: Int, to: Int) {
         let index = linkIndex(from, to)
         guard let link = links[index] else { return }
-        checkStranger(frame, from: from)
+        checkForeignNode(frame, from: from)
         var writer = ByteWriter()
         PeerFrame.write(frame, to: &writer)
         checkFrameLimit(writer.count, from: from)

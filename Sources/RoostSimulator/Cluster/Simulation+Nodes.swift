@@ -98,7 +98,7 @@ extension Simulation {
             chainLoad.nodeDied(index)
             relationsLost(with: index)
             guard node.foreignDirectory == nil else {
-                strangerEnded(index)
+                foreignNodeEnded(index)
                 continue
             }
             let down = millisecondsDown ?? 200 + random.below(options.downMilliseconds)
@@ -160,9 +160,9 @@ extension Simulation {
 
     /// A node's shard gets a message, or what a mutant makes of it.
     mutating func hear(_ message: PeerMessage, from: Int, on index: Int, into actions: inout [ShardAction]) {
-        for (sender, told) in tampered(message, from: from, to: index) {
+        for (sender, altered) in tampered(message, from: from, to: index) {
             let before = actions.count
-            nodes[index].shard.peerSent(told, from: nodes[sender].id, now: clock(index), into: &actions)
+            nodes[index].shard.peerSent(altered, from: nodes[sender].id, now: clock(index), into: &actions)
             checkFence(message, on: index, actions[before...])
         }
     }
@@ -274,7 +274,7 @@ extension Simulation {
         case .read(let locations, let token):
             read(locations, token: token, on: index)
         case .freed(let segment, let bytes):
-            guard mutant != .freedNotTold else { break }
+            guard mutant != .freedNotReported else { break }
             nodes[index].disk.log.release(segment: segment, bytes: bytes)
             eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
         case .cleaned(let segment):

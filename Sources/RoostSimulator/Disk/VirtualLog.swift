@@ -94,7 +94,7 @@ final class VirtualLog {
         let header = SegmentHeader(number: number, id: id, node: node, firstLSN: nextLSN)
         writer = SegmentWriter(header: header)
         segments.append(Segment(name: header.name))
-        take()
+        flushWriter()
     }
 
     /// Writes a group of records to the cache, as one block.
@@ -107,7 +107,7 @@ final class VirtualLog {
             locations.append(location)
         }
         writer?.finishBlock()
-        take()
+        flushWriter()
         let end = segments[last].bytes.count
         for (location, record) in zip(locations, records) {
             nextLSN += 1
@@ -117,7 +117,7 @@ final class VirtualLog {
         segments[last].unanswered += records.count
         if segments[last].records.count >= segmentRecords {
             writer?.seal()
-            take()
+            flushWriter()
             segments[last].isSealed = true
             writer = nil
         }
@@ -125,7 +125,7 @@ final class VirtualLog {
     }
 
     /// Moves the writer's finished bytes to the file.
-    private func take() {
+    private func flushWriter() {
         writer?.withPendingBytes { segments[segments.count - 1].bytes.append(contentsOf: $0) }
         writer?.pendingWritten()
     }

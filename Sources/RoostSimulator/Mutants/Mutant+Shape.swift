@@ -9,7 +9,7 @@ extension Mutant {
         case .answerBeforeSync, .refusalIsDurable, .minorityCounts, .votesForgotten, .promiseBroken,
             .readFromOne, .watermarkAbove, .noHoldForPredecessor, .retryNotMarked,
             .gapNotRepaired, .unreadableIsEmpty, .cleanWithoutMoving, .wrongSession, .receiptAbove,
-            .ringBeforeSync, .noFence, .commitBeforeMerge, .neverCompared, .freedNotTold,
+            .ringBeforeSync, .noFence, .commitBeforeMerge, .neverCompared, .freedNotReported,
             .endedSessionStays:
             break
         case .readBeforeSync:
@@ -34,7 +34,7 @@ extension Mutant {
             options.clockJumps = 0
             options.clogs = 12
             options.pauses = 6
-        case .receiptsNotToldAgain, .knownNotTaken, .readsShownToAll:
+        case .receiptsNotReportedAgain, .knownNotTaken, .readsShownToAll:
             options.people = max(3, options.people)
             options.lostMajorities = 0
             options.disconnects = 20
@@ -42,7 +42,7 @@ extension Mutant {
             options.lifetimeSeconds = 30
             options.skewSeconds = 0
             options.clockJumps = 0
-        case .expiryNotTold:
+        case .expiryNotReported:
             options.expireMessages()
         case .numberedAgain, .streamFromOne:
             options.talkInGroups()
@@ -68,7 +68,7 @@ extension Mutant {
             options.segmentRecords = 8
             options.disconnects = 0
             options.lostMajorities = 0
-        case .numbersNotTold, .acknowledgedAtOne:
+        case .numbersNotReported, .acknowledgedAtOne:
             // Ten minutes later anti-entropy would have repaired it.
             options.nodes = max(3, options.nodes)
             options.slots = 64
@@ -101,7 +101,7 @@ extension Mutant {
             options.segmentRecords = 8
             options.disconnects = 20
             options.messages = 24
-        case .lossNotTold:
+        case .lossNotReported:
             options = SimulationOptions()
             options.loseMajority()
         case .olderStateServes:

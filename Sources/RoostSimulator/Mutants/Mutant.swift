@@ -26,7 +26,7 @@ public enum Mutant: String, CaseIterable, Sendable {
     /// A gateway subscribes once after a link has reconnected, even if it gets no answer.
     case subscribedOnce = "subscribed-once"
     /// Owners that do not push messages do not report their numbers either.
-    case numbersNotTold = "numbers-not-told"
+    case numbersNotReported = "numbers-not-reported"
     /// A gap is never filled from the other owners.
     case gapNotRepaired = "gap-not-repaired"
     /// Acks reach only one owner.
@@ -40,13 +40,13 @@ public enum Mutant: String, CaseIterable, Sendable {
     /// A receipt is one above what was delivered.
     case receiptAbove = "receipt-above"
     /// A device never gets the receipts that it missed while it was away.
-    case receiptsNotToldAgain = "receipts-not-told-again"
+    case receiptsNotReportedAgain = "receipts-not-reported-again"
     /// Owners ignore which receipts a device has confirmed.
     case knownNotTaken = "known-not-taken"
     /// Owners treat every message with a lifetime as expired.
     case expiredEarly = "expired-early"
     /// Owners expire messages without telling the senders.
-    case expiryNotTold = "expiry-not-told"
+    case expiryNotReported = "expiry-not-reported"
     /// Nodes treat everybody as somebody who shares read receipts.
     case readsShownToAll = "reads-shown-to-all"
     /// A ring is adopted before it is on disk.
@@ -76,9 +76,9 @@ public enum Mutant: String, CaseIterable, Sendable {
     /// Owners never compare their copies.
     case neverCompared = "never-compared"
     /// Readers are not told that earlier messages are lost.
-    case lossNotTold = "loss-not-told"
+    case lossNotReported = "loss-not-reported"
     /// The log never learns which of its records are dead.
-    case freedNotTold = "freed-not-told"
+    case freedNotReported = "freed-not-reported"
     /// Owners show everybody's presence to everybody.
     case hiddenShown = "hidden-shown"
     /// Owners do not notice that a gateway is dead: its users stay online.

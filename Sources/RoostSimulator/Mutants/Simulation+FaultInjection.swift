@@ -73,11 +73,11 @@ extension Simulation {
         case (.numberedAgain, .finish(var finish)):
             finish.streams = []
             tampered.kind = .finish(finish)
-        case (.receiptsNotToldAgain, .subscribe(var subscribe)):
+        case (.receiptsNotReportedAgain, .subscribe(var subscribe)):
             // The owner treats every message as expired.
             subscribe.wallMilliseconds = .max
             tampered.kind = .subscribe(subscribe)
-        case (.expiryNotTold, .receipt(var receipt, let token)):
+        case (.expiryNotReported, .receipt(var receipt, let token)):
             let progress = receipt.progress
             receipt.progress = ReceiptProgress(
                 deliveredUpTo: progress.deliveredUpTo, readUpTo: progress.readUpTo,
@@ -136,15 +136,15 @@ extension Simulation {
         case (.noHoldForPredecessor, .push(var push)):
             push.watermark = push.number - 1
             tampered.kind = .push(push)
-        case (.lossNotTold, .push(var push)):
+        case (.lossNotReported, .push(var push)):
             push.lostFrom = 0
             tampered.kind = .push(push)
-        case (.lossNotTold, .fetched(var answer)):
+        case (.lossNotReported, .fetched(var answer)):
             for place in answer.messages.indices { answer.messages[place].lostFrom = 0 }
             tampered.kind = .fetched(answer)
         case (.changeOvertakes, .collected) where reply.token.isMultiple(of: 2):
             tampered.kind = .collected([])
-        case (.numbersNotTold, .announce):
+        case (.numbersNotReported, .announce):
             return []
         case (.receiptAbove, .receipt(let slot, var receipt)):
             receipt.deliveredUpTo += 1

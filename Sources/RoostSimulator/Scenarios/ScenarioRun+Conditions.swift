@@ -54,7 +54,7 @@ extension ScenarioRun {
         case .receivedInGroup(let reader, let count, let author, let group):
             return received(reader, from: author, in: group) >= count
         case .informedOf(let change, let reader):
-            return isTold(reader, of: change)
+            return isNotified(reader, of: change)
         case .shutOut(let author, let group):
             return simulation.people[author.place].groupOutbox.contains { $0.group == group.place && $0.refusals > 0 }
         case .oneOf(let one, let other):
@@ -83,7 +83,7 @@ extension ScenarioRun {
         } ?? 0
     }
 
-    private func isTold(_ reader: Role, of change: AskedChange) -> Bool {
+    private func isNotified(_ reader: Role, of change: AskedChange) -> Bool {
         let group = simulation.groupLoad.groups[simulation.groupLoad.changes[change.place].group]
         return group.received[reader.place]?.contains { place in
             if case .event(let version, _, _, _) = group.order[place] { return group.changes[version] == change.place }

@@ -70,18 +70,18 @@ final class MediaWriter {
             }
             try update(token) { upload throws(MediaRefusal) in
                 guard upload.terms.account == account else { throw .gone }
-                try upload.take(claim, nowMilliseconds: shelf.now)
+                try upload.accept(claim, nowMilliseconds: shelf.now)
             }
-            return try settle(token)
+            return try commit(token)
         case .append(let token, let claim, let offset):
             if let terms = finishedTerms(of: token) { return .stored(terms) }
             return try append(body, to: token, claim, at: offset)
         case .sync(let token, let claim):
             if let terms = finishedTerms(of: token) { return .stored(terms) }
             try update(token) { upload throws(MediaRefusal) in
-                try upload.take(claim, nowMilliseconds: shelf.now)
+                try upload.accept(claim, nowMilliseconds: shelf.now)
             }
-            return try settle(token)
+            return try commit(token)
         case .abandon(let token, let account):
             guard shelf.withTable({ $0.upload(token)?.terms.account }) == account else { throw .gone }
             shelf.withTable { $0.end(token) }
@@ -131,7 +131,7 @@ final class MediaWriter {
     ) throws(MediaRefusal) -> MediaAnswer {
         let count = body.readableBytes
         let known = try update(token) { upload throws(MediaRefusal) in
-            try upload.take(claim, nowMilliseconds: shelf.now)
+            try upload.accept(claim, nowMilliseconds: shelf.now)
             return try upload.known(of: count, at: offset)
         }
         if known < count {
@@ -168,7 +168,7 @@ final class MediaWriter {
     }
 
     /// Syncs an upload. If it is complete, verifies and stores the file.
-    private func settle(_ token: UploadToken) throws(MediaRefusal) -> MediaAnswer {
+    private func commit(_ token: UploadToken) throws(MediaRefusal) -> MediaAnswer {
         let upload = try update(token) { upload throws(MediaRefusal) in upload }
         if upload.synced < upload.written { try sync(token, upload) }
         guard upload.isComplete else {

@@ -45,7 +45,7 @@ public final class MediaLink {
     private var redialling = Redialling()
     /// Requests without an answer.
     private var waiting: Set<UInt64> = []
-    private var heardAt = NIODeadline.now()
+    private var receivedAt = NIODeadline.now()
     private var watch: Scheduled<Void>?
 
     /// Creates the link and starts to connect.
@@ -65,7 +65,7 @@ public final class MediaLink {
     /// Sends a request. Returns false if the link is down or full.
     public func send(_ number: UInt64, _ request: MediaRequest, _ body: ByteBuffer) -> Bool {
         guard case .up(let channel) = state, channel.isWritable else { return false }
-        if waiting.isEmpty { heardAt = .now() }
+        if waiting.isEmpty { receivedAt = .now() }
         waiting.insert(number)
         let head = MediaFrame.request(number, request).encode(bodyBytes: body.readableBytes)
         channel.write(ByteBuffer(bytes: head), promise: nil)
@@ -127,13 +127,13 @@ public final class MediaLink {
         channel.writeAndFlush(buffer, promise: nil)
         state = .up(channel)
         redialling.connected()
-        heardAt = .now()
+        receivedAt = .now()
         beat()
         delegate.mediaLinkUp(to: peer)
     }
 
     func received(_ frame: MediaFrame, _ body: ByteBuffer, on channel: any Channel) {
-        heardAt = .now()
+        receivedAt = .now()
         redialling.answered()
         guard case .answer(let number, let answer) = frame else { return channel.close(promise: nil) }
         guard waiting.remove(number) != nil else { return }
@@ -158,7 +158,7 @@ public final class MediaLink {
     /// Disconnects a peer that owes answers and has been silent for too long.
     private func beat() {
         guard case .up(let channel) = state else { return }
-        if !waiting.isEmpty, .now() - heardAt > MediaLink.silenceMax { return channel.close(promise: nil) }
+        if !waiting.isEmpty, .now() - receivedAt > MediaLink.silenceMax { return channel.close(promise: nil) }
         let isolated = NIOLoopBound(self, eventLoop: loop)
         watch = loop.scheduleTask(in: .seconds(1)) { isolated.value.beat() }
     }

@@ -30,7 +30,7 @@ extension PeerMessageCodec {
         }
     }
 
-    static func readDoubt(from reader: inout ByteReader) throws(ByteReaderError) -> GatewayReply.AccountMismatch {
+    static func readMismatch(from reader: inout ByteReader) throws(ByteReaderError) -> GatewayReply.AccountMismatch {
         let user = try reader.readAddress()
         guard try reader.readBool() else { return .init(user: user, newer: nil) }
         let bytes = try reader.readBytes(limit: registerBytesMax + 64)

@@ -38,9 +38,9 @@ extension PeerMessageCodec {
             })
     }
 
-    static func write(_ told: [GatewayReply.Waiting], to writer: inout ByteWriter) {
-        writer.writeCount(told.count)
-        for stream in told {
+    static func write(_ reported: [GatewayReply.Waiting], to writer: inout ByteWriter) {
+        writer.writeCount(reported.count)
+        for stream in reported {
             writer.write(stream.key)
             writer.write(stream.author)
             writer.writeStreamNumber(stream.watermark)

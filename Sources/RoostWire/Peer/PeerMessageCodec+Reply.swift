@@ -144,9 +144,9 @@ extension PeerMessageCodec {
             writer.write(isEqual)
         case .confirmed:
             begin(.confirmed, &writer)
-        case .collected(let told):
+        case .collected(let reported):
             begin(.collected, &writer)
-            write(told, to: &writer)
+            write(reported, to: &writer)
         case .behind:
             begin(.behind, &writer)
         case .finished:
@@ -274,7 +274,7 @@ extension PeerMessageCodec {
             return .erased(try readPlaces(from: &reader))
         case .accountsChecked:
             return .accountsChecked(
-                try reader.readList { reader throws(ByteReaderError) in try readDoubt(from: &reader) })
+                try reader.readList { reader throws(ByteReaderError) in try readMismatch(from: &reader) })
         case .subscribeAgain, .presence, .replicate, .ask, .subscribe, .unsubscribe, .forget, .acknowledge, .receipt,
             .fetch,
             .readRegister, .prepareRegister, .acceptRegister, .pull, .compare, .confirm, .collect, .finish, .fanOut,

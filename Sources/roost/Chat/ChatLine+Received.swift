@@ -46,31 +46,31 @@ extension ChatLine {
 
     private static func text(_ header: MessageHeader, _ body: [UInt8]) -> String {
         let content = MessageBody(body)
-        let said = harmless(Array(content.text.utf8))
+        let shown = harmless(Array(content.text.utf8))
         let text =
             switch header.kind {
-            case .plain: ChatLine.text(content.payload, said)
-            case .edit: "(edited) \(said)"
+            case .plain: ChatLine.text(content.payload, shown)
+            case .edit: "(edited) \(shown)"
             case .deletion: "(deleted a message)"
-            case .reaction: said.isEmpty ? "(removed a reaction)" : "(reacted) \(said)"
+            case .reaction: shown.isEmpty ? "(removed a reaction)" : "(reacted) \(shown)"
             case .lifetimeChange:
                 header.lifetimeSeconds == 0
                     ? "(new messages no longer disappear)"
                     : "(new messages disappear after \(Lifetime.text(header.lifetimeSeconds)))"
             case .erasure: "(deleted this conversation)"
             case .expired: "(a message expired before you received it)"
-            case .groupEvent: "(\(said))"
+            case .groupEvent: "(\(shown))"
             case .control, .unknown: "(this version of roost cannot show this message: update roost)"
             }
         return header.isForwarded ? "(forwarded) \(text)" : text
     }
 
     /// A message with a payload.
-    private static func text(_ payload: MessageBody.Payload?, _ said: String) -> String {
+    private static func text(_ payload: MessageBody.Payload?, _ shown: String) -> String {
         switch payload {
-        case nil, .fileRequest, .fileAnswer: said
+        case nil, .fileRequest, .fileAnswer: shown
         case .file(let reference): FileText.shown(reference)
-        case .unknown: "\(said) (update roost to see all of this message)"
+        case .unknown: "\(shown) (update roost to see all of this message)"
         }
     }
 }

@@ -115,7 +115,7 @@ final class ChatSession {
         switch event {
         case .line(let line): enter(line, now: now, into: &actions)
         case .keys(let keys):
-            for input in view.take(keys) {
+            for input in view.handle(keys) {
                 switch input {
                 case .line(let line): enter(line, now: now, into: &actions)
                 case .end: isEnding = true
@@ -140,9 +140,9 @@ final class ChatSession {
             machine.disconnected(end, now: now, into: &actions)
         case .answered(let news):
             asked -= 1
-            take(news, into: &actions)
+            handle(news, into: &actions)
         case .transfer(let event):
-            take(files.take(event), into: &actions)
+            handle(files.handle(event), into: &actions)
             guard !event.isProgress else { break }
             isSaveDue = true
             // The message that names a file needs time to be sent.
@@ -264,7 +264,7 @@ final class ChatSession {
         Task { continuation.yield(.answered(await request(requests))) }
     }
 
-    func take(_ news: [ChatNews], into actions: inout [ClientSession.Action]) {
+    func handle(_ news: [ChatNews], into actions: inout [ClientSession.Action]) {
         for news in news {
             switch news {
             case .note(let text): note(text)
@@ -363,13 +363,13 @@ final class ChatSession {
                 if tick == .sent, let peer, let progress { raise(progress, in: peer) }
             case .time(let id, let milliseconds): setTime(of: id, milliseconds)
             case .readElsewhere: break
-            case .nodes(let told): nodes += told.filter { !nodes.contains($0) }
+            case .nodes(let reported): nodes += reported.filter { !nodes.contains($0) }
             case .receiptElsewhere(let receipt): raise(receipt)
             case .refused(let id, let code, let text): refuse(id, "\(text) (\(code))")
             case .note(let error): note("the node reports: \(error.text) (\(error.code)); retrying")
             case .online(let node):
                 connection = "connected to \(node)"
-                if let transfers { take(files.connected(transfers), into: &later) }
+                if let transfers { handle(files.connected(transfers), into: &later) }
             case .presence(let user, let state): if user == peer { onScreen.state = state }
             case .groupReceipt(let group, let progress):
                 if group == peer { raise(progress, in: group) }
@@ -409,7 +409,7 @@ final class ChatSession {
             let content = MessageBody(Array(body))
             let place = "\(message.from):\(message.key.device):\(message.key.stream):\(message.number)"
             ownPlaces[message.from] = place
-            self.place(message.number, said: content.text, in: message.from)
+            self.place(message.number, text: content.text, in: message.from)
             return placed(content, at: place, into: &actions)
         }
         var line = ChatLine(message, groups: store.content.groups ?? [:], self: Address(user))
@@ -480,7 +480,7 @@ final class ChatSession {
 
     /// A message of this device now has a number in the group's order. Messages return in the order in which they were
     /// sent, so it belongs to the first line with this text that has no number.
-    private func place(_ number: StreamNumber, said text: String, in group: Address) {
+    private func place(_ number: StreamNumber, text: String, in group: Address) {
         let index = store.content.lines.firstIndex { line in
             guard case .own = line.kind else { return false }
             return line.peer == name(of: group) && line.place == nil && line.text == text

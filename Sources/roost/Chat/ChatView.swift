@@ -3,7 +3,7 @@ protocol ChatView: AnyObject {
     /// Shows the lines. `changed` holds the indices of those that are new or have a new tick.
     func show(_ lines: [ChatLine], changed: [Int], status: ChatStatus)
     /// Translates keys into input.
-    func take(_ keys: [UInt8]) -> [ChatInput]
+    func handle(_ keys: [UInt8]) -> [ChatInput]
     /// Restores the terminal.
     func close()
 }

@@ -13,7 +13,7 @@ struct LineEditor {
     private static let earlierMax = 100
 
     /// Takes bytes as they arrive. A character or an escape sequence may come in pieces.
-    mutating func take(_ bytes: [UInt8]) -> [ChatInput] {
+    mutating func handle(_ bytes: [UInt8]) -> [ChatInput] {
         pending += bytes
         var inputs: [ChatInput] = []
         while let first = pending.first {

@@ -35,7 +35,7 @@ final class PlainView: ChatView {
         }
     }
 
-    func take(_ keys: [UInt8]) -> [ChatInput] { [] }
+    func handle(_ keys: [UInt8]) -> [ChatInput] { [] }
 
     func close() {}
 

@@ -45,9 +45,9 @@ final class TerminalView: ChatView {
         draw()
     }
 
-    func take(_ keys: [UInt8]) -> [ChatInput] {
+    func handle(_ keys: [UInt8]) -> [ChatInput] {
         let before = editor.text
-        let inputs = editor.take(keys)
+        let inputs = editor.handle(keys)
         draw()
         // A command is not a message, so it shows no typing notice.
         let isWriting = editor.text != before && !editor.text.isEmpty && editor.text.first != "/"

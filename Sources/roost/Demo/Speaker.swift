@@ -51,7 +51,7 @@ actor Speaker {
     private var reader: Task<Void, Never>?
     private var lastNumber: StreamNumber = 0
     private var ticks: [StreamNumber: Tick] = [:]
-    private var heard = 0
+    private var receivedCount = 0
     private var isWelcome = false
     private var failure: Failure?
 
@@ -81,7 +81,7 @@ actor Speaker {
         let connection = try await ClientConnection.connect(
             ClientSocket.Options(address: node, token: credentials.token, encoding: .json))
         self.connection = connection
-        heard = 0
+        receivedCount = 0
         isWelcome = false
         connection.send(.hello(.init(client: "roost-demo")))
         reader = Task { [weak self] in
@@ -109,7 +109,7 @@ actor Speaker {
 
     /// Waits until `count` messages have arrived on the current connection.
     func hear(_ count: Int, readingThem: Bool) async throws {
-        try await wait(for: "\(count) messages") { $0.heard >= count }
+        try await wait(for: "\(count) messages") { $0.receivedCount >= count }
     }
 
     /// Waits until message `number` has reached a tick.
@@ -144,7 +144,7 @@ actor Speaker {
         case .accepted(_, _, _, let number): raise(number...number, to: .accepted)
         case .sent(_, _, let upTo, _): raise(1...upTo, to: .sent)
         case .message(let message):
-            heard += 1
+            receivedCount += 1
             print("  \(name) ← \(message.from): \(String(decoding: message.body, as: UTF8.self))")
             connection.send(.ack(message.key, upTo: message.number))
             connection.send(.read(from: message.from.text, message.key, upTo: message.number))

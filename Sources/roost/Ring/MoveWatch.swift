@@ -21,16 +21,16 @@ struct MoveWatch {
         var display = ProgressDisplay(isJSON: isJSON)
         defer { display.close() }
         let start = ContinuousClock.now
-        var heard = start
+        var answeredAt = start
         while true {
             do {
                 let progress = try await link.get("/admin/v1/ring/progress", as: MoveProgress.self)
-                heard = .now
-                view.note(progress, atSeconds: (heard - start) / .seconds(1))
+                answeredAt = .now
+                view.note(progress, atSeconds: (answeredAt - start) / .seconds(1))
                 if let end = ending(progress) { return end }
                 try display.show(view)
             } catch let error as ClientError {
-                guard error.isOfOneNode, .now - heard < MoveWatch.timeout else {
+                guard error.isOfOneNode, .now - answeredAt < MoveWatch.timeout else {
                     throw Refused("\(error). The move continues. To watch it from another node: roost rebalance")
                 }
             }

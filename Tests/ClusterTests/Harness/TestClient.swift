@@ -265,7 +265,7 @@ actor TestClient {
             step { session, now, actions in session.connected(now: now, into: &actions) }
             for await event in connection.events {
                 switch event {
-                case .frame(let frame): take(frame)
+                case .frame(let frame): handle(frame)
                 case .ended(let end): return end
                 }
             }
@@ -288,7 +288,7 @@ actor TestClient {
         }
     }
 
-    private func take(_ frame: ServerFrame) {
+    private func handle(_ frame: ServerFrame) {
         switch frame {
         case .error(let error): errors.append(error)
         case .message: deliveries += 1

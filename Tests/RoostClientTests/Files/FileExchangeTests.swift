@@ -57,9 +57,9 @@ private let place = "\(hens):6848895939137287815:1:57"
     @Test func `the person who got a file may ask for it again`() throws {
         var device = Device(of: alice)
         let photo = try device.send(to: bob)
-        let heard = device.hears(.fileRequest(photo.id), from: bob)
+        let received = device.hears(.fileRequest(photo.id), from: bob)
         let again = try #require(device.exchange.outgoing.first)
-        #expect(heard == [.tell(.sendingAgain(again))])
+        #expect(received == [.tell(.sendingAgain(again))])
         #expect(again.upload?.reference.id == photo.id && again.path == "/home/photo.jpg")
         // A second request changes nothing while the first is being answered.
         #expect(device.hears(.fileRequest(photo.id), from: bob) == [])

@@ -65,7 +65,7 @@ private final class MediaHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         switch unwrapInboundIn(data) {
         case .head(let head): begin(head, context)
-        case .body(let piece): take(piece, context)
+        case .body(let piece): handle(piece, context)
         case .end: if !isAnswered { answer(context) }
         }
     }
@@ -91,7 +91,7 @@ private final class MediaHandler: ChannelInboundHandler {
         if offset != "\(held)" { reply(409, ["Upload-Offset": "\(held)"], [], context) }
     }
 
-    private func take(_ piece: ByteBuffer, _ context: ChannelHandlerContext) {
+    private func handle(_ piece: ByteBuffer, _ context: ChannelHandlerContext) {
         guard !isAnswered else { return }
         let bytes = piece.readableBytesView.prefix(breakAfter ?? .max)
         if head.method == .POST { begun += bytes }

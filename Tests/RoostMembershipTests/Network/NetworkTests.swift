@@ -76,9 +76,9 @@ struct Conditions: CustomStringConvertible {
     func `all nodes hear a goodbye, and none mistakes it for a death`(conditions: Conditions) throws {
         var network = try conditions.convergedNetwork()
         network.leave(conditions.count - 1)
-        let heard = try #require(
+        let received = try #require(
             network.run(timeout: .seconds(60)) { $0.allHold(conditions.count - 1, .left) })
-        #expect(heard <= .seconds(5))
+        #expect(received <= .seconds(5))
     }
 
     @Test(arguments: Conditions.small)

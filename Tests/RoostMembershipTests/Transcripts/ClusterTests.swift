@@ -88,9 +88,9 @@ import Testing
         transcript.pass(.milliseconds(100))
         transcript.machine.adoptRing(
             cluster: cluster, epoch: 1, hash: hash, members: [1, 2, 3].map { node($0, boot: 0) })
-        let told = try transcript.pass { $0.kind == .gossip }
-        #expect(told.0.epoch == 1)
-        #expect(told.0.updates.contains(transcript.alive(1, counter: 1, in: cluster)))
+        let reported = try transcript.pass { $0.kind == .gossip }
+        #expect(reported.0.epoch == 1)
+        #expect(reported.0.updates.contains(transcript.alive(1, counter: 1, in: cluster)))
         #expect(transcript.machine.members.map(\.isInRing) == [true, true, true])
     }
 

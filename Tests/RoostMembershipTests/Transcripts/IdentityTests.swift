@@ -109,10 +109,10 @@ import Testing
         transcript.uphold()
         #expect(transcript.reported.isEmpty)
         #expect(transcript.machine.members.first?.incarnation == Incarnation(boot: 5))
-        let told = try transcript.pass { !$0.updates.isEmpty }.0
-        #expect(told.incarnation == Incarnation(boot: 5))
+        let reported = try transcript.pass { !$0.updates.isEmpty }.0
+        #expect(reported.incarnation == Incarnation(boot: 5))
         #expect(
-            told.updates.contains(.alive(node(1, boot: 5), cluster: noCluster, incarnation: Incarnation(boot: 5))))
+            reported.updates.contains(.alive(node(1, boot: 5), cluster: noCluster, incarnation: Incarnation(boot: 5))))
         transcript.uphold()
         #expect(transcript.machine.members.first?.incarnation == Incarnation(boot: 5), "once")
     }

@@ -66,8 +66,8 @@ import Testing
         transcript.hear(from: 3, .gossip, [suspect(2, by: 3)])
         transcript.pass(.seconds(3))
         transcript.hear(from: 4, .gossip, [suspect(2, by: 4)])
-        let told = try transcript.pass { $0.kind == .gossip }
-        #expect(told.0.updates.contains(suspect(2, by: 4)))
+        let reported = try transcript.pass { $0.kind == .gossip }
+        #expect(reported.0.updates.contains(suspect(2, by: 4)))
     }
 
     @Test func `an accused node raises its incarnation and announces it at once`() throws {
@@ -77,9 +77,9 @@ import Testing
         let (ack, _) = try #require(transcript.sent.first)
         #expect(ack.updates.first == transcript.alive(1, counter: 1))
         #expect(ack.incarnation == Incarnation(rawValue: 1 << 32 + 1))
-        let doubt = transcript.machine.healthScore
+        let score = transcript.machine.healthScore
         transcript.hear(from: 3, .gossip, [suspect(1, by: 3)])
-        #expect(transcript.machine.healthScore == doubt, "refuted already")
+        #expect(transcript.machine.healthScore == score, "refuted already")
         #expect(transcript.machine.members.first?.incarnation == Incarnation(rawValue: 1 << 32 + 1))
     }
 
@@ -152,11 +152,11 @@ import Testing
         var actions: [MembershipAction] = []
         transcript.machine.leave(now: transcript.now, into: &actions)
         let goodbye = MemberUpdate.left(nodeID(1), incarnation: Incarnation(boot: 1))
-        let told = actions.compactMap { action -> String? in
+        let reported = actions.compactMap { action -> String? in
             guard case .send(let datagram, let place) = action, datagram.updates.contains(goodbye) else { return nil }
             return place.description
         }
-        #expect(told.sorted() == [address(2), address(3)])
+        #expect(reported.sorted() == [address(2), address(3)])
         transcript.hear(from: 2, .ping(sequence: 5, target: nodeID(1)), [suspect(1, by: 2)])
         #expect(transcript.sent.first?.0.kind == .ack(sequence: 5))
         #expect(transcript.machine.members.first?.incarnation == Incarnation(boot: 1))

@@ -24,7 +24,7 @@ import Testing
     }
 
     private mutating func kinds(_ client: ShardCluster.Client) -> [MessageHeader.Kind] {
-        cluster.heard(client).compactMap { frame in
+        cluster.received(client).compactMap { frame in
             if case .message(let message) = frame { return message.content.header.kind }
             return nil
         }
@@ -46,7 +46,7 @@ import Testing
     {
         let sender = cluster.connect(alice, 1, at: 1)
         cluster.say(Self.send(1, .plain), sender)
-        let times = cluster.heardWithTimes(sender).compactMap { frame in
+        let times = cluster.receivedWithTimes(sender).compactMap { frame in
             if case .sent(_, _, _, let time) = frame { return time }
             return nil as UInt64?
         }

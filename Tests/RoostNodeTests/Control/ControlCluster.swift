@@ -137,7 +137,7 @@ struct ControlCluster {
     }
 
     /// Whether all running members have the same ring and nothing moves.
-    var isSettled: Bool {
+    var hasConverged: Bool {
         guard let last = decided.keys.max(), let record = decided[last], record.isAtRest else { return false }
         return nodes.allSatisfy { node in
             let isMember = record.members.contains { $0.id == node.description.id }
@@ -267,7 +267,7 @@ struct ControlCluster {
             if answers[token] != nil { violations.append("change \(token) is answered twice") }
             answers[token] = answer
         case .forked(let epoch, let peer):
-            violations.append("n\(index) and \(peer) go by different rings of epoch \(epoch)")
+            violations.append("n\(index) and \(peer) use different rings of epoch \(epoch)")
         case .ringRefused(let peer, let refusal):
             violations.append("n\(index) refused the ring of \(peer): \(refusal)")
         case .link, .initAnswer, .memberChanged, .identityConflict, .datagramDropped:

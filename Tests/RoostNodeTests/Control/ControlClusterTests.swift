@@ -12,7 +12,7 @@ import Testing
         cluster.run(milliseconds: 3000)
         for index in 3..<11 { cluster.change(.add(cluster.member(index)), on: index % 3, token: UInt64(index)) }
         let isDone = cluster.run(secondsMax: 120) { cluster in
-            cluster.answers.count == 8 && cluster.isSettled && cluster.memberNames.count == 11
+            cluster.answers.count == 8 && cluster.hasConverged && cluster.memberNames.count == 11
         }
         #expect(isDone, "epoch \(cluster.latest?.number ?? 0), answers \(cluster.answers)")
         #expect(cluster.violations == [])
@@ -64,7 +64,7 @@ import Testing
         where node.isRemoved && cluster.memberNames.contains("n\(index)") {
             cluster.change(.remove(node.description.id), on: up, token: 1001 + UInt64(index))
         }
-        let isDone = cluster.run(secondsMax: 240) { $0.isSettled }
+        let isDone = cluster.run(secondsMax: 240) { $0.hasConverged }
         #expect(isDone, "epoch \(cluster.latest?.number ?? 0), \(cluster.latest?.movesLeft ?? 0) moves left")
         #expect(cluster.violations == [])
         // Every change that was reported as made is in the common chain.
@@ -82,7 +82,7 @@ import Testing
         let before = try #require(cluster.latest)
         #expect(!before.isAtRest)
         cluster.crash(0, restartAfterMilliseconds: nil)
-        let isDone = cluster.run(secondsMax: 120) { $0.isSettled }
+        let isDone = cluster.run(secondsMax: 120) { $0.hasConverged }
         #expect(isDone, "epoch \(cluster.latest?.number ?? 0), \(cluster.latest?.movesLeft ?? 0) moves left")
         #expect(cluster.memberNames.contains("n5"))
         #expect(cluster.violations == [])
@@ -93,7 +93,7 @@ import Testing
         try cluster.begin(members: 4)
         cluster.run(milliseconds: 3000)
         cluster.change(.remove(cluster.member(3).id), on: 3, token: 1)
-        let isDone = cluster.run(secondsMax: 120) { $0.isSettled && $0.nodes[3].isRemoved }
+        let isDone = cluster.run(secondsMax: 120) { $0.hasConverged && $0.nodes[3].isRemoved }
         #expect(isDone)
         #expect(cluster.memberNames == ["n0", "n1", "n2"])
         #expect(cluster.violations == [])

@@ -94,7 +94,7 @@ import Testing
         var cluster = try cluster(members: 6, dead: [2, 3, 4])
         cluster.change(.acceptLoss(ids(cluster, [2, 3, 4])), on: 0, token: 1)
         cluster.change(.acceptLoss(ids(cluster, [2, 3, 4])), on: 5, token: 2)
-        let isDone = cluster.run(secondsMax: 60) { $0.answers.count == 2 && $0.isSettled }
+        let isDone = cluster.run(secondsMax: 60) { $0.answers.count == 2 && $0.hasConverged }
         #expect(isDone, "\(cluster.answers)")
         #expect(cluster.latest?.rescue.count == 1)
         #expect(cluster.memberNames == ["n0", "n1", "n5"])
@@ -194,8 +194,8 @@ import Testing
         var outvoted = 0
         for (own, other) in [(0, 1), (1, 0)] {
             var control = SingleControl(index: own, record: sides[own])
-            let heard = control.hearing(.ring(sides[other].encode()), from: other)
-            if heard == [.outvoted(sides[other])] { outvoted += 1 }
+            let received = control.hearing(.ring(sides[other].encode()), from: other)
+            if received == [.outvoted(sides[other])] { outvoted += 1 }
         }
         #expect(outvoted == 1)
     }

@@ -29,9 +29,9 @@ import Testing
         let asked = control.hearing(.prepareEpoch(token: 9, epoch: 2, ballot: ballot))
         let (vote, token) = try vote(in: asked)
         #expect(vote == EpochVote(epoch: 2, state: RegisterState(promised: ballot)))
-        let said = control.after { $0.votePersisted(token, now: $1, into: &$2) }
+        let emitted = control.after { $0.votePersisted(token, now: $1, into: &$2) }
         #expect(
-            said == [
+            emitted == [
                 .send(SingleControl.ids[1], .epochPromised(token: 9, ballot: ballot, accepted: .zero, value: []))
             ])
         #expect(control.after { $0.votePersisted(token, now: $1, into: &$2) } == [])

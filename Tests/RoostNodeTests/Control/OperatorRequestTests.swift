@@ -67,7 +67,7 @@ import Testing
         cluster.change(.remove(ids(cluster)[3]), on: 0, token: 1)
         cluster.run(milliseconds: 500)
         #expect(try cluster.nodes[1].machine.change(for: .add("n3")) != .pause)
-        let isGone = cluster.run(secondsMax: 120) { $0.isSettled && $0.nodes[3].isRemoved }
+        let isGone = cluster.run(secondsMax: 120) { $0.hasConverged && $0.nodes[3].isRemoved }
         #expect(isGone)
         #expect(throws: RingRequestError.self) { try cluster.nodes[1].machine.change(for: .add("n3")) }
     }

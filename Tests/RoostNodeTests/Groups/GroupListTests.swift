@@ -77,7 +77,7 @@ struct GroupListTests {
         #expect(refusal(.add([Self.user(2000), Self.user(2001)]), by: Self.user(0), of: group) == .full)
     }
 
-    @Test func `a link admits whoever has it, until it is revoked or replaced`() throws {
+    @Test func `a link admits anybody who has it, until it is revoked or replaced`() throws {
         let (first, second) = ([UInt8](repeating: 1, count: 32), [UInt8](repeating: 2, count: 32))
         var group = try Self.group()
         try group.make(.makeLink(hash: first), by: Self.user(0), id: 2, atMilliseconds: 1)

@@ -113,22 +113,22 @@ struct GroupOrderTests {
         }
         var random = SeededRandom(seed: seed)
         var value: [UInt8] = []
-        var orderers = [Sequencer(), Sequencer(), Sequencer()]
+        var sequencers = [Sequencer(), Sequencer(), Sequencer()]
         var held = (1...12).map { Self.message(UInt64(random.below(3)), StreamNumber($0)) }
         let all = held
         var numbers: [GroupOrder.Item: Set<StreamNumber>] = [:]
         for _ in 0..<400 {
-            let who = random.below(orderers.count)
+            let who = random.below(sequencers.count)
             switch random.below(5) {
             // The waiting messages are read after the sequence, never before.
-            case 0: orderers[who] = Sequencer(order: GroupOrder(stored: value))
-            case 1: if orderers[who].order != nil { orderers[who].waiting = held }
+            case 0: sequencers[who] = Sequencer(order: GroupOrder(stored: value))
+            case 1: if sequencers[who].order != nil { sequencers[who].waiting = held }
             case 2, 3:
-                guard let order = orderers[who].order, !orderers[who].waiting.isEmpty else { continue }
+                guard let order = sequencers[who].order, !sequencers[who].waiting.isEmpty else { continue }
                 let change = GroupOrderChange.assign(
-                    Array(orderers[who].waiting.prefix(1 + random.below(4))), generation: order.generation)
+                    Array(sequencers[who].waiting.prefix(1 + random.below(4))), generation: order.generation)
                 if case .write(let new) = change.apply(to: value) { value = new }
-                orderers[who] = Sequencer()
+                sequencers[who] = Sequencer()
             default:
                 // Messages are finished in the mailbox first. They leave the window later, possibly through another
                 // sequencer.

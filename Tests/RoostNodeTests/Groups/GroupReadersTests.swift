@@ -31,7 +31,8 @@ struct GroupReadersTests {
     }
 
     /// Acks the group's messages for a client, and optionally reads them.
-    private mutating func take(_ client: ShardCluster.Client, upTo number: StreamNumber, isReading: Bool = false) {
+    private mutating func acknowledge(_ client: ShardCluster.Client, upTo number: StreamNumber, isReading: Bool = false)
+    {
         let key = StreamKey.ofGroup(group, since: 1)
         cluster.say(.ack(key, upTo: number), client)
         if isReading { cluster.say(.read(from: group.text, key, upTo: number), client) }
@@ -42,14 +43,14 @@ struct GroupReadersTests {
         cluster.send(1, to: group.text, from: cluster.connect(alice, 1, at: 2))
         cluster.wait(milliseconds: 3000)
         #expect(readers().isEmpty)
-        take(one, upTo: 2, isReading: true)
-        take(two, upTo: 1)
+        acknowledge(one, upTo: 2, isReading: true)
+        acknowledge(two, upTo: 1)
         for index in 0..<3 { #expect(readers(at: index) == ["bob 1 2 2", "carol 1 1 0"]) }
     }
 
     @Test(arguments: 0..<3) mutating func `the others report what one owner has missed`(cut: Int) {
         let reader = cluster.connect(bob, 2, at: (cut + 1) % 3)
-        take(reader, upTo: 1)
+        acknowledge(reader, upTo: 1)
         cluster.setCut(true, cut)
         cluster.say(.read(from: group.text, .ofGroup(group, since: 1), upTo: 1), reader)
         cluster.setCut(false, cut)
@@ -58,8 +59,8 @@ struct GroupReadersTests {
 
     @Test mutating func `removed members are not reported`() {
         let (one, two) = (cluster.connect(bob, 2), cluster.connect(carol, 3, at: 1))
-        take(one, upTo: 1)
-        take(two, upTo: 1)
+        acknowledge(one, upTo: 1)
+        acknowledge(two, upTo: 1)
         #expect(readers() == ["bob 1 1 0", "carol 1 1 0"])
         _ = cluster.ask(
             .change(group, .group(.edit(.remove([Address(carol)]), by: Address(alice), id: 2, atMilliseconds: 2))))
@@ -101,9 +102,9 @@ struct GroupReadersTests {
         let question = ReplicaRequest(
             slot: slot, version: ring.version(of: slot), kind: .askReaders(token: 5, group: group))
         shard.peerSent(.request(question), from: node, now: now, into: &actions)
-        let told = GroupReader(user: Address(bob), since: 1, progress: progress.known(toNoneBut: []))
+        let reported = GroupReader(user: Address(bob), since: 1, progress: progress.known(toNoneBut: []))
         #expect(
             actions.filter { if case .send = $0 { true } else { false } }
-                == [.send(node, .reply(GatewayReply(token: 5, kind: .readers([told]))))])
+                == [.send(node, .reply(GatewayReply(token: 5, kind: .readers([reported]))))])
     }
 }

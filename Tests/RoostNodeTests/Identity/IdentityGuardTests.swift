@@ -82,9 +82,9 @@ import Testing
                 == .answered(.peerIsOlder(.boot(found: 3, remembered: 4))))
         #expect(
             machine.validate(hello(boot: 5), cluster: Self.cluster) == .accepted, "the peer checks its own position")
-        let told = machine.hello(to: Self.peer, cluster: Self.cluster, position: 120)
-        #expect(told.remembered == incarnation(boot: 4, process: 40, position: 60))
-        #expect(told.incarnation == incarnation(boot: 3, process: 30, position: 120))
+        let reported = machine.hello(to: Self.peer, cluster: Self.cluster, position: 120)
+        #expect(reported.remembered == incarnation(boot: 4, process: 40, position: 60))
+        #expect(reported.incarnation == incarnation(boot: 3, process: 30, position: 120))
         machine.keep(only: [])
         #expect(machine.validate(hello(boot: 3), cluster: Self.cluster) == .accepted)
     }

@@ -44,7 +44,7 @@ struct GroupReceiptTests {
     /// The progress that a client was shown since the last call.
     private mutating func shown(_ client: ShardCluster.Client) -> [String] {
         let group = group
-        return cluster.heard(client).compactMap { frame in
+        return cluster.received(client).compactMap { frame in
             switch frame {
             case .groupReceipt(group, let progress):
                 let (delivered, read) = (Self.text(progress.delivered), Self.text(progress.read))
@@ -56,7 +56,7 @@ struct GroupReceiptTests {
         }
     }
 
-    private mutating func take(
+    private mutating func acknowledge(
         _ index: Int, _ client: ShardCluster.Client, upTo number: StreamNumber, isReading: Bool = false
     ) {
         let key = StreamKey.ofGroup(group, since: 1)
@@ -73,24 +73,24 @@ struct GroupReceiptTests {
         let alice = watcher(0)
         #expect(shown(alice) == ["of 3: ; read "])
         let readers = [cluster.connect(names[1], 2, at: 1), cluster.connect(names[2], 3, at: 2)]
-        take(0, alice, upTo: 1, isReading: true)
+        acknowledge(0, alice, upTo: 1, isReading: true)
         cluster.wait(milliseconds: 1500)
         #expect(shown(alice) == ["of 3: 1≥1; read 1≥1"])
         writeFour(alice)
         for number in StreamNumber(1)...5 {
-            for reader in readers { take(1, reader, upTo: number) }
+            for reader in readers { acknowledge(1, reader, upTo: number) }
             cluster.wait(milliseconds: 300)
         }
         cluster.wait(milliseconds: 1500)
-        let told = shown(alice)
-        #expect(told.last == "of 3: 2≥5 3≥1; read 1≥1")
-        #expect((2...3).contains(told.count), "\(told)")
-        take(1, readers[0], upTo: 5, isReading: true)
+        let reported = shown(alice)
+        #expect(reported.last == "of 3: 2≥5 3≥1; read 1≥1")
+        #expect((2...3).contains(reported.count), "\(reported)")
+        acknowledge(1, readers[0], upTo: 5, isReading: true)
         cluster.wait(milliseconds: 1500)
         #expect(shown(alice) == ["of 3: 2≥5 3≥1; read 1≥5 2≥1"])
         cluster.say(.watch([]), alice)
-        take(2, readers[1], upTo: 5)
-        take(0, alice, upTo: 5)
+        acknowledge(2, readers[1], upTo: 5)
+        acknowledge(0, alice, upTo: 5)
         cluster.wait(milliseconds: 1500)
         #expect(shown(alice).isEmpty)
     }
@@ -112,7 +112,7 @@ struct GroupReceiptTests {
         let client = cluster.connect(names[0], 1)
         cluster.say(.watch(["~00000000000000ff"]), client)
         cluster.wait(milliseconds: 1000)
-        let unknown = cluster.heard(client).contains { frame in
+        let unknown = cluster.received(client).contains { frame in
             if case .presence(let address, .unknown) = frame { address.group == 0xFF } else { false }
         }
         #expect(unknown)
@@ -124,8 +124,8 @@ struct GroupReceiptTests {
         cluster.change(names[1], AccountChange.edit(edit))
         let (alice, bob) = (watcher(0), watcher(1, at: 1))
         writeFour(alice)
-        take(0, alice, upTo: 4, isReading: true)
-        take(1, bob, upTo: 4, isReading: true)
+        acknowledge(0, alice, upTo: 4, isReading: true)
+        acknowledge(1, bob, upTo: 4, isReading: true)
         cluster.wait(milliseconds: 1500)
         #expect(shown(alice).last == "of 3: 2≥4; read 1≥4")
         #expect(shown(bob).last == "of 3: 2≥4; read ")
@@ -138,7 +138,7 @@ struct GroupReceiptTests {
         cluster.setCut(true, cut)
         cluster.wait(milliseconds: 1000)
         let bob = cluster.connect(names[1], 2, at: (cut + 2) % 3)
-        take(1, bob, upTo: 3)
+        acknowledge(1, bob, upTo: 3)
         cluster.wait(milliseconds: 3000)
         #expect(shown(alice).last == "of 3: 1≥3; read ")
     }

@@ -161,12 +161,12 @@ struct PresenceTests {
         cluster.messages = []
         let session = try cluster.connect("star", node: owners[0])
         cluster.pass(.seconds(2))
-        let online = cluster.told
+        let online = cluster.reported
         #expect(cluster.count(sessions, shown: "star online") == watchers)
         cluster.messages = []
         cluster.close(session)
         cluster.pass(.seconds(2))
-        let offline = cluster.told
+        let offline = cluster.reported
         #expect(cluster.count(sessions, shown: "star offline") == watchers)
         print(
             "presence: \(watchers) watchers on \(places.count) of 5 nodes: \(online) messages between nodes for online, "
@@ -186,7 +186,7 @@ extension PresenceCluster {
     }
 
     /// The number of presence reports between nodes.
-    fileprivate var told: Int {
+    fileprivate var reported: Int {
         messages.count { message in
             if case .presence(.report) = message { true } else { false }
         }

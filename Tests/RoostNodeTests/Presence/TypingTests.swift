@@ -34,14 +34,14 @@ struct TypingTests {
         let bob = try cluster.connect("bob", node: others[1])
         cluster.say(.typing(to: "bob", isRecording: false), alice)
         #expect(cluster.typings(bob) == ["alice 5000"])
-        var told: [String] = []
+        var reported: [String] = []
         for _ in 0..<12 {
             cluster.pass(.seconds(1))
             cluster.say(.typing(to: "bob", isRecording: true), alice)
-            told += cluster.typings(bob)
+            reported += cluster.typings(bob)
         }
-        #expect(told.count == 4, "twelve seconds: \(told)")
-        #expect(told.allSatisfy { $0.hasPrefix("alice records ") })
+        #expect(reported.count == 4, "twelve seconds: \(reported)")
+        #expect(reported.allSatisfy { $0.hasPrefix("alice records ") })
     }
 
     @Test mutating func `a person who types on two devices is shown once`() throws {
@@ -113,9 +113,9 @@ struct TypingTests {
         }
         cluster.pass(.milliseconds(500))
         for reader in readers {
-            let told = cluster.typings(reader)
-            #expect(told.first == "alice 5000 in \(group)", "\(told)")
-            #expect(told.count == 2, "\(told)")
+            let reported = cluster.typings(reader)
+            #expect(reported.first == "alice 5000 in \(group)", "\(reported)")
+            #expect(reported.count == 2, "\(reported)")
         }
         for session in writers + [dave] { #expect(cluster.typings(session).isEmpty) }
     }

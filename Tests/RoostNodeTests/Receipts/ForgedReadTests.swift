@@ -29,11 +29,11 @@ struct ForgedReadTests {
         cluster.leave(first)
         // The session has to ask for what the device stored on an earlier connection.
         let reader = cluster.connect(bob, 9, at: 2)
-        _ = (cluster.heard(reader), cluster.heard(stranger), cluster.heard(sender))
+        _ = (cluster.received(reader), cluster.received(stranger), cluster.received(sender))
         let before = records
         cluster.say(.read(from: name, fromAlice, upTo: 1), reader)
         #expect(cluster.errors(reader) == [.badAck])
-        #expect(cluster.heard(stranger).isEmpty)
+        #expect(cluster.received(stranger).isEmpty)
         #expect(records == before)
         cluster.say(.read(from: "alice", fromAlice, upTo: 1), reader)
         #expect(cluster.receipts(sender).map(\.readUpTo) == [1], "an honest one still counts")

@@ -23,7 +23,7 @@ import Testing
     }
 
     /// The receipts that alice gets when bob's device stores a message and when bob reads it.
-    private mutating func told(_ number: StreamNumber, _ one: ShardCluster.Client, _ reader: ShardCluster.Client)
+    private mutating func reported(_ number: StreamNumber, _ one: ShardCluster.Client, _ reader: ShardCluster.Client)
         -> [[StreamNumber]]
     {
         cluster.send(number, to: "bob", from: one)
@@ -38,14 +38,14 @@ import Testing
     @Test mutating func `a stranger gets no receipt until the person reads the message and shares reads`() {
         show(to: .contacts)
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
-        #expect(told(1, one, reader) == [[], [1, 1]])
+        #expect(reported(1, one, reader) == [[], [1, 1]])
         cluster.change(bob, .add(alice, .contacts))
-        #expect(told(2, one, reader) == [[2, 1], [2, 2]], "a contact may know")
+        #expect(reported(2, one, reader) == [[2, 1], [2, 2]], "a contact may know")
         cluster.change(bob, .remove(alice, .contacts))
         show(to: .nobody, reads: false)
-        #expect(told(3, one, reader) == [[], []])
+        #expect(reported(3, one, reader) == [[], []])
         show(to: .everyone, reads: false)
-        #expect(told(4, one, reader) == [[4, 2], []])
+        #expect(reported(4, one, reader) == [[4, 2], []])
     }
 
     @Test mutating func `a blocked sender gets no more receipts`() {
@@ -61,9 +61,9 @@ import Testing
     @Test mutating func `queries do not reveal it either`() {
         show(to: .nobody, reads: false)
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
-        _ = told(1, one, reader)
+        _ = reported(1, one, reader)
         cluster.say(.query(id: 1, to: "bob", stream: 1), one)
-        let states = cluster.heard(one).compactMap { frame in
+        let states = cluster.received(one).compactMap { frame in
             if case .state(let state) = frame { return state }
             return nil as ServerFrame.StreamState?
         }

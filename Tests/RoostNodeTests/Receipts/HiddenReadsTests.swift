@@ -54,7 +54,7 @@ struct HiddenReadsTests {
         let reader = cluster.connect(bob, 9, at: 1, window: 1)
         #expect(cluster.messages(reader) == [1])
         func codes() -> [ErrorCode] {
-            cluster.heard(reader).compactMap { if case .error(let error) = $0 { error.code } else { nil } }
+            cluster.received(reader).compactMap { if case .error(let error) = $0 { error.code } else { nil } }
         }
         for (upTo, expected) in [(3, []), (4, [.badAck]), (0, [.badAck])] as [(StreamNumber, [ErrorCode])] {
             cluster.say(.read(from: "alice", fromAlice, upTo: upTo), reader)
@@ -73,7 +73,7 @@ struct HiddenReadsTests {
         one = cluster.connect(alice, 1, at: 2)
         #expect(talk(3, one, reader) == [3, 0])
         cluster.say(.query(id: 1, to: "bob", stream: 1), one)
-        let states = cluster.heard(one).compactMap { frame in
+        let states = cluster.received(one).compactMap { frame in
             if case .state(let state) = frame { return state.readUpTo }
             return nil as StreamNumber?
         }

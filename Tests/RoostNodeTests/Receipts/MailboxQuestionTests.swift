@@ -111,9 +111,9 @@ struct MailboxQuestionTests {
         shard.mailboxRequested(.status(name), token: 7, now: now, into: &actions)
         var held = GatewayReply.StreamFacts()
         (held.exists, held.top, held.deliveredUpTo) = (true, 3, 2)
-        var said = GatewayReply.StreamFacts()
-        said.receipt = ReceiptProgress(deliveredUpTo: 1, deliveredAtMilliseconds: 17)
-        for (mailbox, facts) in [(name.to, held), (name.sender, said)] {
+        var emitted = GatewayReply.StreamFacts()
+        emitted.receipt = ReceiptProgress(deliveredUpTo: 1, deliveredAtMilliseconds: 17)
+        for (mailbox, facts) in [(name.to, held), (name.sender, emitted)] {
             guard case .send(node, .request(let request)) = actions.first, case .ask(let question) = request.kind else {
                 Issue.record("no question was sent: \(actions)")
                 return

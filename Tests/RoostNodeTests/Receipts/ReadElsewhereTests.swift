@@ -17,7 +17,7 @@ import Testing
     }
 
     private mutating func reads(_ client: ShardCluster.Client) -> [ServerFrame] {
-        cluster.heard(client).filter { if case .read = $0 { true } else { false } }
+        cluster.received(client).filter { if case .read = $0 { true } else { false } }
     }
 
     private func read(_ upTo: StreamNumber) -> ServerFrame { .read(from: Address(alice), fromAlice, upTo: upTo) }

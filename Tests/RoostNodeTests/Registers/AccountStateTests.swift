@@ -17,17 +17,17 @@ import Testing
         let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
         let (sender, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
         cluster.change(bob, .setDisabled(true))
-        #expect(codes(cluster.heard(reader)) == [.accountDisabled])
+        #expect(codes(cluster.received(reader)) == [.accountDisabled])
         #expect(cluster.closeCode(reader) == .accountDisabled)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
         cluster.send(1, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
+        #expect(cluster.received(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
         let refused = cluster.connect(bob, 2, at: 2)
-        #expect(codes(cluster.heard(refused)) == [.accountDisabled])
+        #expect(codes(cluster.received(refused)) == [.accountDisabled])
         #expect(cluster.closeCode(refused) == .accountDisabled)
         // Others learn nothing of this: their secret is simply wrong.
         let stranger = cluster.connect(bob, 3)
-        #expect(codes(cluster.heard(stranger)) == [.unauthenticated])
+        #expect(codes(cluster.received(stranger)) == [.unauthenticated])
         cluster.change(bob, .setDisabled(false))
         #expect(cluster.messages(cluster.connect(bob, 2)) == [1])
     }
@@ -40,7 +40,7 @@ import Testing
             .putDevice(.init(id: 2, secretHash: [UInt8](repeating: secret, count: 32), addedAtMilliseconds: 1))
         }
         cluster.change(bob, renew(9))
-        #expect(codes(cluster.heard(thief)) == [.unauthenticated])
+        #expect(codes(cluster.received(thief)) == [.unauthenticated])
         #expect(cluster.closeCode(thief) == .unauthenticated)
         #expect(cluster.closeCode(other) == nil)
         // An owner that missed the change reports it at the next subscription.
@@ -64,12 +64,12 @@ import Testing
         var warned: [[DeviceID]] = []
         for days in [0, 6, 1] as [UInt64] {
             cluster.wallMilliseconds += days * 24 * 60 * 60 * 1000
-            for case .welcome(let welcome) in cluster.heard(cluster.connect(bob, 2)) {
+            for case .welcome(let welcome) in cluster.received(cluster.connect(bob, 2)) {
                 warned.append(welcome.endingDevices.map(\.id))
             }
         }
         #expect(warned == [[3], [3], []])
-        #expect(codes(cluster.heard(cluster.connect(bob, 3))) == [.unauthenticated])
+        #expect(codes(cluster.received(cluster.connect(bob, 3))) == [.unauthenticated])
     }
 
     @Test func `a closing account accepts nothing more, and a deleted one has no mailbox`() throws {
@@ -80,20 +80,20 @@ import Testing
         cluster.send(2, to: "bob", from: sender)
         #expect(cluster.pending == [2, 2, 2])
         let reader = cluster.connect(bob, 2, at: 1)
-        _ = (cluster.heard(sender), cluster.heard(reader))
+        _ = (cluster.received(sender), cluster.received(reader))
         cluster.change(bob, .close)
-        #expect(codes(cluster.heard(reader)) == [.deviceRemoved])
+        #expect(codes(cluster.received(reader)) == [.deviceRemoved])
         cluster.send(3, to: "bob", from: sender)
-        #expect(codes(cluster.heard(sender)) == [.unknownUser])
+        #expect(codes(cluster.received(sender)) == [.unknownUser])
         #expect(cluster.pending == [2, 2, 2])
         cluster.change(bob, .delete)
         #expect(cluster.pending == [0, 0, 0])
         let again = cluster.connect(alice, 1, at: 2)
-        _ = cluster.heard(again)
+        _ = cluster.received(again)
         cluster.send(3, to: "bob", from: again)
-        #expect(codes(cluster.heard(again)) == [.unknownUser])
+        #expect(codes(cluster.received(again)) == [.unknownUser])
         let refused = cluster.connect(bob, 2)
-        #expect(codes(cluster.heard(refused)) == [.unauthenticated])
+        #expect(codes(cluster.received(refused)) == [.unauthenticated])
     }
 
     @Test func `an owner that was away when the account was closed does not keep a stream open`() throws {
@@ -103,48 +103,48 @@ import Testing
         cluster.setCut(true, 2)
         cluster.change(bob, .close)
         cluster.setCut(false, 2)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
         cluster.send(1, to: "bob", from: sender)
-        #expect(codes(cluster.heard(sender)) == [.unknownUser])
+        #expect(codes(cluster.received(sender)) == [.unknownUser])
     }
 
     @Test func `a device that sends too fast is told how long to wait, and can then continue`() throws {
         var cluster = try ShardCluster(nodes: 1, device: Rate(burst: 2, interval: .seconds(1)))
         let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
         let sender = cluster.connect(alice, 1)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
         for number in 1...3 as ClosedRange<UInt64> { cluster.send(number, to: "bob", from: sender) }
-        let frames = cluster.heard(sender)
+        let frames = cluster.received(sender)
         #expect(frames.contains(.sent(to: Address(bob), stream: 1, upTo: 2)))
         guard case .error(let error) = frames.last else { return #expect(Bool(false), "\(frames)") }
         #expect(error.code == .rateLimited && error.number == 3 && error.retryAfterMilliseconds == 1001)
         cluster.wait(milliseconds: 1100)
         cluster.send(3, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [.sent(to: Address(bob), stream: 1, upTo: 3)])
+        #expect(cluster.received(sender) == [.sent(to: Address(bob), stream: 1, upTo: 3)])
     }
 
     @Test func `a user who names many unknown recipients must wait, also on a new connection`() throws {
         var cluster = try ShardCluster(nodes: 1, unknownRecipients: Rate(burst: 3, interval: .seconds(1)))
         let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
         let sender = cluster.connect(alice, 1)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
         for name in ["a", "b"] { cluster.send(1, to: name, from: sender) }
         cluster.say(.query(id: 1, to: "c", stream: 1), sender)
-        #expect(codes(cluster.heard(sender)) == [.unknownUser, .unknownUser, .unknownUser])
+        #expect(codes(cluster.received(sender)) == [.unknownUser, .unknownUser, .unknownUser])
         let again = cluster.connect(alice, 1)
-        _ = cluster.heard(again)
+        _ = cluster.received(again)
         cluster.send(1, to: "bob", from: again)
         cluster.say(.query(id: 1, to: "bob", stream: 1), again)
-        let frames = cluster.heard(again)
+        let frames = cluster.received(again)
         #expect(codes(frames) == [.rateLimited, .rateLimited])
         for case .error(let error) in frames { #expect(error.retryAfterMilliseconds == 1001) }
         let other = cluster.connect(bob, 2)
-        _ = cluster.heard(other)
+        _ = cluster.received(other)
         cluster.send(1, to: "alice", from: other)
-        #expect(cluster.heard(other).contains(.sent(to: Address(alice), stream: 1, upTo: 1)))
+        #expect(cluster.received(other).contains(.sent(to: Address(alice), stream: 1, upTo: 1)))
         cluster.wait(milliseconds: 1100)
         cluster.send(1, to: "bob", from: again)
-        #expect(cluster.heard(again).contains(.sent(to: Address(bob), stream: 1, upTo: 1)))
+        #expect(cluster.received(again).contains(.sent(to: Address(bob), stream: 1, upTo: 1)))
     }
 
     @Test func `old data of a deleted account is removed from an owner that was away, and does not come back`() throws {
@@ -168,15 +168,15 @@ import Testing
             try cluster.createUser("alice", devices: [1, 3]), try cluster.createUser("bob", devices: [2])
         )
         let (first, second, other) = (cluster.connect(alice, 1), cluster.connect(alice, 3), cluster.connect(bob, 2))
-        for client in [first, second, other] { _ = cluster.heard(client) }
+        for client in [first, second, other] { _ = cluster.received(client) }
         cluster.send(1, to: "bob", from: first)
         cluster.send(1, to: "bob", from: second)
         cluster.send(2, to: "bob", from: first)
-        #expect(codes(cluster.heard(first)).isEmpty)
+        #expect(codes(cluster.received(first)).isEmpty)
         cluster.send(2, to: "bob", from: second)
-        #expect(codes(cluster.heard(second)) == [.rateLimited])
+        #expect(codes(cluster.received(second)) == [.rateLimited])
         cluster.send(1, to: "alice", from: other)
-        #expect(codes(cluster.heard(other)).isEmpty)
+        #expect(codes(cluster.received(other)).isEmpty)
     }
 
     @Test(arguments: ["bob/people", "Bob", "bоb", "@00000000000000000000000000000000", ""])
@@ -185,9 +185,9 @@ import Testing
         let alice = try cluster.createUser("alice", devices: [1])
         _ = try cluster.createUser("bob", devices: [2])
         let sender = cluster.connect(alice, 1)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
         cluster.send(1, to: to, from: sender)
         cluster.say(.query(id: 1, to: to, stream: 1), sender)
-        #expect(codes(cluster.heard(sender)) == [.badUserName, .badUserName])
+        #expect(codes(cluster.received(sender)) == [.badUserName, .badUserName])
     }
 }

@@ -20,7 +20,7 @@ import Testing
         cluster.send(1, to: "bob", from: sender)
         #expect(cluster.messages(reader) == [1])
         cluster.say(.ack(StreamKey(device: 1, stream: 1), upTo: 1), reader)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
     }
 
     private static func sent(_ number: StreamNumber, to: UserName) -> ServerFrame {
@@ -31,12 +31,12 @@ import Testing
         cluster.change(bob, .add(alice, .blocked))
         cluster.send(2, to: "bob", from: sender)
         cluster.send(3, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [Self.sent(2, to: bob), Self.sent(3, to: bob)])
+        #expect(cluster.received(sender) == [Self.sent(2, to: bob), Self.sent(3, to: bob)])
         cluster.send(3, to: "bob", from: sender, isRetry: true)
-        #expect(cluster.heard(sender) == [Self.sent(3, to: bob)])
+        #expect(cluster.received(sender) == [Self.sent(3, to: bob)])
         cluster.say(.query(id: 7, to: "bob", stream: 1), sender)
         #expect(
-            cluster.heard(sender) == [
+            cluster.received(sender) == [
                 .state(
                     .init(id: 7, to: Address(bob), stream: 1, heldUpTo: 3, deliveredUpTo: 1, readUpTo: 0))
             ])
@@ -45,7 +45,7 @@ import Testing
         // New messages are delivered now, but never those sent during the block.
         cluster.change(bob, .remove(alice, .blocked))
         cluster.send(4, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [Self.sent(4, to: bob)])
+        #expect(cluster.received(sender) == [Self.sent(4, to: bob)])
         #expect(cluster.messages(reader) == [4])
         cluster.say(.ack(StreamKey(device: 1, stream: 1), upTo: 4), reader)
         #expect(cluster.pending == [0, 0, 0])
@@ -54,7 +54,7 @@ import Testing
         // A new connection of the sender continues at the right number.
         let again = cluster.connect(alice, 1, at: 2)
         cluster.send(5, to: "bob", from: again)
-        #expect(cluster.heard(again).contains(Self.sent(5, to: bob)))
+        #expect(cluster.received(again).contains(Self.sent(5, to: bob)))
         #expect(cluster.messages(later) == [5])
     }
 
@@ -62,7 +62,7 @@ import Testing
         let carol = try cluster.createUser("carol", devices: [3])
         cluster.change(bob, .add(alice, .blocked))
         let other = cluster.connect(carol, 3)
-        _ = cluster.heard(other)
+        _ = cluster.received(other)
         cluster.send(1, to: "bob", from: other)
         #expect(cluster.messages(reader) == [1])
         cluster.send(1, to: "alice", from: reader)
@@ -74,19 +74,19 @@ import Testing
         cluster.change(bob, .add(alice, .blocked))
         cluster.setCut(false, 2)
         cluster.send(2, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [Self.sent(2, to: bob)])
+        #expect(cluster.received(sender) == [Self.sent(2, to: bob)])
         #expect(cluster.pending == [0, 0, 0])
     }
 
     @Test mutating func `an owner that does not know that a block has ended drops nothing`() {
         cluster.change(bob, .add(alice, .blocked))
         cluster.send(2, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [Self.sent(2, to: bob)])
+        #expect(cluster.received(sender) == [Self.sent(2, to: bob)])
         cluster.setCut(true, 2)
         cluster.change(bob, .remove(alice, .blocked))
         cluster.setCut(false, 2)
         cluster.send(3, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [Self.sent(3, to: bob)])
+        #expect(cluster.received(sender) == [Self.sent(3, to: bob)])
         #expect(cluster.messages(reader) == [3])
         #expect(cluster.pending == [1, 1, 0])
     }
@@ -95,7 +95,7 @@ import Testing
         cluster.change(bob, .add(alice, .blocked))
         cluster.send(2, to: "bob", from: sender)
         let later = cluster.connect(bob, 2, at: 0)
-        let frames = cluster.heard(later)
+        let frames = cluster.received(later)
         #expect(frames.contains(.drained))
         #expect(!frames.contains { if case .message = $0 { true } else { false } })
     }

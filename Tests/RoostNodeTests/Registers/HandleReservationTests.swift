@@ -169,9 +169,9 @@ import Testing
                 endings += 1
                 guard let owner else { return #expect(Bool(false), "nobody has the handle") }
                 winners.insert(owner)
-                let told = claimants.filter(\.hasTaken)
-                #expect(told.allSatisfy { $0.user == owner })
-                #expect(!told.isEmpty || claimants.contains { $0.outcome == nil })
+                let reported = claimants.filter(\.hasTaken)
+                #expect(reported.allSatisfy { $0.user == owner })
+                #expect(!reported.isEmpty || claimants.contains { $0.outcome == nil })
                 return
             }
             for index in open {

@@ -18,8 +18,8 @@ import Testing
         cluster.change(bob, Self.firstMessages(from: .contacts))
         sender = cluster.connect(alice, 1, at: 0)
         reader = cluster.connect(bob, 2, at: 1)
-        _ = cluster.heard(sender)
-        _ = cluster.heard(reader)
+        _ = cluster.received(sender)
+        _ = cluster.received(reader)
     }
 
     private static func firstMessages(from audience: Audience) -> AccountChange {
@@ -37,12 +37,12 @@ import Testing
     @Test mutating func `messages of a request wait, and arrive in order when it is accepted`() {
         cluster.send(1, to: "bob", from: sender)
         cluster.send(2, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [sent(1), sent(2)])
-        #expect(cluster.heard(reader) == [request], "one request, however many messages it has")
+        #expect(cluster.received(sender) == [sent(1), sent(2)])
+        #expect(cluster.received(reader) == [request], "one request, however many messages it has")
         #expect(cluster.pending == [2, 2, 2])
         cluster.say(.query(id: 7, to: "bob", stream: 1), sender)
         #expect(
-            cluster.heard(sender) == [
+            cluster.received(sender) == [
                 .state(.init(id: 7, to: Address(bob), stream: 1, heldUpTo: 2, deliveredUpTo: 0, readUpTo: 0))
             ])
         cluster.change(bob, .accept(alice, atMilliseconds: 1))
@@ -60,7 +60,7 @@ import Testing
         cluster.say(.ack(StreamKey(device: 1, stream: 1), upTo: 1), reader)
         cluster.change(bob, Self.firstMessages(from: .nobody))
         cluster.send(2, to: "bob", from: sender)
-        #expect(cluster.heard(reader) == [request])
+        #expect(cluster.received(reader) == [request])
     }
 
     @Test mutating func `a request waits for an offline user, can be listed, and does not count as unread`() throws {
@@ -68,7 +68,7 @@ import Testing
         cluster.send(1, to: "bob", from: sender)
         cluster.send(2, to: "bob", from: sender)
         let later = cluster.connect(bob, 2, at: 2)
-        #expect(cluster.heard(later).last == .drained)
+        #expect(cluster.received(later).last == .drained)
         #expect(cluster.ask(.unread(Address(bob))) == .unread([]))
         guard case .requests(let requests) = cluster.ask(.requests(Address(bob))) else {
             Issue.record("nobody answered")
@@ -82,7 +82,7 @@ import Testing
             return
         }
         #expect(messages.map { MessageContent(bytes: $0.body).parts.body } == [[1], [2]])
-        #expect(cluster.heard(sender) == [sent(1), sent(2)], "the sender does not learn that somebody looked at it")
+        #expect(cluster.received(sender) == [sent(1), sent(2)], "the sender does not learn that somebody looked at it")
         cluster.change(bob, .accept(alice, atMilliseconds: 1))
         #expect(cluster.messages(later) == [1, 2])
         #expect(cluster.ask(.request(user: Address(bob), from: Address(alice))) == .request(nil, []))
@@ -94,13 +94,13 @@ import Testing
         cluster.change(bob, .decline(alice, untilMilliseconds: end))
         #expect(cluster.ask(.drop(user: Address(bob), from: Address(alice))) == .erased)
         cluster.send(2, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [sent(1), sent(2)])
+        #expect(cluster.received(sender) == [sent(1), sent(2)])
         #expect(cluster.pending == [0, 0, 0])
-        #expect(cluster.heard(reader) == [request])
+        #expect(cluster.received(reader) == [request])
         cluster.wallMilliseconds = end
         cluster.send(3, to: "bob", from: sender)
-        #expect(cluster.heard(sender) == [sent(3)])
-        #expect(cluster.heard(reader) == [request], "a new request")
+        #expect(cluster.received(sender) == [sent(3)])
+        #expect(cluster.received(reader) == [request], "a new request")
         cluster.change(bob, .accept(alice, atMilliseconds: 1))
         #expect(cluster.messages(reader) == [3])
     }
@@ -108,10 +108,10 @@ import Testing
     @Test mutating func `a request is never delivered if its sender is blocked`() {
         cluster.send(1, to: "bob", from: sender)
         cluster.change(bob, .add(alice, .blocked))
-        #expect(cluster.heard(reader) == [request], "not even before it is dropped")
+        #expect(cluster.received(reader) == [request], "not even before it is dropped")
         #expect(cluster.ask(.drop(user: Address(bob), from: Address(alice))) == .erased)
         cluster.change(bob, .remove(alice, .blocked))
-        #expect(cluster.heard(reader).isEmpty)
+        #expect(cluster.received(reader).isEmpty)
     }
 
     @Test mutating func `an answer from somebody that one has written to is not a request`() {
@@ -123,7 +123,7 @@ import Testing
 
     @Test mutating func `writing to somebody accepts their waiting request`() {
         cluster.send(1, to: "bob", from: sender)
-        _ = cluster.heard(reader)
+        _ = cluster.received(reader)
         cluster.send(1, to: "alice", from: reader)
         #expect(cluster.messages(reader) == [1])
     }
@@ -133,7 +133,7 @@ import Testing
         cluster.setCut(true, 1)
         cluster.change(bob, .accept(alice, atMilliseconds: 1))
         cluster.setCut(false, 1)
-        _ = cluster.heard(reader)
+        _ = cluster.received(reader)
         cluster.send(2, to: "bob", from: sender)
         cluster.wait(milliseconds: 1000)
         #expect(cluster.messages(reader) == [1, 2])
@@ -151,7 +151,7 @@ import Testing
     @Test mutating func `the sender learns that a message has expired when the request is accepted, not before`() {
         let content = MessageContent(MessageHeader(lifetimeSeconds: 1), body: [9])
         cluster.say(.send(.init(to: "bob", stream: 1, number: 1, content: content, isRetry: false)), sender)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
         cluster.wait(milliseconds: 3000, atWallMilliseconds: cluster.wallMilliseconds + 5000)
         #expect(cluster.receipts(sender).isEmpty)
         cluster.change(bob, .accept(alice, atMilliseconds: 1))

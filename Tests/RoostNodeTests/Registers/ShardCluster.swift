@@ -25,7 +25,7 @@ struct ShardCluster {
     var leads: [UInt64] = []
     private let ring: RingTable
     /// The frames sent to each session.
-    private var told: [GatewayToken: [ServerFrame]] = [:]
+    private var reported: [GatewayToken: [ServerFrame]] = [:]
     private var closed: [GatewayToken: CloseCode] = [:]
 
     /// A connected client.
@@ -56,7 +56,7 @@ struct ShardCluster {
 
     private mutating func act(at node: NodeID, _ event: (inout ShardMachine, Instant, inout [ShardAction]) -> Void) {
         var queue: [(node: NodeID, action: ShardAction)] = []
-        func take(_ node: NodeID, _ event: (inout ShardMachine, Instant, inout [ShardAction]) -> Void) {
+        func deliverEvent(_ node: NodeID, _ event: (inout ShardMachine, Instant, inout [ShardAction]) -> Void) {
             var actions: [ShardAction] = []
             let now = now
             shards[node].map { shard in
@@ -66,13 +66,13 @@ struct ShardCluster {
             }
             queue.append(contentsOf: actions.map { (node, $0) })
         }
-        take(node, event)
+        deliverEvent(node, event)
         while !queue.isEmpty {
             let (node, action) = queue.removeFirst()
             switch action {
             case .send(let peer, let message):
                 guard peer == node || !cut.contains(peer) && !cut.contains(node) else { continue }
-                take(peer) { $0.peerSent(message, from: node, now: $1, into: &$2) }
+                deliverEvent(peer) { $0.peerSent(message, from: node, now: $1, into: &$2) }
             case .append(let records, _, let token):
                 let places = records.map { record in
                     appended += 1
@@ -81,11 +81,11 @@ struct ShardCluster {
                     logged[node, default: []].append((record, place))
                     return place
                 }
-                take(node) { $0.appended(token, locations: places, now: $1, into: &$2) }
+                deliverEvent(node) { $0.appended(token, locations: places, now: $1, into: &$2) }
             case .read(let places, let token):
                 let found = places.map { bodies[node]?[$0] }
-                take(node) { $0.read(token, bodies: found, now: $1, into: &$2) }
-            case .frame(let session, let frame): told[session, default: []].append(frame)
+                deliverEvent(node) { $0.read(token, bodies: found, now: $1, into: &$2) }
+            case .frame(let session, let frame): reported[session, default: []].append(frame)
             case .close(let session, let code): closed[session] = code
             case .registerAnswer(let token, let answer): answers[token] = answer
             case .mailboxAnswer(let token, let answer): mailboxAnswers[token] = answer
@@ -244,14 +244,14 @@ struct ShardCluster {
     // MARK: Received frames
 
     /// The frames that a client has received since the last call.
-    mutating func heardWithTimes(_ client: Client) -> [ServerFrame] {
-        defer { told[client.session] = [] }
-        return told[client.session] ?? []
+    mutating func receivedWithTimes(_ client: Client) -> [ServerFrame] {
+        defer { reported[client.session] = [] }
+        return reported[client.session] ?? []
     }
 
     /// The same, without the times in `sent` frames.
-    mutating func heard(_ client: Client) -> [ServerFrame] {
-        heardWithTimes(client).map { frame in
+    mutating func received(_ client: Client) -> [ServerFrame] {
+        receivedWithTimes(client).map { frame in
             guard case .sent(let to, let stream, let upTo, _) = frame else { return frame }
             return .sent(to: to, stream: stream, upTo: upTo)
         }
@@ -259,7 +259,7 @@ struct ShardCluster {
 
     /// The numbers of the messages that arrived since the last call.
     mutating func messages(_ client: Client) -> [StreamNumber] {
-        heard(client).compactMap { frame in
+        received(client).compactMap { frame in
             if case .message(let message) = frame { return message.number }
             return nil
         }
@@ -267,7 +267,7 @@ struct ShardCluster {
 
     /// The codes of the errors that arrived since the last call.
     mutating func errors(_ client: Client) -> [ErrorCode] {
-        heard(client).compactMap { frame in
+        received(client).compactMap { frame in
             if case .error(let error) = frame { return error.code }
             return nil
         }
@@ -275,7 +275,7 @@ struct ShardCluster {
 
     /// The receipts that arrived since the last call.
     mutating func receipts(_ client: Client) -> [StreamReceipt] {
-        heard(client).compactMap { frame in
+        received(client).compactMap { frame in
             if case .receipt(let receipt) = frame { return receipt }
             return nil
         }

@@ -15,7 +15,7 @@ import Testing
         alice = try cluster.createUser("alice", devices: [1])
         bob = try cluster.createUser("bob", devices: [1, 2])
         sender = cluster.connect(alice, 1)
-        _ = cluster.heard(sender)
+        _ = cluster.received(sender)
     }
 
     /// Publishes a chain that lists device 1, or 1 and 2.
@@ -38,7 +38,7 @@ import Testing
 
     /// The lengths in the only frame that the sender got since the last call, which must be this error.
     private mutating func staleKeys() -> SeenKeys? {
-        let frames = cluster.heard(sender)
+        let frames = cluster.received(sender)
         guard frames.count == 1, case .error(let error) = frames[0], error.code == .staleKeys else {
             Issue.record("heard \(frames)")
             return nil
@@ -52,24 +52,25 @@ import Testing
         #expect(staleKeys() == SeenKeys(own: 0, other: 2))
         #expect(cluster.pending == [0, 0, 0])
         send(1, seen: 0, 2)
-        #expect(cluster.heard(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
+        #expect(cluster.received(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
         let reader = cluster.connect(bob, 2, at: 1)
         #expect(cluster.messages(reader) == [1])
     }
 
     @Test mutating func `a sender learns of a new device of its own account once`() throws {
         send(1, seen: 0, 0)
-        #expect(cluster.heard(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
+        #expect(cluster.received(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
         try publish(1, of: alice)
         send(2, seen: 0, 0)
         #expect(staleKeys() == SeenKeys(own: 1, other: 0))
         send(2, seen: 0, 0)
-        #expect(cluster.heard(sender) == [.sent(to: Address(bob), stream: 1, upTo: 2)], "an undecided change ends here")
+        #expect(
+            cluster.received(sender) == [.sent(to: Address(bob), stream: 1, upTo: 2)], "an undecided change ends here")
     }
 
     @Test mutating func `a retry is never refused, because its bytes must stay the same`() throws {
         try publish(2, of: bob)
         send(1, seen: 0, 1, isRetry: true)
-        #expect(cluster.heard(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
+        #expect(cluster.received(sender) == [.sent(to: Address(bob), stream: 1, upTo: 1)])
     }
 }

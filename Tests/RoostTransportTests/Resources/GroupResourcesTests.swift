@@ -232,7 +232,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a decided change is reported, even if it may not be in force yet`(isSilent: Bool)
+    func `a decided change is reported, even if it may not be in effect yet`(isSilent: Bool)
         async throws
     {
         try await run(["ada"]) { server, tokens in

@@ -127,18 +127,18 @@ extension MemoryMedia.Owner {
         case .claim(let token, let account, let claim):
             guard !ended.contains(token) else { throw .ended }
             guard uploads[token]?.state.terms.account == account else { throw .gone }
-            try uploads[token]?.state.take(claim, nowMilliseconds: 0)
-            return try settle(token)
+            try uploads[token]?.state.accept(claim, nowMilliseconds: 0)
+            return try commit(token)
         case .append(let token, let claim, let offset):
             guard var upload = uploads[token] else { throw .gone }
-            try upload.state.take(claim, nowMilliseconds: 0)
+            try upload.state.accept(claim, nowMilliseconds: 0)
             upload.bytes += body[try upload.state.known(of: body.count, at: offset)...]
             upload.state.wrote(upTo: upload.bytes.count)
             uploads[token] = upload
             return try status(of: token)
         case .sync(let token, let claim):
-            try uploads[token]?.state.take(claim, nowMilliseconds: 0)
-            return try settle(token)
+            try uploads[token]?.state.accept(claim, nowMilliseconds: 0)
+            return try commit(token)
         case .readUpload(let token, let offset, let count):
             guard let bytes = uploads[token]?.bytes, offset < bytes.count else { throw .gone }
             return MediaReply(.bytes, ByteBuffer(bytes: bytes[offset...].prefix(count)))
@@ -162,7 +162,7 @@ extension MemoryMedia.Owner {
         }
     }
 
-    private mutating func settle(_ token: UploadToken) throws(MediaRefusal) -> MediaReply {
+    private mutating func commit(_ token: UploadToken) throws(MediaRefusal) -> MediaReply {
         guard let upload = uploads[token] else { throw .gone }
         if upload.state.isComplete, moved[token.file] == nil {
             var hasher = FileHasher()

@@ -21,7 +21,7 @@ extension GroupAccess {
 
     /// Applies `change` with the people whose settings let the author add them, then invites the others. A refused
     /// change leaves nothing behind.
-    func taking(
+    func admitting(
         _ users: [UserName], into group: Address, by author: UserName,
         _ change: ([UserName]) async throws(ResourceError) -> Standing
     ) async throws(ResourceError) -> Standing {

@@ -11,19 +11,19 @@ struct GroupAccess: Sendable {
 
     var registers: any RegisterService { accounts.registers }
 
-    /// A decided group state, and whether it is in force.
+    /// A decided group state, and whether it is in effect.
     struct Standing: Sendable {
         let address: Address
         let group: Group
         /// Whether messages sent from now on are ordered after the last change.
-        let isInForce: Bool
+        let isInEffect: Bool
         /// The people whom this change invited instead of adding.
         var invited: [UserName] = []
     }
 
-    /// The pause between two checks whether a change is in force.
+    /// The pause between two checks whether a change is in effect.
     private static let pause = Duration.milliseconds(50)
-    /// The number of such checks. After that, the change is reported as decided but not in force.
+    /// The number of such checks. After that, the change is reported as decided but not in effect.
     private static let looksMax = 60
 
     // MARK: Reading
@@ -34,19 +34,19 @@ struct GroupAccess: Sendable {
         return group
     }
 
-    /// The group and whether it is in force, if the user is in it.
+    /// The group and whether it is in effect, if the user is in it.
     func standing(_ address: Address, seenBy user: UserName) async throws(ResourceError) -> Standing {
         try await place(address, seenBy: user).standing
     }
 
-    /// The group, whether it is in force, and the next number in the group's message order.
+    /// The group, whether it is in effect, and the next number in the group's message order.
     func place(
         _ address: Address, seenBy user: UserName
     ) async throws(ResourceError) -> (standing: Standing, next: StreamNumber) {
         let group = try await group(address, seenBy: user)
         guard let order = await registers.order(of: address) else { throw .unavailable }
         return (
-            Standing(address: address, group: group, isInForce: order.version >= group.version), order.next
+            Standing(address: address, group: group, isInEffect: order.version >= group.version), order.next
         )
     }
 
@@ -83,7 +83,7 @@ struct GroupAccess: Sendable {
         _ = try group(with: others)
         let address = Address(group: max(1, passwords.randomNumber()))
         try await note(address, for: author)
-        return try await taking(others, into: address, by: author) { members async throws(ResourceError) in
+        return try await admitting(others, into: address, by: author) { members async throws(ResourceError) in
             let group = try group(with: members)
             return try await change(address, .create(group)) { _ in group.version }
         }
@@ -91,7 +91,7 @@ struct GroupAccess: Sendable {
 
     /// Adds people to a group, or invites those who want to be asked.
     func add(_ users: [UserName], to address: Address, by author: UserName) async throws(ResourceError) -> Standing {
-        try await taking(users, into: address, by: author) { members async throws(ResourceError) in
+        try await admitting(users, into: address, by: author) { members async throws(ResourceError) in
             guard !members.isEmpty else { return try await standing(address, seenBy: author) }
             return try await edit(address, .add(members.map { Address($0) }), by: author)
         }
@@ -120,7 +120,7 @@ struct GroupAccess: Sendable {
         }
     }
 
-    /// Makes a change and waits a while until it is in force, so that messages sent after the response follow the
+    /// Makes a change and waits a while until it is in effect, so that messages sent after the response follow the
     /// change.
     private func change(
         _ address: Address, _ change: GroupChange, version: (Group) -> UInt64
@@ -131,11 +131,11 @@ struct GroupAccess: Sendable {
         let wanted = version(group)
         for look in 0..<GroupAccess.looksMax {
             if let order = await registers.order(of: address), order.version >= wanted {
-                return Standing(address: address, group: group, isInForce: true)
+                return Standing(address: address, group: group, isInEffect: true)
             }
             guard look < GroupAccess.looksMax - 1, await isLate() else { break }
         }
-        return Standing(address: address, group: group, isInForce: false)
+        return Standing(address: address, group: group, isInEffect: false)
     }
 
     /// Waits until the next check; false when the client has disconnected.

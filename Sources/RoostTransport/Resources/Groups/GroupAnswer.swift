@@ -29,7 +29,7 @@ struct GroupAnswer: ResponseEncodable {
         name = group.name.text
         avatar = group.avatar.text
         version = String(group.version)
-        inForce = standing.isInForce
+        inForce = standing.isInEffect
         hasLink = !group.invitationHash.isEmpty
         members = group.presentMembers.map {
             Member(user: $0.address.text, admin: $0.isAdmin, since: String($0.since))

@@ -76,7 +76,7 @@ struct MediaResources: Sendable {
         }
         let link = FileLink(
             file: try file(in: context), account: caller.name, device: caller.device,
-            untilSeconds: WallClock.milliseconds / 1000 + FileLink.lifeSeconds, type: type)
+            untilSeconds: WallClock.milliseconds / 1000 + FileLink.lifetimeSeconds, type: type)
         guard let secretHash = caller.account.secretHash(of: caller.device) else {
             throw ResourceError.unauthenticated
         }

@@ -152,7 +152,7 @@ struct UploadResources: Sendable {
 
     private static func fields(of terms: UploadTerms) -> HTTPFields {
         var fields = fields
-        fields[.uploadExpires] = Tus.date(terms.begunMilliseconds + UploadTable.lifeMilliseconds)
+        fields[.uploadExpires] = Tus.date(terms.begunMilliseconds + UploadTable.lifetimeMilliseconds)
         return fields
     }
 }

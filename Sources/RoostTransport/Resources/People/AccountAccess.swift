@@ -115,7 +115,7 @@ struct AccountAccess: Sendable {
     }
 
     /// Claims a handle for an account.
-    func take(_ handle: Handle, for name: UserName, id: UniqueID) async throws(ResourceError) -> Account {
+    func reserve(_ handle: Handle, for name: UserName, id: UniqueID) async throws(ResourceError) -> Account {
         // Checked first, because even the start of a claim is a write.
         guard try await account(with: handle).map({ $0.name == name }) ?? true else { throw .taken(handle) }
         var reservation = HandleReservation(user: name, claim: HandleClaim(handle: handle, id: id))

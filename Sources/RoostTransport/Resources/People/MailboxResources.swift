@@ -100,12 +100,14 @@ struct MailboxResources: Sendable {
     ) async throws -> Response {
         let (standing, next) = try await groups.place(name.to, seenBy: caller.name)
         guard name.key.device == name.to.group, name.number < next else { throw ResourceError.unknownMessage }
-        guard case .readers(let told) = await mailboxes.ask(.readers(name.to)) else { throw ResourceError.unavailable }
+        guard case .readers(let reported) = await mailboxes.ask(.readers(name.to)) else {
+            throw ResourceError.unavailable
+        }
         let isShared = caller.account.profile.privacy.readReceipts
         let readers = standing.group.presentMembers.filter { member in
             member.firstNumber > 0 && member.firstNumber <= name.number && member.address.user != caller.name
         }.map { member in
-            let reader = told.first { $0.user == member.address && $0.since == member.since }
+            let reader = reported.first { $0.user == member.address && $0.since == member.since }
             return Reader(
                 MessageStatus.Reader(member.address, number: name.number, reader?.progress ?? ReceiptProgress()),
                 sharesReads: isShared)

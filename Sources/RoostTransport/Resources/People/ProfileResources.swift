@@ -136,7 +136,7 @@ struct ProfileResources: Sendable {
         if account.handle(handle.kind) != handle {
             let id = UniqueID(
                 high: passwords.passwords.randomNumber(), low: passwords.passwords.randomNumber())
-            account = try await access.take(handle, for: caller.name, id: id)
+            account = try await access.reserve(handle, for: caller.name, id: id)
         }
         return try Me(.init(account: account, device: caller.device)).response(from: request, context: context)
     }

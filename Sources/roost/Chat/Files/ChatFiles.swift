@@ -104,7 +104,7 @@ final class ChatFiles {
     }
 
     /// Handles a step of a transfer.
-    func take(_ event: TransferEvent) -> [ChatNews] {
+    func handle(_ event: TransferEvent) -> [ChatNews] {
         switch event {
         case .progress: return []
         case .uploading(let upload):

@@ -9,15 +9,15 @@ extension ChatSession {
         case .send(let path, let isVoice):
             guard let peer else { return note("choose a recipient first: /to NAME") }
             let news = files.send(path, isVoice: isVoice, to: peer, lifetimeSeconds: lifetime(of: peer))
-            take(news, into: &actions)
-        case .save(let number, let path): take(files.save(number, to: path), into: &actions)
+            handle(news, into: &actions)
+        case .save(let number, let path): handle(files.save(number, to: path), into: &actions)
         case .picture(let path, false): ask { await $0.show(picture: path, of: nil) }
         case .picture(let path, true):
             guard let peer, peer.isGroup else { return note("choose a group first: /to NAME") }
             ask { await $0.show(picture: path, of: peer) }
-        case .pause: take(files.pause(), into: &actions)
-        case .resume: if let transfers { take(files.resume(transfers), into: &actions) }
-        case .cancel: take(files.cancel(), into: &actions)
+        case .pause: handle(files.pause(), into: &actions)
+        case .resume: if let transfers { handle(files.resume(transfers), into: &actions) }
+        case .cancel: handle(files.cancel(), into: &actions)
         default: break
         }
     }
@@ -35,19 +35,19 @@ extension ChatSession {
     ) -> Int? {
         var number: Int?
         let news = files.step { number = $0.received(payload, by: author, isCopy: isCopy, into: &$1) }
-        take(news, into: &actions)
+        handle(news, into: &actions)
         return number
     }
 
     /// This device's own message has come back in the order of its group.
     func placed(_ content: MessageBody, at place: String, into actions: inout [ClientSession.Action]) {
         guard case .file(let reference) = content.payload else { return }
-        take(files.step { $0.placed(reference.id, at: place, into: &$1) }, into: &actions)
+        handle(files.step { $0.placed(reference.id, at: place, into: &$1) }, into: &actions)
     }
 
     /// The nodes have said who got a message of a group; `nil` if none could be asked.
     func found(_ readers: [String]?, ofMessage place: String, into actions: inout [ClientSession.Action]) {
-        take(files.step { $0.found(readers, ofMessage: place, into: &$1) }, into: &actions)
+        handle(files.step { $0.found(readers, ofMessage: place, into: &$1) }, into: &actions)
         isSaveDue = true
     }
 }

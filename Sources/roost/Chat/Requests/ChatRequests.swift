@@ -190,10 +190,10 @@ struct ChatRequests: Sendable {
         }
     }
 
-    func put(_ name: String, on list: String, _ said: String) async -> [ChatNews] {
+    func put(_ name: String, on list: String, _ confirmation: String) async -> [ChatNews] {
         await news { () async throws(ClientError) in
             _ = try await request(.PUT, "/v1/\(list)/\(name)")
-            return [.note("\(name) \(said)")]
+            return [.note("\(name) \(confirmation)")]
         }
     }
 
