@@ -2,20 +2,20 @@
 
 import PackageDescription
 
-/// Every target of ours is built alike: Swift 6 mode, no warning survives, existential types are written out.
+/// Settings for all of our targets: warnings are errors, and existential types need `any`.
 let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
-/// Set by `Tests/fuzz`: our targets are built to tell libFuzzer which branches an input takes.
+/// Set by `Tests/fuzz`: instruments our targets for coverage-guided fuzzing.
 let fuzzerRuntime = Context.environment["ROOST_FUZZER_RUNTIME"]
 let instrumented: [SwiftSetting] =
     fuzzerRuntime == nil ? strict : strict + [.unsafeFlags(["-sanitize=fuzzer"]), .define("ROOST_FUZZER")]
 
 /// A target of the package. Its dependencies are the layering: `Tests/ArchitectureTests` holds the same
-/// table and reads the imports, because SwiftPM itself lets an undeclared import within a package pass.
+/// table and reads the imports, because SwiftPM itself allows undeclared imports within a package.
 func layer(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
     .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: instrumented)
 }
@@ -30,7 +30,7 @@ let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swi
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let nioWebSocket: Target.Dependency = .product(name: "NIOWebSocket", package: "swift-nio")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
-// Not the umbrella product "Collections": it builds four modules more.
+// Not the umbrella product "Collections": it builds four more modules.
 let deques: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heaps: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let orderedCollections: Target.Dependency = .product(name: "OrderedCollections", package: "swift-collections")
@@ -50,7 +50,7 @@ let httpClient: Target.Dependency = .product(name: "AsyncHTTPClient", package: "
 let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
 
 /// Links Swift's libraries into a program, so that it runs on hosts without Swift. SwiftPM's own option would compile
-/// everything once more. Foundation does not name the libraries that it needs itself.
+/// everything once more. Foundation does not declare its own dependencies, so they are listed here.
 let standalone: LinkerSetting = .unsafeFlags(
     [
         "-static-stdlib", "-lFoundationInternationalization", "-lCoreFoundation", "-l_FoundationICU",
@@ -93,7 +93,7 @@ let package = Package(
         // The browser client's files as constants
         .target(name: "CWebFiles"),
 
-        // L0: words of the domain, pure functions of bytes
+        // L0: domain types and byte utilities
         layer("RoostCore", ["COpenSSL", "CCRC32C"]),
 
         // L1: value-type machines and formats
@@ -105,7 +105,7 @@ let package = Package(
         layer("RoostSession", ["RoostCore", orderedCollections]),
         layer("RoostFiles", ["RoostCore", "COpenSSL"]),
 
-        // L2: composition, and bytes for its messages
+        // L2: composed machines and wire formats
         layer(
             "RoostNode",
             [
@@ -184,7 +184,7 @@ let package = Package(
             ],
             path: "bench/Counts", swiftSettings: strict),
 
-        // Hostile input, guided by the branches that it takes
+        // Coverage-guided fuzzing
         layer(
             "RoostFuzzing",
             [
@@ -195,7 +195,7 @@ let package = Package(
             name: "roost-fuzz", dependencies: ["RoostFuzzing"], swiftSettings: instrumented,
             linkerSettings: fuzzerRuntime.map { [.unsafeFlags(["-Xlinker", $0, "-lstdc++", "-lm"])] } ?? []),
 
-        // Real nodes under fire
+        // Fault injection on real nodes
         layer(
             "RoostNemesis",
             [

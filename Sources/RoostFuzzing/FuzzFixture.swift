@@ -24,7 +24,7 @@ public struct FuzzFixture: Sendable {
         + "account-operations=6 crashes=4 pauses=1 partitions=2 disconnects=8 unreadable-percent=5 bit-rots=1 wipes=1 "
         + "chain-changes=4 segment-records=64"
 
-    /// Runs a simulation and captures moments of every kind.
+    /// Runs a simulation and captures events of every kind.
     public init(seed: UInt64 = 1) {
         let recorder = Recorder()
         var simulation = Simulation(seed: seed, options: SimulationOptions(FuzzFixture.options))
@@ -35,7 +35,7 @@ public struct FuzzFixture: Sendable {
 
     private init(empty _: Void) {}
 
-    /// Collects moments while the simulation runs.
+    /// Collects events while the simulation runs.
     private final class Recorder {
         var fixture = FuzzFixture(empty: ())
     }

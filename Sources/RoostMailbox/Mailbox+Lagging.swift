@@ -2,9 +2,9 @@ import DequeModule
 import RoostCore
 
 /// Devices that are far behind, such as an old phone in a drawer. Messages that other devices of the person have stored
-/// are kept for them up to a limit. Beyond it the oldest are given up, and the device is told what it has missed.
+/// are kept for them up to a limit. Beyond it the oldest are dropped, and the device learns which ones it missed.
 extension Mailbox {
-    /// Gives up the oldest messages that only lagging devices need, if they exceed the limit. They then count as fully
+    /// Drops the oldest messages that only lagging devices need, if they exceed the limit. They then count as fully
     /// acked and are deleted like all others.
     public mutating func dropForLaggingDevices(limit: Volume) {
         guard !lagging.isBelow(limit) else { return }
@@ -14,7 +14,7 @@ extension Mailbox {
         if !lagging.isBelow(limit) { giveUpOldest(downTo: limit.sevenEighths, keepsLatest: false) }
     }
 
-    /// Resets what was given up for lagging devices. The set of devices has changed, and a new one may still need those
+    /// Cancels the drop for lagging devices. The set of devices has changed, and a new one may still need those
     /// messages.
     mutating func resetLapsed(_ key: StreamKey) {
         modifyStream(key) { $0.lapsedUpTo = 0 }
@@ -73,7 +73,7 @@ extension InboundStream {
         return number > missed && (lost > 0 ? lost : number) - 1 <= missed ? mark(of: .device(device)) + 1 : lost
     }
 
-    /// Removes the mark for missed messages once the device has moved past them: it has been told.
+    /// Removes the mark for missed messages once the device has moved past them: it knows of the gap.
     mutating func forgetMissed(by device: DeviceID, freed: inout FreedSpace) {
         guard let index = watermarks.firstIndex(where: { $0.reader == .missed(device) }), !hasMissed(device) else {
             return

@@ -12,17 +12,17 @@ public struct DownloadMachine: Sendable {
         case read(NodeAddress, from: Int)
         /// Wait before the next step.
         case wait(TimeSpan)
-        /// Compare the id of all bytes with that of the message.
+        /// Hash the bytes, and compare the result with the id in the message.
         case check
-        /// The bytes are the right ones.
+        /// The download is complete and verified.
         case finished
         /// The download has ended without success.
         case failed(TransferFailure)
     }
 
-    /// What came of a step.
+    /// The result of a step.
     public enum Outcome: Equatable, Sendable {
-        /// The bytes up to this offset are there. The answer may have ended before the file did.
+        /// The bytes up to this offset have arrived. The answer may have ended before the file did.
         case received(upTo: Int)
         /// The node refused.
         case refused(TransferAnswer)
@@ -30,7 +30,7 @@ public struct DownloadMachine: Sendable {
         case lost(ClientError)
         /// The wait is over.
         case waited
-        /// Whether the id is the right one.
+        /// Whether the hash matches the id.
         case checked(isRight: Bool)
     }
 

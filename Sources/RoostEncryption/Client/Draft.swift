@@ -5,7 +5,7 @@ struct Draft: Equatable, Sendable {
     /// The encrypted message that the nodes may have.
     struct Posted: Equatable, Sendable {
         let message: MessageID
-        /// The devices that were in the chains, with or without a slot.
+        /// The devices that were in the chains, with or without a key slot.
         let readers: [Reader]
     }
 
@@ -47,11 +47,11 @@ struct UnreadMessage: Equatable, Sendable {
     static let triesMax = 5
     /// The time between two tries, in milliseconds. Each one begins a session.
     static let pause: UInt64 = 3600 * 1000
-    /// How long after `drained` the first try is made, in milliseconds: the message may be on its way again.
+    /// The delay from `drained` to the first try, in milliseconds: the sender may be resending already.
     static let firstTryDelay: UInt64 = 10 * 1000
     /// The maximum number of such messages. Further ones are lost.
     static let countMax = 1000
-    /// The maximum number from one person, so that nobody can use up all places.
+    /// The maximum number from one person, so that nobody can use up the whole limit.
     static let ofPersonMax = 200
 
     let id: UInt64
@@ -69,20 +69,20 @@ struct PersonState: Equatable, Sendable {
     struct Mismatch: Equatable, Sendable {
         let view: ChainView
         let to: UserName
-        /// The person was told, and nothing is sent.
+        /// Whether the user has been warned. Sending is then blocked.
         var isReported = false
     }
 
-    /// This person has written to them, or accepted them.
+    /// Whether the user has written to this person, or accepted them.
     var isAccepted = false
     /// The safety numbers were compared.
     var isVerified = false
-    /// A verified contact has a new identity, to which the person has not agreed.
+    /// A verified contact has a new identity, which the user has not accepted.
     var hasNewIdentity = false
     var mismatch: Mismatch?
-    /// When this device last answered each of their devices by itself, in milliseconds since 1970.
+    /// When this device last replied automatically to each of their devices, in milliseconds since 1970.
     var answeredAt: [DeviceID: UInt64] = [:]
-    /// When this person last wrote to them, in milliseconds since 1970.
+    /// When the user last wrote to this person, in milliseconds since 1970.
     var writtenAt: UInt64 = 0
 
     var isBlocked: Bool { hasNewIdentity || mismatch?.isReported == true }

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostFiles
 
-/// An owner's record of a stored file. It lies beside the file's bytes.
+/// An owner's record of a stored file. It is stored next to the file's bytes.
 public struct StoredFile: Equatable, Sendable {
     /// An account that wants the file to be kept, or has deleted it.
     ///

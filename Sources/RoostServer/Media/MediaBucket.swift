@@ -52,12 +52,12 @@ final class MediaBucket: Sendable {
         (jobs, newJobs) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(MediaBucket.jobsMax))
     }
 
-    /// Takes the names for objects from this cluster.
+    /// Sets the cluster whose id is part of each object name.
     func use(_ cluster: ClusterID) {
         self.cluster.withLock { $0 = cluster }
     }
 
-    /// Leaves work to the keeper.
+    /// Queues a job for the keeper.
     func add(_ job: Job) {
         newJobs.yield((job, .now + MediaBucket.jobPause))
     }

@@ -189,7 +189,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         }
     }
 
-    /// The other nodes at one time. When it changes, some of them may lack files.
+    /// A snapshot of the ring and the connections. After it changes, other nodes may lack files.
     struct Surroundings: Equatable, Sendable {
         /// The epoch of the current ring; 0 for none.
         var epoch: Epoch = 0
@@ -350,7 +350,7 @@ extension MediaRequest {
 }
 
 extension CallResult<MediaReply> {
-    /// Adds the answers of former owners. That they do not know an upload says nothing.
+    /// Adds the answers of former owners. Ignores those that do not know the upload.
     fileprivate func adding(_ former: CallResult<MediaReply>) -> CallResult<MediaReply> {
         CallResult(
             end, of: owners, accepted: accepted + former.accepted,

@@ -18,7 +18,7 @@ struct MediaKeeper: Sendable {
     private static let shortPause = Duration.milliseconds(100)
     /// Each round compares one file in this many with its hashes: all of them in about three days.
     private static let checkInterval = 64
-    /// After each part that a check reads, it rests for this many times as long.
+    /// A check pauses after each part, for this multiple of the time that the part took.
     private static let checkRest = 9
     /// The time between an upload and its offer. The other owners usually finish the same upload meanwhile.
     private static let uploadPause = Duration.seconds(2)
@@ -128,7 +128,7 @@ struct MediaKeeper: Sendable {
         }
     }
 
-    /// The record after a check of the profiles and groups that show the file as their picture. This node remembers it.
+    /// Extends the holds of profiles and groups that still show the file. Saves and returns the new record.
     private func prolonged(_ record: StoredFile, of file: FileID) async -> StoredFile {
         guard let registers = gateway.registers else { return record }
         let prolonged = await registers.prolonged(

@@ -3,13 +3,13 @@ import RoostCore
 
 /// Comparing the device chains for which a client encrypts with those that the nodes know.
 ///
-/// This saves most messages that a new device could not read, or that a removed one could. It is no guarantee: an owner
+/// This catches most messages that a new device could not read, or that a removed one could. It can miss some: an owner
 /// may be behind, and a chain may change while a message is on its way. So readers compare the chains too.
 ///
-/// Each change is told once. An owner may report a chain that was never decided, and then the client finds nothing new
+/// Each change is reported once. An owner may report a chain that was never decided. The client then finds nothing new
 /// and sends the message again.
 extension SessionMachine {
-    /// The own account's device chain has this length now, as one owner knows it.
+    /// Records the length of this account's device chain, as reported by one owner.
     public mutating func ownKeysChanged(to length: UInt32) {
         ownKeys = length
     }

@@ -275,7 +275,7 @@ final class MediaWriter {
     }
 
     /// Merges another owner's record of a file into this one's, and deletes the bytes if nobody keeps the file. Throws
-    /// `gone` if the file's bytes are missing here. In an object store they are not missing.
+    /// `gone` if the file's bytes are missing here. Bytes in an object store count as present.
     private func learn(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> MediaAnswer {
         let known = try shelf.record(of: file)
         let record = try merged(other, of: file)
@@ -292,7 +292,7 @@ final class MediaWriter {
         return .done
     }
 
-    /// What this owner and another one know of a file.
+    /// This owner's record of a file, merged with another owner's.
     private func merged(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> StoredFile {
         guard other.isRecord(of: file) else { throw .wrongHash }
         guard var record = try shelf.record(of: file) else { return other }

@@ -5,11 +5,11 @@ import RoostFiles
 
 struct MediaCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "media", abstract: "Store a file on the nodes, or load one.",
+        commandName: "media", abstract: "Upload or download a file.",
         discussion: """
             For scripts. The file is encrypted here, and the nodes never see the key. `roost media put` prints a name \
-            that holds the key: anybody with this name and an account can load the file. The token is that of any \
-            device, as `POST /v1/sessions` returns it.
+            that holds the key: anybody with this name and an account can download the file. Get a token \
+            from `POST /v1/sessions`.
             """,
         subcommands: [Put.self, Get.self])
 
@@ -31,10 +31,10 @@ struct MediaCommand: AsyncParsableCommand {
     }
 
     struct Put: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Store a file and print its name.")
+        static let configuration = CommandConfiguration(abstract: "Upload a file and print its name.")
 
         @OptionGroup var access: Access
-        @Option(help: "How many days the nodes keep the file. (default: as long as they keep any file)")
+        @Option(help: "How many days the nodes keep the file. (default: the longest time that they allow)")
         var days: Int?
         @Argument(help: "The file.")
         var file: String
@@ -48,7 +48,7 @@ struct MediaCommand: AsyncParsableCommand {
     }
 
     struct Get: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Load a file. Nothing is overwritten.")
+        static let configuration = CommandConfiguration(abstract: "Download a file. Nothing is overwritten.")
 
         @OptionGroup var access: Access
         @Argument(help: "The name that `roost media put` has printed.")
@@ -58,7 +58,7 @@ struct MediaCommand: AsyncParsableCommand {
 
         func run() async throws {
             guard let name = FileName(name) else {
-                throw ValidationError("not the name of a file: it has the form ID#KEY.LENGTH")
+                throw ValidationError("invalid name: use ID#KEY.LENGTH, as printed by `roost media put`")
             }
             _ = try await access.transfers().load(name.reference, to: .file(file))
         }

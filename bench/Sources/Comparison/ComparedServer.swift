@@ -23,7 +23,7 @@ enum ComparedServer: String, CaseIterable, Codable {
         case .oneNode: "on 1 disk, synced"
         case .threeNodes: "on 2 of 3 disks, synced, then on the third"
         case .mosquitto: "in the memory of 1 process"
-        case .ejabberd: "in the memory of 1 process; it says nothing before the receiver does"
+        case .ejabberd: "in the memory of 1 process; only the receiver acknowledges"
         }
     }
 }

@@ -5,8 +5,8 @@ struct ComparisonTable {
     init(_ report: ComparisonReport) {
         let base = report.row(.oneNode)
         let head = [
-            "", "messages/s", "CPU µs each", "paced at", "p50 ms", "p99 ms", "KB an idle socket", "generator cores",
-            "what was taken is",
+            "", "messages/s", "CPU µs each", "paced at", "p50 ms", "p99 ms", "KB per idle socket", "generator cores",
+            "an acknowledged message is",
         ]
         let rows = report.rows.map { row -> [String] in
             [

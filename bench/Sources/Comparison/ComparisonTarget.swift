@@ -7,7 +7,7 @@ struct ComparisonTarget: Sendable {
     let seen: @Sendable (ComparisonReport) -> Double?
 
     static let all = [
-        ComparisonTarget(text: "one node, CPU µs a message", wanted: 12, isLeast: false) {
+        ComparisonTarget(text: "one node, CPU µs per message", wanted: 12, isLeast: false) {
             $0.row(.oneNode)?.cpuMicrosecondsPerMessage.median
         },
         ComparisonTarget(text: "one node's rate against ejabberd's", wanted: 5, isLeast: true) {

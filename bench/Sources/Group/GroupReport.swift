@@ -64,7 +64,7 @@ struct GroupReport: KeptReport, Codable {
         TableRow(
             what: "`group`, \(facts.nodes.count) node(s): \(members) members, \(messages) messages of \(bytes) bytes"
                 + (killed == nil ? "" : ", one node killed half-way"),
-            result: (isFaultless ? "each got every message once, in the one order" : "FAULTS")
+            result: (isFaultless ? "each got every message once, in the same order" : "FAULTS")
                 + ": \(Int(Double(delivered) / max(seconds, 0.001))) deliveries/s, "
                 + "\(GroupReport.short(cpuMicrosecondsPerDelivery)) µs of server CPU a delivery")
     }

@@ -20,7 +20,7 @@ struct IdleReport: KeptReport, Codable {
 
     var row: TableRow {
         TableRow(
-            what: "`idle`, \(facts.nodes.count) node(s): \(sockets) authenticated sockets that say nothing",
+            what: "`idle`, \(facts.nodes.count) node(s): \(sockets) idle authenticated sockets",
             result: "\(residentBytesPerSocket) bytes of resident memory each")
     }
 }

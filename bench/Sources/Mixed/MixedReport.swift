@@ -90,7 +90,7 @@ struct MixedReport: KeptReport {
     }
 
     var row: TableRow {
-        var parts = ["everything came to everybody once and in order"]
+        var parts = ["every message arrived once and in order"]
         if !isFaultless {
             parts = ["FAULTS: \(missing) missing, \(counts.duplicates) twice, \(counts.misordered) out of order"]
         }

@@ -8,8 +8,8 @@ struct ComparisonSection {
             value.map { decimal($0.median / unit, digits) } ?? "–"
         }
         var lines = [
-            "| | messages/s | × one node of Roost | CPU µs a message | p50, p99 at half of that rate | KB an idle socket "
-                + "| what was taken is |",
+            "| | messages/s | × one node of Roost | CPU µs per message | p50, p99 at half of that rate | KB per idle socket "
+                + "| an acknowledged message is |",
             "|---|---|---|---|---|---|---|",
         ]
         for row in report.rows {

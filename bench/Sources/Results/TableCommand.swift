@@ -52,6 +52,6 @@ struct TableCommand: AsyncParsableCommand {
         }
         let machines = Set(runs.map { "\($0.machine.cores) cores of \($0.machine.cpu)" }).sorted()
         return lines.joined(separator: "\n") + "\n\nOn " + machines.joined(separator: "; ")
-            + ". The commands stand in `bench/results`.\n"
+            + ". The commands are in `bench/results`.\n"
     }
 }

@@ -63,7 +63,7 @@ struct SweepReport: KeptReport {
         ]
         lines += Columns(steps.map(row), heads: SweepReport.heads).lines
         if let maximum {
-            lines.append("maximum    \(Int(maximum.rate)) messages/s are kept up with")
+            lines.append("maximum    \(Int(maximum.rate)) messages/s sustained")
         } else {
             lines.append("maximum    the servers did not keep up with the lowest rate: use a lower --start")
         }
@@ -114,7 +114,7 @@ struct SweepReport: KeptReport {
         if let maximum {
             let (sent, delivered) = (maximum.sent.percentiles, maximum.delivered.percentiles)
             parts.append(
-                "\(Int(maximum.rate)) messages/s are kept up with, there `sent` p99 "
+                "\(Int(maximum.rate)) messages/s sustained, with `sent` p99 "
                     + "\(decimal(Double(sent.p99Microseconds) / 1000, 0)) ms, delivered p99 "
                     + "\(decimal(Double(delivered.p99Microseconds) / 1000, 0)) ms")
         }

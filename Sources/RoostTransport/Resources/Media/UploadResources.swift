@@ -103,7 +103,7 @@ struct UploadResources: Sendable {
 
     // MARK: Parts
 
-    /// Passes the bytes of a request on to the owners. At most one request of them is in memory, and the client's
+    /// Passes the bytes of a request on to the owners. At most one append is in memory, and the client's
     /// socket is read only as fast as the owners write.
     private func receive(_ body: HummingbirdCore.RequestBody, into session: inout UploadSession) async throws {
         var pending = ByteBuffer()

@@ -69,7 +69,7 @@ struct UploadSession {
         isStored = false
     }
 
-    /// Makes sure that a quorum has all bytes of the owner that has most: they may have been confirmed to the client.
+    /// Brings a quorum up to the highest offset of any owner: that offset may have been confirmed to the client.
     private mutating func level(_ result: CallResult<MediaReply>, upTo top: Int) async throws(ResourceError) {
         func has(_ reply: MediaReply) -> Bool {
             if case .upload(let status) = reply.answer { status.offset >= top } else { false }
