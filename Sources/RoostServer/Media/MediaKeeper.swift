@@ -184,7 +184,12 @@ struct MediaKeeper: Sendable {
                 store.adopt(missing.file, missing.record)
                 continue
             }
-            if await !copyParts(of: missing) { store.endCopy(of: missing.file) }
+            if await copyParts(of: missing) {
+                // If the first owner missed the upload, the file would otherwise wait for a round: up to an hour.
+                gateway.bucket?.add(.move(missing.file))
+            } else {
+                store.endCopy(of: missing.file)
+            }
         }
     }
 
