@@ -1,5 +1,6 @@
-"""Nodes of Roost for scripts that try media with programs from elsewhere."""
+"""Starts Roost nodes for scripts that test media with third-party programs."""
 
+import argparse
 import base64
 import hashlib
 import importlib
@@ -21,15 +22,15 @@ TICKS = os.sysconf("SC_CLK_TCK")
 CLIENTS = ["tuspy", "aiotus"]
 
 
-def modules(*names):
-    """Imports modules of TUS clients. If they are missing, installs the clients from PyPI, beside the build."""
-    folder = ROOT / ".build/roost-tests/python"
+def modules(*names, packages=CLIENTS):
+    """Imports modules. If one is missing, installs the packages from PyPI into .build first."""
+    folder = ROOT / ".build/roost-tests/python" / packages[0]
     sys.path.insert(0, str(folder))
     try:
         return [importlib.import_module(name) for name in names]
     except ImportError:
         command = [sys.executable, "-m", "pip", "install", "--quiet", "--root-user-action", "ignore"]
-        subprocess.run([*command, "--target", str(folder), *CLIENTS], check=True)
+        subprocess.run([*command, "--target", str(folder), *packages], check=True)
         importlib.invalidate_caches()
         return [importlib.import_module(name) for name in names]
 
@@ -88,9 +89,9 @@ def memory(pid):
 
 
 class Cluster:
-    """A new cluster in a temporary directory, which ends with the `with` block."""
+    """A new cluster in a temporary directory, removed at the end of the `with` block."""
 
-    def __init__(self, binary, size, port=17600, options=()):
+    def __init__(self, binary, size, port, options=()):
         self.binary = binary
         self.folder = tempfile.mkdtemp(prefix="roost-media-")
         seeds = ",".join(f"127.0.0.1:{port + 10 * number + 1}" for number in range(size))
@@ -147,11 +148,17 @@ def random_file(folder, count):
     return path
 
 
-def binary_from_arguments(usage):
-    """The program to test: the first argument, ROOST_BIN, or the one built here."""
-    if "-h" in sys.argv or "--help" in sys.argv:
-        raise SystemExit(usage)
-    path = pathlib.Path((sys.argv[1:] or [os.environ.get("ROOST_BIN", ROOT / ".build/release/roost")])[0])
+def program(path):
     if not os.access(path, os.X_OK):
-        raise SystemExit(f"{path} is no program. Build it with ./Tests/run, or pass another one.")
-    return path.resolve()
+        raise argparse.ArgumentTypeError(f"cannot run {path}. Build it with ./Tests/run, or pass another path.")
+    return pathlib.Path(path).resolve()
+
+
+def argument_parser(description):
+    """A parser for the arguments that all scripts share."""
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument(
+        "roost", nargs="?", type=program, default=os.environ.get("ROOST_BIN", str(ROOT / ".build/release/roost")),
+        help="the program to test (default: ROOST_BIN, or the release build)")
+    parser.add_argument("--port", type=int, default=17600, help="the first of 100 ports to use (default: 17600)")
+    return parser
