@@ -126,6 +126,32 @@ extension ClusterProcessTests {
             }
         }
 
+        @Test(.timeLimit(.minutes(3)))
+        func `a removed node stays until its files are safe, also after restarts`() async throws {
+            try await TestCluster.run(1) { cluster in
+                let alice = MediaClient(user: try await cluster.register("alice"))
+                let bytes = Self.bytes(1000)
+                let file = try await alice.upload(bytes, at: cluster[1])
+                try await cluster.withJoiningNode("n2") { successor in
+                    // A file in place of the directory keeps the new node from storing media.
+                    let obstacle = successor.dataDirectory.appending(path: "media")
+                    try Data().write(to: obstacle)
+                    try #require(try await cluster.roost(["replace", "n1", "n2", "--yes"]).code == 0)
+                    try await wait(for: "n1 to send its clients away") { await !cluster[1].isReady() }
+
+                    try await cluster[1].kill()
+                    try await successor.kill()
+                    try FileManager.default.removeItem(at: obstacle)
+                    try await cluster[1].start()
+                    try await successor.start()
+                    try #require(try await cluster[1].end(seconds: 60) == 0)
+                    try await cluster.ready([successor])
+                    try #require(try await alice.read(file, 0..<1000, at: successor) == bytes)
+                    try #require(try await cluster.refuses(cluster[1]))
+                }
+            }
+        }
+
         @Test(.timeLimit(.minutes(1)))
         func `wrong uploads get an error that says why`() async throws {
             try await TestCluster.run(1) { cluster in

@@ -47,9 +47,10 @@ public enum RingVerb: Equatable, Sendable {
     public func end(suffix: String) -> String {
         switch self {
         case .add(let node): "\(node) is a member and has its share."
-        case .remove(let node): "\(node) has left. Its process ends by itself. You can delete its data directory."
+        case .remove(let node):
+            "\(node) has left. It exits once the others have its files. Only then delete its data directory."
         case .replace(let old, let new):
-            "\(new) has replaced \(old). Do not start \(old) again."
+            "\(new) has replaced \(old). If \(old) still runs, keep its data until it has exited."
         case .forget(let node): "\(node) is removed. Do not start it again with its old data."
         case .acceptLoss(let nodes):
             "Removed: \(NameList.text(nodes)). Do not start them again with their old data."

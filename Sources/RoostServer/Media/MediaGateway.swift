@@ -49,6 +49,8 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private var ring: RingTable?
     /// Files follow a new ring later than messages do.
     private var former = FormerOwners()
+    /// Nodes that have offered files. After a restart, this node does not know them as former owners.
+    private var sources: Set<NodeID> = []
     private var addresses: [(node: NodeID, address: String)] = []
     private var links: [NodeID: MediaLink] = [:]
     private var arrivals = 0
@@ -86,12 +88,19 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     func link(to addresses: [(node: NodeID, address: String)]) {
         loop.execute { [self] in
             self.addresses = addresses
+            sources.formIntersection(addresses.map(\.node))
             updateLinks()
         }
     }
 
+    private func link(toSource peer: NodeID) {
+        guard links[peer] == nil, addresses.contains(where: { $0.node == peer }) else { return }
+        sources.insert(peer)
+        updateLinks()
+    }
+
     private func updateLinks() {
-        let members = Set((ring?.members ?? []).map(\.id))
+        let members = Set((ring?.members ?? []).map(\.id)).union(sources)
         let targets = addresses.filter { target in
             target.node != node && (members.contains(target.node) || former.contains(target.node))
         }
@@ -109,6 +118,11 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     func startKeeper(uploaded: AsyncStream<MediaKeeper.Upload>) {
         let keeper = MediaKeeper(node: node, gateway: self, store: store, uploaded: uploaded, logger: logger)
         self.keeper.withLock { $0 = Task { await keeper.run() } }
+    }
+
+    /// Waits until the owners have this node's files. Returns false if the task is cancelled first.
+    func handOffFiles() async -> Bool {
+        await FileHandoff(gateway: self, store: store, logger: logger).run()
     }
 
     /// Accounts and groups, which may show files as their pictures. `nil` while the node starts.
@@ -140,6 +154,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         try await loop.submit { [self] in
             for link in links.values { link.close() }
             links = [:]
+            addresses = []
             step { calls, actions in calls.close(into: &actions) }
             timer?.cancel()
         }.get()
@@ -313,8 +328,9 @@ extension MediaGateway: MediaPortDelegate {
         _ request: MediaRequest, of peer: NodeID, body: ByteBuffer,
         reply: @escaping @Sendable (MediaAnswer, ByteBuffer) -> Void
     ) {
-        store.perform(request, body: body) { [missing] answer, bytes in
+        store.perform(request, body: body) { [self] answer, bytes in
             if case .copy(let file, let record) = request, answer == .refused(.gone) {
+                loop.execute { [self] in link(toSource: peer) }
                 missing.yield(MissingFile(file: file, record: record, source: peer))
             }
             reply(answer, bytes)

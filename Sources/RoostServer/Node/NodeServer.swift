@@ -22,7 +22,7 @@ public struct NodeServer: Sendable {
     /// The longest time from the signal to the end of the process.
     private static let stopDeadline = Duration.seconds(8)
     /// The clients of a stopping node reconnect to other nodes, spread over this time.
-    private static let reconnectSpreadMilliseconds: UInt32 = 2000
+    static let reconnectSpreadMilliseconds: UInt32 = 2000
 
     private let settings: NodeSettings
     private let logger: Logger

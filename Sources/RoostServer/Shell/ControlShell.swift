@@ -51,6 +51,9 @@ final class ControlShell: @unchecked Sendable {
     /// Why the node must not serve; `nil` otherwise.
     private(set) var refusal: NodeRefusal?
     private(set) var isDraining = false
+    /// Whether this node has left the ring in an orderly way, so that it may still have files that others need.
+    private var hasLeft = false
+    private var fileHandoff: Task<Void, Never>?
 
     init(
         machine: ControlMachine, loop: any EventLoop, directory: DataDirectory, health: NodeHealth, log: LogService,
@@ -171,6 +174,12 @@ final class ControlShell: @unchecked Sendable {
             send(message, to: peer)
         case .link(let targets):
             link(to: targets)
+        case .persist(let record) where isAfterLeaving(record):
+            // A node refuses to start with this ring. So it is written after the handoff, which a restart then resumes.
+            hasLeft = true
+            loop.execute { [self] in
+                step { machine, actions in machine.persisted(record, now: Clock.now, into: &actions) }
+            }
         case .persist(let record):
             persist(record)
         case .persistVote(let vote, let token):
@@ -178,7 +187,7 @@ final class ControlShell: @unchecked Sendable {
         case .changeAnswer(let token, let answer):
             changeAnswers.removeValue(forKey: token)?(answer)
         case .removed(let record):
-            removed(by: record)
+            if hasLeft { handOffFiles(to: record) } else { removed(by: record) }
         case .outvoted(let record):
             refuse(
                 .outvoted(
@@ -243,6 +252,36 @@ final class ControlShell: @unchecked Sendable {
                 // No promise was made, so the others decide without this voter.
                 logger.critical("cannot write a vote to disk", metadata: ["error": "\(error)"])
             }
+        }
+    }
+
+    private func isAfterLeaving(_ record: EpochRecord) -> Bool {
+        let isLeaving = machine.record?.members.first { $0.id == local.id }?.standing == .leaving
+        return (isLeaving || hasLeft) && !record.members.contains { $0.id == local.id }
+    }
+
+    /// Sends the clients away, and stops the node once its files are safe. Called again for each later ring.
+    private func handOffFiles(to record: EpochRecord) {
+        media.adopt(RingTable(record), of: record.clusterID)
+        guard !isDraining else { return }
+        isDraining = true
+        let spread = NodeServer.reconnectSpreadMilliseconds
+        for shard in shards {
+            shard.loop.execute { shard.drain(reason: "this node is stopping", spreadMilliseconds: spread) }
+        }
+        fileHandoff = Task { [self] in
+            guard await media.handOffFiles() else { return }
+            loop.execute { [self] in finishLeaving(record) }
+        }
+    }
+
+    private func finishLeaving(_ record: EpochRecord) {
+        guard fileHandoff?.isCancelled == false else { return }
+        files.write(RingFile.name, record.encode(), for: loop).whenComplete { [self] result in
+            if case .failure(let error) = result {
+                logger.critical("cannot write the ring to disk", metadata: ["error": "\(error)"])
+            }
+            removed(by: record)
         }
     }
 
@@ -385,6 +424,7 @@ final class ControlShell: @unchecked Sendable {
     func drain() {
         loop.assertInEventLoop()
         isDraining = true
+        fileHandoff?.cancel()
         guard refusal == nil else { return }
         step { machine, actions in machine.leave(now: Clock.now, into: &actions) }
     }

@@ -30,9 +30,10 @@ struct RemoveCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove", abstract: "Move everything off a node, then remove it from the cluster.",
         discussion: """
-            The node serves until its last slot has moved. Then its process disconnects its clients and exits with \
-            code 0. Until then `roost rebalance abort` or `roost add NAME` keeps it. Afterwards its data directory is \
-            useless: a removed node refuses to start with it. For a dead node, use `roost forget`.
+            The node serves until its last slot has moved. Until then `roost rebalance abort` or `roost add NAME` \
+            keeps it. It then disconnects its clients, waits until the others have its files, and exits with code 0. \
+            Afterwards its data directory is useless: a removed node refuses to start with it. \
+            For a dead node, use `roost forget`.
             """)
 
     @Argument(help: "The node's name.")
@@ -50,8 +51,8 @@ struct ReplaceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "replace", abstract: "Replace a node by a waiting one.",
         discussion: """
-            All data of OLD moves to NEW, and nothing else moves. If OLD is alive, its process ends by itself \
-            afterwards. If OLD is dead, NEW copies the data from the other owners. First start NEW with an empty data \
+            All data of OLD moves to NEW, and nothing else moves. If OLD is alive, it exits once the others have its \
+            files. If OLD is dead, NEW copies the data from the other owners. First start NEW with an empty data \
             directory; it waits.
             """)
 
