@@ -128,7 +128,7 @@ extension ClusterProcessTests {
 
         @Test(.timeLimit(.minutes(3)))
         func `a removed node stays until its files are safe, also after restarts`() async throws {
-            try await TestCluster.run(1) { cluster in
+            try await TestCluster.run(1, slots: 8) { cluster in
                 let alice = MediaClient(user: try await cluster.register("alice"))
                 let bytes = Self.bytes(1000)
                 let file = try await alice.upload(bytes, at: cluster[1])
@@ -136,7 +136,8 @@ extension ClusterProcessTests {
                     // A file in place of the directory keeps the new node from storing media.
                     let obstacle = successor.dataDirectory.appending(path: "media")
                     try Data().write(to: obstacle)
-                    try #require(try await cluster.roost(["replace", "n1", "n2", "--yes"]).code == 0)
+                    try #require(try await cluster.roost(["add", "n2", "--yes"]).code == 0)
+                    _ = try await successor.operate(["remove", "n1", "--yes"], seconds: 60)
                     try await wait(for: "n1 to send its clients away") { await !cluster[1].isReady() }
 
                     try await cluster[1].kill()

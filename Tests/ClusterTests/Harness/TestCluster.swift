@@ -16,10 +16,10 @@ struct TestCluster {
     /// Runs `body` with a cluster of `count` nodes, created with `init`. If it throws, the logs of the nodes are
     /// printed.
     static func run(
-        _ count: Int, seeds: String? = nil, settings: [String] = [], isolation: isolated (any Actor)? = #isolation,
-        _ body: (TestCluster) async throws -> Void
+        _ count: Int, seeds: String? = nil, settings: [String] = [], slots: Int? = nil,
+        isolation: isolated (any Actor)? = #isolation, _ body: (TestCluster) async throws -> Void
     ) async throws {
-        try await TestCluster(count, seeds: seeds, settings: settings).run(body)
+        try await TestCluster(count, seeds: seeds, settings: settings).run(slots: slots, body)
     }
 
     /// The same with each node on a separate virtual host.
@@ -38,12 +38,12 @@ struct TestCluster {
     }
 
     private func run(
-        isolation: isolated (any Actor)? = #isolation, _ body: (TestCluster) async throws -> Void
+        slots: Int? = nil, isolation: isolated (any Actor)? = #isolation, _ body: (TestCluster) async throws -> Void
     ) async throws {
         let cluster = self
         do {
             try await cluster.start()
-            try await cluster.join()
+            try await cluster.join(slots: slots)
             try await body(cluster)
         } catch {
             cluster.printLogs()
@@ -89,8 +89,9 @@ struct TestCluster {
     }
 
     /// Runs `roost init`, and waits until every node knows the ring.
-    func join() async throws {
-        _ = try await nodes[0].operate(["init", "--expect", "\(nodes.count)"])
+    func join(slots: Int? = nil) async throws {
+        let slotOption = slots.map { ["--slots", "\($0)"] } ?? []
+        _ = try await nodes[0].operate(["init", "--expect", "\(nodes.count)"] + slotOption)
         try await ready(nodes)
     }
 
