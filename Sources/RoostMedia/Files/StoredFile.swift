@@ -38,9 +38,9 @@ public struct StoredFile: Equatable, Sendable {
     public let length: Int
     /// The SHA-256 digests of the file's parts, 32 bytes each, one after the other.
     public let digests: [UInt8]
-    /// The accounts that hold the file, sorted by name, at most ``holdsMax``.
+    /// The accounts that hold the file, sorted by name, at most `holdsMax`.
     public private(set) var holds: [Hold]
-    /// When the last hold of the accounts beyond ``holdsMax`` ends, in milliseconds since 1970; 0 for none. They cannot
+    /// When the last hold of the accounts beyond `holdsMax` ends, in milliseconds since 1970; 0 for none. They cannot
     /// delete the file earlier.
     public private(set) var othersUntilMilliseconds: UInt64 = 0
 
@@ -64,7 +64,7 @@ public struct StoredFile: Equatable, Sendable {
     /// Whether the file can be read at this time.
     public func isKept(atMilliseconds now: UInt64) -> Bool { keptUntilMilliseconds > now }
 
-    /// Whether one account has kept the file during all of this time. Accounts beyond ``holdsMax`` do not count: nobody
+    /// Whether one account has kept the file during all of this time. Accounts beyond `holdsMax` do not count: nobody
     /// knows when they began.
     public func isKept(sinceMilliseconds start: UInt64, atMilliseconds now: UInt64) -> Bool {
         holds.contains { !$0.isDeleted && $0.sinceMilliseconds <= start && $0.untilMilliseconds > now }
