@@ -185,6 +185,16 @@ import Testing
         store.close()
     }
 
+    @Test func `a deletion right after a restart does not make the usage negative`() async throws {
+        var store = try open()
+        _ = await upload([1, 2, 3], to: store)
+        store.close()
+        store = try open()
+        #expect(await store.ask(.delete(Self.id([1, 2, 3]), by: alice, atMilliseconds: clock.now)) == .done)
+        #expect(store.usage.files == 0 && store.usage.bytes == 0)
+        store.close()
+    }
+
     @Test func `a failed sync is no confirmation`() async throws {
         let store = try open()
         _ = await store.ask(.begin(token(1), terms()))

@@ -65,8 +65,10 @@ final class MediaShelf: Sendable {
     /// Counts a file whose bytes were stored or deleted.
     func count(_ file: FileID, length: Int, isStored: Bool) {
         counts.withLock { counts in
-            counts[Int(file.bytes[0])].files += isStored ? 1 : -1
-            counts[Int(file.bytes[0])].bytes += isStored ? length : -length
+            // After a start, a file may be deleted before its folder has been counted.
+            let index = Int(file.bytes[0])
+            counts[index].files = max(0, counts[index].files + (isStored ? 1 : -1))
+            counts[index].bytes = max(0, counts[index].bytes + (isStored ? length : -length))
         }
     }
 
