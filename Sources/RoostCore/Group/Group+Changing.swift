@@ -113,7 +113,7 @@ extension Group {
         case .add(let users):
             try checkAdmin(author)
             guard Group.areUsers(users, atMost: Limits.groupMembersAtOnce) else { throw .badRequest }
-            for user in users { try take(user) }
+            for user in users { try addMember(user) }
             (event.kind, event.members) = (.added, users)
         case .remove(let users):
             try checkAdmin(author)
@@ -149,7 +149,7 @@ extension Group {
         case .join(let hash):
             guard isOpen(to: hash) else { throw .badLink }
             guard author.kind == .user else { throw .badRequest }
-            try take(author)
+            try addMember(author)
             event.kind = .joined
         case .dissolve:
             try checkAdmin(author)
@@ -172,7 +172,7 @@ extension Group {
         guard member(author)?.isAdmin == true else { throw .notAnAdmin }
     }
 
-    private mutating func take(_ user: Address) throws(Refusal) {
+    private mutating func addMember(_ user: Address) throws(Refusal) {
         guard !contains(user) else { throw .alreadyIn }
         guard count < Limits.groupMembersMax else { throw .full }
         members.append(Member(address: user, isAdmin: false, since: version))
