@@ -24,19 +24,19 @@ public struct FuzzFixture: Sendable {
         + "account-operations=6 crashes=4 pauses=1 partitions=2 disconnects=8 unreadable-percent=5 bit-rots=1 wipes=1 "
         + "chain-changes=4 segment-records=64"
 
-    /// Runs a simulation and captures moments of every kind.
+    /// Runs a simulation and captures events of every kind.
     public init(seed: UInt64 = 1) {
-        let book = Book()
+        let recorder = Recorder()
         var simulation = Simulation(seed: seed, options: SimulationOptions(FuzzFixture.options))
-        simulation.observer = { book.fixture.record($0) }
+        simulation.observer = { recorder.fixture.record($0) }
         _ = simulation.run()
-        self = book.fixture
+        self = recorder.fixture
     }
 
     private init(empty _: Void) {}
 
-    /// Collects moments while the simulation runs.
-    private final class Book {
+    /// Collects events while the simulation runs.
+    private final class Recorder {
         var fixture = FuzzFixture(empty: ())
     }
 

@@ -18,7 +18,7 @@ struct MediaKeeper: Sendable {
     private static let shortPause = Duration.milliseconds(100)
     /// Each round compares one file in this many with its hashes: all of them in about three days.
     private static let checkInterval = 64
-    /// After each part that a check reads, it rests for this many times as long.
+    /// A check pauses after each part, for this multiple of the time that the part took.
     private static let checkRest = 9
     /// The time between an upload and its offer. The other owners usually finish the same upload meanwhile.
     private static let uploadPause = Duration.seconds(2)
@@ -51,21 +51,21 @@ struct MediaKeeper: Sendable {
 
     private func walk() async {
         /// The other nodes to which all files have been offered.
-        var settled = MediaGateway.Surroundings()
+        var offered = MediaGateway.Surroundings()
         for round in 0... {
             let current = await gateway.surroundings()
             for folder in 0..<256 {
                 store.expireUploads()
                 // While files follow a change of the ring, checks would only delay them.
-                let mayCheck = await gateway.surroundings() == settled
+                let mayCheck = await gateway.surroundings() == offered
                 for listing in await list(folder) {
                     let isDue = (round + Int(listing.file.bytes[2])) % MediaKeeper.checkInterval == 0
                     if await tend(listing), mayCheck, isDue { await check(listing) }
                 }
-                let isSettled = await gateway.surroundings() == settled
-                guard await sleep(isSettled ? MediaKeeper.pause : MediaKeeper.shortPause) else { return }
+                let isUnchanged = await gateway.surroundings() == offered
+                guard await sleep(isUnchanged ? MediaKeeper.pause : MediaKeeper.shortPause) else { return }
             }
-            settled = current
+            offered = current
         }
     }
 
@@ -128,7 +128,7 @@ struct MediaKeeper: Sendable {
         }
     }
 
-    /// The record after a check of the profiles and groups that show the file as their picture. This node remembers it.
+    /// Extends the holds of profiles and groups that still show the file. Saves and returns the new record.
     private func prolonged(_ record: StoredFile, of file: FileID) async -> StoredFile {
         guard let registers = gateway.registers else { return record }
         let prolonged = await registers.prolonged(
@@ -184,7 +184,12 @@ struct MediaKeeper: Sendable {
                 store.adopt(missing.file, missing.record)
                 continue
             }
-            if await !copyParts(of: missing) { store.endCopy(of: missing.file) }
+            if await copyParts(of: missing) {
+                // If the first owner missed the upload, the file would otherwise wait for a round: up to an hour.
+                gateway.bucket?.add(.move(missing.file))
+            } else {
+                store.endCopy(of: missing.file)
+            }
         }
     }
 

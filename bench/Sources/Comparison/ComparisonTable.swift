@@ -5,12 +5,12 @@ struct ComparisonTable {
     init(_ report: ComparisonReport) {
         let base = report.row(.oneNode)
         let head = [
-            "", "messages/s", "CPU µs each", "paced at", "p50 ms", "p99 ms", "KB an idle socket", "generator cores",
-            "what was taken is",
+            "", "messages/s", "CPU µs each", "paced at", "p50 ms", "p99 ms", "KB per idle socket", "generator cores",
+            "an acknowledged message is",
         ]
         let rows = report.rows.map { row -> [String] in
             [
-                row.subject.name,
+                row.server.name,
                 ComparisonTable.cell(row.messagesPerSecond, base?.messagesPerSecond, digits: 0),
                 ComparisonTable.cell(row.cpuMicrosecondsPerMessage, base?.cpuMicrosecondsPerMessage, digits: 1),
                 decimal(row.pacedMessagesPerSecond.median, 0) + "/s",

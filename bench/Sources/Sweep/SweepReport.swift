@@ -8,7 +8,7 @@ struct SweepReport: KeptReport {
         var misordered = 0
         var corrupted = 0
         var disconnects = 0
-        var endings: [String: Int] = [:]
+        var closeReasons: [String: Int] = [:]
 
         init() {}
 
@@ -19,7 +19,7 @@ struct SweepReport: KeptReport {
             misordered = counters.misordered
             corrupted = counters.corrupted
             disconnects = counters.disconnects
-            endings = counters.endings
+            closeReasons = counters.closeReasons
         }
     }
 
@@ -63,7 +63,7 @@ struct SweepReport: KeptReport {
         ]
         lines += Columns(steps.map(row), heads: SweepReport.heads).lines
         if let maximum {
-            lines.append("maximum    \(Int(maximum.rate)) messages/s are kept up with")
+            lines.append("maximum    \(Int(maximum.rate)) messages/s sustained")
         } else {
             lines.append("maximum    the servers did not keep up with the lowest rate: use a lower --start")
         }
@@ -75,7 +75,7 @@ struct SweepReport: KeptReport {
         lines.append(
             "faults     \(totals.lost) lost, \(totals.duplicates) duplicates, \(totals.misordered) out of order, "
                 + "\(totals.corrupted) damaged, \(totals.disconnects) disconnects")
-        for (end, count) in totals.endings.sorted(by: { $0.key < $1.key }) {
+        for (end, count) in totals.closeReasons.sorted(by: { $0.key < $1.key }) {
             lines.append("           \(count) × \(end)")
         }
         for step in steps {
@@ -114,7 +114,7 @@ struct SweepReport: KeptReport {
         if let maximum {
             let (sent, delivered) = (maximum.sent.percentiles, maximum.delivered.percentiles)
             parts.append(
-                "\(Int(maximum.rate)) messages/s are kept up with, there `sent` p99 "
+                "\(Int(maximum.rate)) messages/s sustained, with `sent` p99 "
                     + "\(decimal(Double(sent.p99Microseconds) / 1000, 0)) ms, delivered p99 "
                     + "\(decimal(Double(delivered.p99Microseconds) / 1000, 0)) ms")
         }

@@ -103,7 +103,7 @@ struct UploadResources: Sendable {
 
     // MARK: Parts
 
-    /// Passes the bytes of a request on to the owners. At most one request of them is in memory, and the client's
+    /// Passes the bytes of a request on to the owners. At most one append is in memory, and the client's
     /// socket is read only as fast as the owners write.
     private func receive(_ body: HummingbirdCore.RequestBody, into session: inout UploadSession) async throws {
         var pending = ByteBuffer()
@@ -152,7 +152,7 @@ struct UploadResources: Sendable {
 
     private static func fields(of terms: UploadTerms) -> HTTPFields {
         var fields = fields
-        fields[.uploadExpires] = Tus.date(terms.begunMilliseconds + UploadTable.lifeMilliseconds)
+        fields[.uploadExpires] = Tus.date(terms.begunMilliseconds + UploadTable.lifetimeMilliseconds)
         return fields
     }
 }
