@@ -61,7 +61,7 @@ public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension [NodeAddress] {
-    /// Adds the nodes that a `welcome` lists. They have no scheme: a client that uses TLS never falls back to plain HTTP.
+    /// Adds the nodes that a `welcome` lists. They have no scheme: a client with TLS never falls back to plain HTTP.
     public mutating func learn(_ listed: [NodeAddress]) {
         let usesTLS = contains(where: \.usesTLS)
         self += listed.map { NodeAddress(host: $0.host, port: $0.port, usesTLS: usesTLS) }.filter { !contains($0) }

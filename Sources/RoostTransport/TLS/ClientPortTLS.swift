@@ -4,8 +4,9 @@ import Synchronization
 
 /// TLS 1.3 and 1.2 for the client port. Safe on any thread; only new connections take its lock.
 public final class ClientPortTLS: Sendable {
-    /// The cipher suites of TLS 1.2 that have forward secrecy and authenticated encryption, like all of TLS 1.3.
-    private static let cipherSuites = "ECDHE+AESGCM:ECDHE+CHACHA20:!PSK"
+    /// For TLS 1.2, one suite for each kind of certificate, because swift-nio-ssl lets the client choose among several.
+    /// Both have forward secrecy and authenticated encryption, and RFC 9325 recommends them.
+    private static let cipherSuites = "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256"
 
     private let current: Mutex<(context: NIOSSLContext, expiry: Int)>
 

@@ -16,7 +16,7 @@ final class TLSCloseHandler: ChannelDuplexHandler {
 
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         if isClosingOutput {
-            // A failed write of `close_notify` leads here. swift-nio-ssl 2.37 ends the process after such a nested close.
+            // A failed write of `close_notify` leads here. swift-nio-ssl 2.37 traps after such a nested close.
             context.eventLoop.assumeIsolated().execute { context.channel.close(mode: mode, promise: promise) }
         } else if mode == .output {
             // If the client has closed its half, swift-nio-ssl closes both at once and drops what it has not sent.
