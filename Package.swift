@@ -163,7 +163,8 @@ let package = Package(
                 "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostSession", "RoostWire",
                 "RoostClient", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix, nioHTTP1,
             ],
-            swiftSettings: strict, linkerSettings: [standalone]),
+            // Commands only parse and print. They compile last, while the other cores are idle.
+            swiftSettings: strict + [.unsafeFlags(["-Onone"])], linkerSettings: [standalone]),
 
         // The simulator and the load generator
         layer(

@@ -122,14 +122,24 @@ apt_install() {
     apt-get install "${options[@]}" "$@" || { apt-get update -qq && apt-get install "${options[@]}" "$@"; }
 }
 
+# precompile_headers FILE: BoringSSL has hundreds of small C++ files, and a third of their build time goes to the same
+# standard headers. The result only fits the compiler and the options of SwiftPM, so this fails for untested versions.
+precompile_headers() {
+    [[ -z ${CC:-} && $(swift --version 2>/dev/null) == *"Swift version $swift_major.$swift_minor"[.\ ]* ]] &&
+        mkdir -p "$(dirname "$1")" &&
+        "$(dirname "$(readlink -f "$(command -v swift)")")/clang" -x c++-header -std=c++17 -O2 -fblocks -fPIC \
+            -fpch-instantiate-templates "$root/cluster/precompiled.h" -o "$1" 2>/dev/null
+}
+
 # build_release LABEL [OPTION…]: builds the release configuration, which everything here uses, tests included.
 build_release() {
-    local label=$1
+    local label=$1 headers=$root/.build/precompiled.pch cxx=(-Xcxx -g0)
     shift
+    if precompile_headers "$headers"; then cxx+=(-Xcxx -include-pch -Xcxx "$headers"); fi
     # Builds from within the package: with --package-path, SwiftPM rebuilds files that a build from within has built,
     # and the other way round.
     with_progress "$label" "$root/.build/roost-build.log" \
-        env -C "$root" swift build --configuration release "$@" ||
+        env -C "$root" swift build --configuration release "${cxx[@]}" "$@" ||
         fail "The build failed: see the output above"
 }
 
