@@ -58,6 +58,8 @@ extension ClusterProcessTests {
                 let node = cluster[1]
                 #expect(try await node.stop() == 0)
                 let unread = Pipe()
+                // A pipe holds 16 pages, so the first line blocks its writer.
+                try unread.fileHandleForWriting.write(contentsOf: Data(count: 16 * Int(getpagesize())))
                 let process = Process()
                 process.executableURL = URL(filePath: "/usr/bin/prlimit")
                 process.arguments = ["--nofile=256", try RoostBinary.path()] + node.arguments
@@ -68,8 +70,8 @@ extension ClusterProcessTests {
                 defer { process.terminate() }
                 try await wait(for: "the node to be ready again") { await node.isReady() }
 
-                // Each connection causes a warning, together more than a pipe can hold.
-                for _ in 1...1500 { try IdleSockets(1, to: node.peerPort, saying: "this is no peer").close() }
+                // This causes a warning on an event loop.
+                try IdleSockets(1, to: node.peerPort, saying: "this is no peer").close()
                 let idle = try IdleSockets(400, to: node.address.port, saying: "")
                 defer { idle.close() }
                 for _ in 1...3 {

@@ -31,6 +31,8 @@ import Testing
     @Test(arguments: [
         "//livez", "/livez/", "/./livez", "/x/../livez", "/%2E%2E/livez", "/x%2F..%2Flivez", "/livez%", "/livez%4",
         "/x%5C..%5Clivez", "/live\u{301}z", "livez",
+        // Health checks bypass the router, which would ignore empty segments.
+        "//v1/me", "/v1//me", "/v1/me/",
     ])
     func `an ambiguous path is refused`(path: String) async throws {
         try await TestServer.run { server in
