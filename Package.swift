@@ -132,7 +132,7 @@ let package = Package(
                 nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL",
             ]),
         layer(
-            "RoostClient",
+            "RoostConnection",
             [
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", nioCore, nioPosix, nioHTTP1, nioWebSocket,
                 nioTLS, nioSSL,
@@ -161,7 +161,7 @@ let package = Package(
             name: "roost",
             dependencies: [
                 "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostSession", "RoostWire",
-                "RoostClient", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix, nioHTTP1,
+                "RoostConnection", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix, nioHTTP1,
             ],
             // Commands only parse and print. They compile last, while the other cores are idle.
             swiftSettings: strict + [.unsafeFlags(["-Onone"])], linkerSettings: [standalone]),
@@ -178,7 +178,8 @@ let package = Package(
         .executableTarget(
             name: "roost-bench",
             dependencies: [
-                "RoostCore", "RoostClient", "RoostSession", "RoostWire", "RoostHostile", arguments, histogram, nioCore,
+                "RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", arguments, histogram,
+                nioCore,
                 nioPosix, nioHTTP1, nioWebSocket,
             ],
             path: "bench/Sources", swiftSettings: strict),
@@ -206,7 +207,7 @@ let package = Package(
         layer(
             "RoostNemesis",
             [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostClient", "RoostHostile", histogram,
+                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostHostile", histogram,
                 nioCore,
                 nioPosix, nioHTTP1,
             ]),
@@ -243,7 +244,8 @@ let package = Package(
         tests(
             "ClusterTests",
             [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostClient", "RoostNemesis", "RoostHostile",
+                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostNemesis",
+                "RoostHostile",
                 "RoostStorage", nioCore, nioPosix, nioHTTP1,
             ]),
         tests("RoostFuzzingTests", ["RoostCore", "RoostFuzzing"], exclude: ["Corpus"]),
@@ -255,9 +257,9 @@ let package = Package(
         tests(
             "RoostWireTests", ["RoostCore", "RoostConsensus", "RoostRing", "RoostSession", "RoostNode", "RoostWire"]),
         tests(
-            "RoostClientTests",
+            "RoostConnectionTests",
             [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostClient", nioCore, nioPosix, nioHTTP1,
+                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", nioCore, nioPosix, nioHTTP1,
                 nioWebSocket,
             ]),
     ],

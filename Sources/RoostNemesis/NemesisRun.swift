@@ -1,6 +1,6 @@
 import Foundation
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// Runs a cluster, a workload, and one nemesis after the other.

@@ -60,7 +60,7 @@ enum Layering {
             ],
             system: platform),
         Layer(
-            name: "RoostClient", level: 3, needs: ["RoostCore", "RoostFiles", "RoostSession", "RoostWire"],
+            name: "RoostConnection", level: 3, needs: ["RoostCore", "RoostFiles", "RoostSession", "RoostWire"],
             products: ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "NIOTLS", "NIOSSL"], system: platform),
         Layer(
             name: "RoostS3", level: 3, needs: ["RoostCore"],
@@ -91,7 +91,7 @@ enum Layering {
             name: "roost", level: 5,
             needs: [
                 "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostSession", "RoostWire",
-                "RoostClient", "RoostServer", "RoostOperator",
+                "RoostConnection", "RoostServer", "RoostOperator",
             ],
             products: ["ArgumentParser", "NIOCore", "NIOPosix", "NIOHTTP1"], system: platform),
         Layer(
@@ -99,7 +99,7 @@ enum Layering {
             system: platform),
         Layer(
             name: "roost-bench", level: 5,
-            needs: ["RoostCore", "RoostClient", "RoostSession", "RoostWire", "RoostHostile"],
+            needs: ["RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile"],
             products: [
                 "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket",
             ],
@@ -121,7 +121,7 @@ enum Layering {
             name: "RoostHostile", level: 3, needs: ["RoostCore"], products: ["NIOCore", "NIOPosix"], system: platform),
         Layer(
             name: "RoostNemesis", level: 4,
-            needs: ["RoostCore", "RoostFiles", "RoostClient", "RoostSession", "RoostWire", "RoostHostile"],
+            needs: ["RoostCore", "RoostFiles", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile"],
             products: ["Histogram", "NIOCore", "NIOPosix", "NIOHTTP1"], system: platform),
         Layer(
             name: "roost-nemesis", level: 5, needs: ["RoostNemesis"], products: ["ArgumentParser"], system: platform),
@@ -134,7 +134,7 @@ enum Layering {
 
     /// Targets without a test target of the same name, with their reasons.
     static let untested: [String: String] = [
-        "roost": "a thin command: RoostClientTests and ClusterTests cover the code behind it",
+        "roost": "a thin command: RoostConnectionTests and ClusterTests cover the code behind it",
         "roost-sim": "a thin command over RoostSimulator",
         "roost-bench": "a benchmark tool: Tests/run runs it briefly",
         "roost-counts": "a benchmark tool: Tests/run compares its counts",

@@ -1,7 +1,7 @@
 import Foundation
 import Glibc
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 import RoostNemesis
 import Testing

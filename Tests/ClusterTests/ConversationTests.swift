@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostSession
 import RoostWire
 import Testing

@@ -1,5 +1,5 @@
 import Glibc
-import RoostClient
+import RoostConnection
 import RoostSession
 import Testing
 

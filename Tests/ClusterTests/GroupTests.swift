@@ -1,6 +1,6 @@
 import Foundation
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 import RoostSession
 import RoostWire

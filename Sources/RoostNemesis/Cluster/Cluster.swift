@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// Real nodes on this machine. Each has its own directory and, if the machine allows it, its own network address.

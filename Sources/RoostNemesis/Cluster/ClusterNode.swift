@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 
 /// A node: its addresses and directory stay the same when its process restarts.
 final class ClusterNode {

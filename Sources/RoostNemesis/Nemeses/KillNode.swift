@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// `kill -9` of one node, chosen by its role for a user, or of all nodes.

@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// The parts of a run that a nemesis uses, and the promises that it found broken.

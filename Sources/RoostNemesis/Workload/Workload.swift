@@ -1,6 +1,6 @@
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// The workload's interface for a run. The workload itself lives on a separate event loop.

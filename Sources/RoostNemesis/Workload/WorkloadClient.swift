@@ -1,6 +1,6 @@
 import Histogram
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 import RoostSession
 

@@ -1,6 +1,6 @@
 import Histogram
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// All devices of a run, and their counters. Everything runs on one event loop.

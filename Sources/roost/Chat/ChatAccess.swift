@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// Finds the stored session of a user, or logs in at a node to create one.

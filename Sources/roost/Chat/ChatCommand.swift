@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 
 struct ChatCommand: AsyncParsableCommand {

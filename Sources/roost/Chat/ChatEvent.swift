@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostSession
 
 /// Everything that can happen to a chat. Events are handled in the order in which they happened.

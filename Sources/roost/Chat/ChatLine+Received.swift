@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 import RoostCore
 
 extension ChatLine {

@@ -1,6 +1,6 @@
 import Foundation
 import Glibc
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// The file that holds a session: credentials, stream numbers, watermarks, unsent messages and the last lines.

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 
 /// Reads and prints plain lines: for scripts, or without a terminal.
 final class PlainView: ChatView {

@@ -1,7 +1,7 @@
 import Dispatch
 import Foundation
 import Glibc
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// A full-screen view: history on top, then the status line, then the line being typed.

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import RoostClient
+import RoostConnection
 import RoostFiles
 
 struct MediaCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// Which node an operator's command talks to, and how.

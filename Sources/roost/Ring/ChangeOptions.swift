@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import Glibc
-import RoostClient
+import RoostConnection
 
 /// Options of every command that changes the ring.
 struct ChangeOptions: ParsableArguments {

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 import RoostOperator
 
 /// Watches a move until it has ended. Any node can answer.

@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostClient
+import RoostConnection
 import RoostOperator
 
 /// `roost rebalance`

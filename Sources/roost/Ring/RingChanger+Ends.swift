@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostClient
+import RoostConnection
 import RoostOperator
 
 /// What a change prints before it starts and after it has ended.

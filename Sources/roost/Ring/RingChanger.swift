@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostClient
+import RoostConnection
 import RoostOperator
 
 /// Plans a change of the ring, asks for confirmation, makes the change and shows its progress.

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// A `roost chat` that reads lines from the test. It keeps its state in a directory of its own.

@@ -1,7 +1,7 @@
 import Foundation
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 import RoostFiles
 import RoostHostile
 

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 import RoostNemesis
 
 /// A real proxy with the configuration of this repository; only the addresses are different.

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 
 /// A node of a test's cluster: its ports and directory stay the same when its process restarts.
 actor TestNode {

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 
 /// Accounts of earlier runs. They are kept because each new one costs the cluster a third of a second of CPU time.
 struct AccountFile: Codable {

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 import RoostSession
 
 /// Provides accounts with devices: those of earlier runs if the cluster still knows them, and new ones for the rest.

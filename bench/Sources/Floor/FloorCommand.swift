@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import RoostClient
+import RoostConnection
 
 struct FloorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

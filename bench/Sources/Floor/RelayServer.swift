@@ -2,7 +2,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import NIOWebSocket
-import RoostClient
+import RoostConnection
 import RoostCore
 import RoostSession
 import RoostWire

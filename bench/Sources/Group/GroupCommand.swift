@@ -3,7 +3,7 @@ import Foundation
 import Glibc
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 import RoostCore
 
 struct GroupCommand: AsyncParsableCommand {

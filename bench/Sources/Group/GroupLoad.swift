@@ -1,6 +1,6 @@
 import Histogram
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// The shared state of a group's members: settings and counters. Everything runs on one event loop.

@@ -1,7 +1,7 @@
 import Foundation
 import Histogram
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 
 /// The HTTP requests of honest people during a run: a health check, a login, a search, and their unread counts. Each
 /// request opens a new connection, like a new client does.

@@ -1,5 +1,5 @@
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostHostile
 
 /// One of the compared runs.

@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostSession
 
 /// Sockets that stay open as those of idle clients do: they send pings and nothing else.

@@ -2,7 +2,7 @@ import ArgumentParser
 import Foundation
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 import RoostCore
 
 struct IdleCommand: AsyncParsableCommand {

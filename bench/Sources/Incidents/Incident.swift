@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// An event that hits the nodes of `./cluster/up` during a run.

@@ -1,6 +1,6 @@
 import Histogram
 import NIOCore
-import RoostClient
+import RoostConnection
 
 /// One run of the load: connect, warm up, measure, wait for messages in flight, and count.
 struct LoadRun: Sendable {

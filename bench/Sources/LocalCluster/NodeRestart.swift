@@ -1,5 +1,5 @@
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 
 /// The restart of a killed node, and its duration.
 struct NodeRestart: Codable, Sendable {

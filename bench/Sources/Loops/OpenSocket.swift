@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 
 /// Connects a client socket from `loop`, where its delegate lives.
 func openSocket<Delegate: ClientSocketDelegate & SendableMetatype>(

@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// The people and their conversations. A seed always gives the same plan.

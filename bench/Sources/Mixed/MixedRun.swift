@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// A run of the mixed chat workload, with or without events that hit the nodes, and a check of every message at the

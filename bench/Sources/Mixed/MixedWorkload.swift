@@ -1,7 +1,7 @@
 import Foundation
 import Histogram
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// The people of one event loop, and the schedule of their messages. Everything runs on that loop.

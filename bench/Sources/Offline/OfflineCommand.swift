@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostClient
+import RoostConnection
 
 struct OfflineCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

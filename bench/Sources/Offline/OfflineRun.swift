@@ -1,7 +1,7 @@
 import Histogram
 import NIOCore
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// Fills the queues of offline users, restarts nodes if requested, empties the queues, and watches the log shrink.

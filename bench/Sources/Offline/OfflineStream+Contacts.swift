@@ -1,5 +1,5 @@
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 
 extension OfflineStream {

@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 
 /// The messages from one writer to one offline user.
 struct OfflineStream: Sendable {

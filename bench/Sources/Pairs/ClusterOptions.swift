@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 
 /// The cluster under load.
 struct ClusterOptions: ParsableArguments {

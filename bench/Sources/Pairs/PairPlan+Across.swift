@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 
 extension PairPlan {
     /// Pairs of these devices: sender i is on node i and its receiver on the next node, so with several nodes every

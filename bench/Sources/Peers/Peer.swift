@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostClient
+import RoostConnection
 import RoostWire
 
 /// A server that Roost is compared with.

@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostClient
+import RoostConnection
 
 struct PeerCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

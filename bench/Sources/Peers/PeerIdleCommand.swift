@@ -1,7 +1,7 @@
 import ArgumentParser
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 
 struct PeerIdleCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

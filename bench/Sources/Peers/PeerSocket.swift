@@ -1,6 +1,6 @@
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 
 /// The events of a ``PeerSocket``, always on its loop.
 protocol PeerSocketDelegate: AnyObject {

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 
 /// The facts about a run in every report: the scenario, time, machine and version.
 struct RunFacts: Codable, Sendable {

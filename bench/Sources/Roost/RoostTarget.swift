@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostWire
 
 /// Nodes of Roost, and the relay with the same frames.

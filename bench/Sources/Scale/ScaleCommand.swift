@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import RoostClient
+import RoostConnection
 
 struct ScaleCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 
 /// The resource use and data size of all servers together at one time.
 struct ClusterSample: Sendable {

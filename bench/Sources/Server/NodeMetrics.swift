@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 
 /// The metrics of a local node that the scenarios need.
 struct NodeMetrics: Sendable {

@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 
 /// A server process on this machine, observed through /proc.
 struct ServerProcess: Sendable {

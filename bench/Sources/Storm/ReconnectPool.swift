@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 
 /// The sockets of one process of `storm`, and their counters. Everything runs on its event loop.
 final class ReconnectPool {

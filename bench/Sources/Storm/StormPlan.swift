@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 
 /// The instructions for one process of `storm`, on its standard input.
 struct StormPlan: Codable, Sendable {

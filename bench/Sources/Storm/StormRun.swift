@@ -1,6 +1,6 @@
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// Connects many sockets to one node, kills it, and measures how they reconnect to the others.

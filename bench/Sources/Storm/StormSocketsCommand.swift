@@ -3,7 +3,7 @@ import Foundation
 import Glibc
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 
 struct StormSocketsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

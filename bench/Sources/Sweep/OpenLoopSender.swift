@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 import RoostSession
 

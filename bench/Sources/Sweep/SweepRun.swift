@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 
 /// Finds the highest rate that the servers keep up with, and then overloads them.
 struct SweepRun: Sendable {

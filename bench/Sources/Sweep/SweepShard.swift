@@ -1,6 +1,6 @@
 import Histogram
 import NIOCore
-import RoostClient
+import RoostConnection
 
 /// The pairs of one event loop, and the messages that they should send. Everything runs on that loop.
 final class SweepShard {

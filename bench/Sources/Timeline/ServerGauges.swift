@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 
 /// Reads the CPU use, memory and data size of every server in the background of a run.
 actor ServerGauges {

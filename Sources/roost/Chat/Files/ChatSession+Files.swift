@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// Files in a chat. Each event that changes them is stored with the messages that it sends.

@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostFiles
 import RoostOperator
 

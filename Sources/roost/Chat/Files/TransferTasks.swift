@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import RoostOperator
 import Synchronization
 

@@ -1,6 +1,6 @@
 import Foundation
 import NIOHTTP1
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// The requests that a chat sends over HTTP. The first node that answers counts.

@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 
 /// The events of an ``MQTTSession``.
 protocol MQTTSessionDelegate: AnyObject {

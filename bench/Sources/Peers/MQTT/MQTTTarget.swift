@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// An MQTT broker. A message is a publication with QoS 1 to the receiver's topic, and its receipt is one to the

@@ -1,6 +1,6 @@
 import Foundation
 import NIOCore
-import RoostClient
+import RoostConnection
 
 /// The events of an ``XMPPSession``.
 protocol XMPPSessionDelegate: AnyObject {

@@ -1,5 +1,5 @@
 import NIOCore
-import RoostClient
+import RoostConnection
 import RoostCore
 
 /// An XMPP server. A message is a chat message that requests a receipt, which is another message (XEP-0184).

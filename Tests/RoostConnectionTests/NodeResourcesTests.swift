@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import Testing
 
 /// Tests the HTTP requests against a scripted server.

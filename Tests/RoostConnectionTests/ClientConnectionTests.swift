@@ -1,6 +1,6 @@
 import NIOCore
 import NIOPosix
-import RoostClient
+import RoostConnection
 import RoostCore
 import RoostSession
 import RoostWire

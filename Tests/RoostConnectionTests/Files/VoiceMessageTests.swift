@@ -1,5 +1,5 @@
 import Foundation
-import RoostClient
+import RoostConnection
 import Testing
 
 /// Tests how a recording becomes a voice message.

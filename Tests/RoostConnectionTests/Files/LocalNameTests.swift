@@ -1,4 +1,4 @@
-import RoostClient
+import RoostConnection
 import Testing
 
 /// Tests that a sender cannot choose where a file goes.
