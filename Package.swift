@@ -123,6 +123,7 @@ let package = Package(
             exclude: ["Client/generate", "Client/roost.proto"]),
         layer("RoostMedia", ["RoostCore", "RoostFiles"]),
         layer("RoostEncryption", ["RoostCore", "RoostFiles", crypto]),
+        layer("RoostDevice", ["RoostCore", "RoostSession", "RoostEncryption"]),
 
         // L3: shells that do the input and output
         layer("RoostStorage", ["RoostCore", "RoostLog", "RoostFiles", "RoostMedia", "COpenSSL", nioCore, logging]),
@@ -163,7 +164,8 @@ let package = Package(
             name: "roost",
             dependencies: [
                 "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostSession", "RoostWire",
-                "RoostConnection", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix, nioHTTP1,
+                "RoostDevice", "RoostConnection", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix,
+                nioHTTP1,
             ],
             // Commands only parse and print. They compile last, while the other cores are idle.
             swiftSettings: strict + [.unsafeFlags(["-Onone"])], linkerSettings: [standalone]),
@@ -180,9 +182,8 @@ let package = Package(
         .executableTarget(
             name: "roost-bench",
             dependencies: [
-                "RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", arguments, histogram,
-                nioCore,
-                nioPosix, nioHTTP1, nioWebSocket,
+                "RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", "RoostDevice", arguments,
+                histogram, nioCore, nioPosix, nioHTTP1, nioWebSocket,
             ],
             path: "bench/Sources", swiftSettings: strict),
 
@@ -247,8 +248,7 @@ let package = Package(
             "ClusterTests",
             [
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostNemesis",
-                "RoostHostile",
-                "RoostStorage", nioCore, nioPosix, nioHTTP1,
+                "RoostHostile", "RoostDevice", "RoostStorage", nioCore, nioPosix, nioHTTP1,
             ]),
         tests("RoostFuzzingTests", ["RoostCore", "RoostFuzzing"], exclude: ["Corpus"]),
         tests("RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
@@ -256,6 +256,7 @@ let package = Package(
         tests("RoostFilesTests", ["RoostCore", "RoostFiles"]),
         tests("RoostMediaTests", ["RoostCore", "RoostFiles", "RoostMedia"]),
         tests("RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption"]),
+        tests("RoostDeviceTests", ["RoostCore", "RoostSession", "RoostEncryption", "RoostDevice"]),
         tests(
             "RoostWireTests", ["RoostCore", "RoostConsensus", "RoostRing", "RoostSession", "RoostNode", "RoostWire"]),
         tests(

@@ -62,8 +62,17 @@ public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
 
 extension [NodeAddress] {
     /// Adds the nodes that a `welcome` lists. They have no scheme: a client with TLS never falls back to plain HTTP.
-    public mutating func learn(_ listed: [NodeAddress]) {
+    /// Invalid addresses are ignored.
+    public mutating func learn(_ listed: [String]) {
         let usesTLS = contains(where: \.usesTLS)
-        self += listed.map { NodeAddress(host: $0.host, port: $0.port, usesTLS: usesTLS) }.filter { !contains($0) }
+        for text in listed {
+            do throws(ClientError) {
+                let parsed = try NodeAddress(text)
+                let address = NodeAddress(host: parsed.host, port: parsed.port, usesTLS: usesTLS)
+                if !contains(address) { append(address) }
+            } catch {
+                continue
+            }
+        }
     }
 }

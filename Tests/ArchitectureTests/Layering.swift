@@ -44,6 +44,7 @@ enum Layering {
             products: ["SwiftProtobuf"]),
         Layer(name: "RoostMedia", level: 2, needs: ["RoostCore", "RoostFiles"]),
         Layer(name: "RoostEncryption", level: 2, needs: ["RoostCore", "RoostFiles"], products: ["Crypto"]),
+        Layer(name: "RoostDevice", level: 2, needs: ["RoostCore", "RoostSession", "RoostEncryption"]),
 
         Layer(
             name: "RoostStorage", level: 3,
@@ -91,7 +92,7 @@ enum Layering {
             name: "roost", level: 5,
             needs: [
                 "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostSession", "RoostWire",
-                "RoostConnection", "RoostServer", "RoostOperator",
+                "RoostDevice", "RoostConnection", "RoostServer", "RoostOperator",
             ],
             products: ["ArgumentParser", "NIOCore", "NIOPosix", "NIOHTTP1"], system: platform),
         Layer(
@@ -99,7 +100,7 @@ enum Layering {
             system: platform),
         Layer(
             name: "roost-bench", level: 5,
-            needs: ["RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile"],
+            needs: ["RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", "RoostDevice"],
             products: [
                 "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket",
             ],
@@ -129,7 +130,8 @@ enum Layering {
 
     /// Dependencies within one level, with their reasons.
     static let sameLevel: [String: String] = [
-        "RoostWire needs RoostNode": "RoostNode declares the messages between nodes, RoostWire encodes them"
+        "RoostWire needs RoostNode": "RoostNode declares the messages between nodes, RoostWire encodes them",
+        "RoostDevice needs RoostEncryption": "RoostDevice joins the encryption to the session with a node",
     ]
 
     /// Targets without a test target of the same name, with their reasons.

@@ -1,6 +1,7 @@
 import Foundation
 import NIOHTTP1
 import RoostConnection
+import RoostDevice
 import RoostWire
 import Testing
 

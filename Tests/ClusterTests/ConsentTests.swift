@@ -2,6 +2,7 @@ import Foundation
 import NIOHTTP1
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 import RoostWire
 import Testing

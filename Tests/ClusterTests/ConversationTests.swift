@@ -1,4 +1,5 @@
 import RoostConnection
+import RoostDevice
 import RoostSession
 import RoostWire
 import Testing

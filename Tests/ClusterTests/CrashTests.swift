@@ -1,5 +1,6 @@
 import Glibc
 import RoostConnection
+import RoostDevice
 import RoostSession
 import Testing
 

@@ -3,6 +3,7 @@ import Glibc
 import NIOHTTP1
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 import RoostWire
 import Testing

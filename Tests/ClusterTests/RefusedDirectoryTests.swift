@@ -1,5 +1,6 @@
 import Foundation
 import RoostConnection
+import RoostDevice
 import RoostNemesis
 import RoostSession
 import Testing

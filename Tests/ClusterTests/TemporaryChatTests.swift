@@ -2,6 +2,7 @@ import Foundation
 import NIOHTTP1
 import RoostConnection
 import RoostCore
+import RoostDevice
 import Testing
 
 extension ClusterProcessTests {

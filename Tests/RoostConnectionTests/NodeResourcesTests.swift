@@ -79,7 +79,7 @@ import Testing
 
     @Test func `a client that uses TLS also uses it for the nodes that it learns of`() throws {
         var nodes = [try NodeAddress("https://chat.example")]
-        nodes.learn(try ["chat.example:443", "n2:7400"].map { try NodeAddress($0) })
+        nodes.learn(["chat.example:443", "no address", "n2:7400"])
         #expect(nodes.map(\.description) == ["https://chat.example:443", "https://n2:7400"])
     }
 

@@ -1,6 +1,7 @@
 import Foundation
 import RoostConnection
 import RoostCore
+import RoostDevice
 
 extension ChatLine {
     /// A received message as the user reads it. `groups` maps the addresses of groups to their names.

@@ -1,6 +1,7 @@
 import Foundation
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostOperator
 
 /// One line of the conversation.

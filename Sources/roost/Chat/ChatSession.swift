@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 
 /// Runs a ``ClientSession``: one task takes events in order and carries out the machine's actions.

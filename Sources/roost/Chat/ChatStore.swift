@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import RoostConnection
 import RoostCore
+import RoostDevice
 
 /// The file that holds a session: credentials, stream numbers, watermarks, unsent messages and the last lines.
 ///

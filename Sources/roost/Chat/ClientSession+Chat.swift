@@ -1,5 +1,6 @@
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 
 extension [ClientSession.Action] {

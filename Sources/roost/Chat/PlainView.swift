@@ -1,5 +1,6 @@
 import Foundation
 import RoostConnection
+import RoostDevice
 
 /// Reads and prints plain lines: for scripts, or without a terminal.
 final class PlainView: ChatView {

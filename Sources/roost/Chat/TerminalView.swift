@@ -3,6 +3,7 @@ import Foundation
 import Glibc
 import RoostConnection
 import RoostCore
+import RoostDevice
 
 /// A full-screen view: history on top, then the status line, then the line being typed.
 final class TerminalView: ChatView {

@@ -5,6 +5,7 @@ import NIOCore
 import NIOPosix
 import RoostConnection
 import RoostCore
+import RoostDevice
 
 struct GroupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

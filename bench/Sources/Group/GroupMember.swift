@@ -2,6 +2,7 @@ import Histogram
 import NIOCore
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 
 /// A member of the group: it writes its share of the messages, and checks those that it gets.

@@ -2,6 +2,7 @@ import Histogram
 import NIOCore
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 
 /// A person: writes when told to, reads messages, watches others, disconnects and comes back.

@@ -1,6 +1,7 @@
 import NIOCore
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 
 /// The events of a ``SessionClient``, on its event loop.

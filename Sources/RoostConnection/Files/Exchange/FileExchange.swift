@@ -7,7 +7,7 @@ import RoostFiles
 /// file again, but only for people who got it.
 ///
 /// Pure. The shell runs the transfers, carries out the ``Action``s in order, and stores this value together with the
-/// ``ClientSession/State``. So requests and unfinished transfers continue after a restart.
+/// `ClientSession.State`. So requests and unfinished transfers continue after a restart.
 public struct FileExchange: Codable, Equatable, Sendable {
     /// Somebody who asks for a file that went to a group. Only the nodes know who was in the group at that time.
     struct Question: Codable, Equatable, Sendable {

@@ -1,5 +1,6 @@
 import RoostConnection
 import RoostCore
+import RoostDevice
 
 /// Files in a chat. Each event that changes them is stored with the messages that it sends.
 extension ChatSession {

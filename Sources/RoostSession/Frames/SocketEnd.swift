@@ -1,5 +1,3 @@
-import RoostSession
-
 /// How a connection ended.
 public enum SocketEnd: Equatable, Sendable {
     /// With a close frame. The code is `nil` if the frame had none.

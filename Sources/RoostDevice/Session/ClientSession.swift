@@ -199,8 +199,7 @@ public struct ClientSession: Sendable {
         receiptsDueAt = nil
         backoff.reset()
         actions.append(.online(node: welcome.node))
-        let nodes = ClientSession.addresses(welcome.nodes)
-        if !nodes.isEmpty { actions.append(.nodes(nodes)) }
+        if !welcome.nodes.isEmpty { actions.append(.nodes(welcome.nodes)) }
         for index in state.outbound.indices {
             state.outbound[index].rewind()
             state.outbound[index].retryAt = nil
@@ -212,17 +211,6 @@ public struct ClientSession: Sendable {
         watchRetryAt = nil
         if !watched.isEmpty { sendWatch(into: &actions) }
         pump(now: now, into: &actions)
-    }
-
-    /// The valid addresses of a list.
-    private static func addresses(_ texts: [String]) -> [NodeAddress] {
-        texts.compactMap { text in
-            do throws(ClientError) {
-                return try NodeAddress(text)
-            } catch {
-                return nil
-            }
-        }
     }
 
     private static func stopReason(of end: SocketEnd) -> StopReason? {

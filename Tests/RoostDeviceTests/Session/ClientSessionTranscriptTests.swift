@@ -1,6 +1,6 @@
 import Foundation
-import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 import Testing
 
@@ -282,13 +282,12 @@ import Testing
         #expect(waits[8] > .seconds(7) && waits[8] <= ClientSession.reconnectWaitMax)
     }
 
-    @Test func `the nodes that a welcome names are places to connect to, as far as they can be read`() {
+    @Test func `the nodes that a welcome names are places to connect to`() {
         var client = Client()
         _ = client.connect()
         var greeting = welcome
-        greeting.nodes = ["n2.example:7400", "no address", "[::1]:7400"]
-        let reported = [NodeAddress(host: "n2.example", port: 7400), NodeAddress(host: "::1", port: 7400)]
-        #expect(client.receive(.welcome(greeting)).contains(.nodes(reported)))
+        greeting.nodes = ["n2.example:7400", "[::1]:7400"]
+        #expect(client.receive(.welcome(greeting)).contains(.nodes(greeting.nodes)))
     }
 
     @Test func `the client waits as long as bye asks`() {

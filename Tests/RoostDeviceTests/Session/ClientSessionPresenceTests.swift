@@ -1,5 +1,5 @@
-import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostSession
 import Testing
 

@@ -34,8 +34,8 @@ extension ClientSession {
         case request(from: Address, group: Address?)
         /// The session is authenticated.
         case online(node: String)
-        /// The addresses of the cluster's nodes. The next connection can go to any of them.
-        case nodes([NodeAddress])
+        /// The addresses of the cluster's nodes, as `host:port`. The next connection can go to any of them.
+        case nodes([String])
         /// The backlog is complete.
         case drained
         /// The connection is dead: close it.
