@@ -54,6 +54,8 @@ extension Group {
         case exists = 11
         /// The stored group is damaged.
         case unreadable = 12
+        /// The change is signed for another version than the next one.
+        case changedMeanwhile = 13
     }
 
     /// Creates a group. Its author becomes the first member and the admin.
@@ -78,7 +80,7 @@ extension Group {
     /// `membersMax` members, or as many as before.
     public mutating func make(
         _ edit: Edit, by author: Address, id: UInt64, atMilliseconds: UInt64,
-        membersMax: Int = Limits.groupMembersMax
+        membersMax: Int = Limits.groupMembersMax, signature: GroupSignature? = nil
     ) throws(Refusal) {
         guard !recentChanges.contains(where: { $0.id == id }) else { return }
         guard !isDissolved else { throw .unknown }
@@ -92,6 +94,10 @@ extension Group {
         var event = try changed.apply(edit, by: author)
         // A group that is too large, from times with a higher limit, can still lose members.
         guard changed.count <= max(count, membersMax) else { throw .full }
+        if let signature {
+            guard signature.isInvitation || signature.version == changed.version else { throw .changedMeanwhile }
+            (event.signature, event.hasLink) = (signature, !changed.invitationHash.isEmpty)
+        }
         event.id = id
         event.atMilliseconds = atMilliseconds
         changed.events.append(event)

@@ -105,6 +105,8 @@ public struct Group: Equatable, Sendable {
     private static let formatVersion: UInt8 = 1
     /// A group that has or had a picture. Nodes that do not know pictures can still read all other groups.
     private static let formatVersionWithAvatar: UInt8 = 2
+    /// A group with a signed change that is not published yet.
+    private static let formatVersionWithSignatures: UInt8 = 3
     /// The maximum number of stored memberships: current ones, and ended ones that are not published yet.
     private static let membersMax = Limits.groupMembersMax * 2
     private static let recentChangesMax = Limits.groupChangesPendingMax
@@ -121,8 +123,10 @@ public struct Group: Equatable, Sendable {
     public func encode() -> [UInt8] {
         var writer = ByteWriter(capacity: 256 + members.count * 24)
         let hasAvatar = !avatar.text.isEmpty || events.contains { $0.kind == .avatarChanged }
-        writer.write(hasAvatar ? Group.formatVersionWithAvatar : Group.formatVersion)
-        if hasAvatar { writer.writeText(avatar.text) }
+        let isSigned = events.contains { $0.signature != nil }
+        let unsignedFormat = hasAvatar ? Group.formatVersionWithAvatar : Group.formatVersion
+        writer.write(isSigned ? Group.formatVersionWithSignatures : unsignedFormat)
+        if hasAvatar || isSigned { writer.writeText(avatar.text) }
         writer.writeText(name.text)
         writer.writeCounter(version)
         writer.writeCounter(publishedVersion)
@@ -137,7 +141,7 @@ public struct Group: Equatable, Sendable {
             writer.writeStreamNumber(member.firstNumber)
         }
         writer.writeCount(events.count)
-        for event in events { event.encode(to: &writer) }
+        for event in events { event.encode(to: &writer, withSignature: isSigned) }
         writer.writeCount(recentChanges.count)
         for recentChanges in recentChanges {
             writer.writeFixed(recentChanges.id)
@@ -149,9 +153,10 @@ public struct Group: Equatable, Sendable {
     /// Decodes the output of ``encode()``.
     public init(decoding bytes: [UInt8]) throws(ByteReaderError) {
         var reader = ByteReader(bytes)
-        switch try reader.readByte() {
+        let format = try reader.readByte()
+        switch format {
         case Group.formatVersion: break
-        case Group.formatVersionWithAvatar: avatar = try reader.readCheckedText()
+        case Group.formatVersionWithAvatar, Group.formatVersionWithSignatures: avatar = try reader.readCheckedText()
         default: throw .invalidValue(field: "group version")
         }
         name = try reader.readCheckedText()
@@ -167,7 +172,7 @@ public struct Group: Equatable, Sendable {
             members.append(member)
         }
         for _ in 0..<(try reader.readCount(limit: Limits.groupChangesPendingMax)) {
-            events.append(try GroupEvent(from: &reader))
+            events.append(try GroupEvent(from: &reader, withSignature: format == Group.formatVersionWithSignatures))
         }
         // The sequencer goes through the versions one by one, so no event may be missing.
         guard publishedVersion <= version, version - publishedVersion == UInt64(events.count),

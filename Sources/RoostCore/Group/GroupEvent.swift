@@ -46,6 +46,10 @@ public struct GroupEvent: Equatable, Sendable {
     public var avatar: AvatarID = ""
     /// When the change was requested, in milliseconds since 1970.
     public var atMilliseconds: UInt64
+    /// The signature of one of the author's devices.
+    public var signature: GroupSignature?
+    /// In a signed event: whether the group has an invite link after it.
+    var hasLink = false
 
     /// Creates an event.
     public init(
@@ -61,7 +65,7 @@ public struct GroupEvent: Equatable, Sendable {
         self.atMilliseconds = atMilliseconds
     }
 
-    func encode(to writer: inout ByteWriter) {
+    func encode(to writer: inout ByteWriter, withSignature: Bool) {
         writer.writeCounter(version)
         writer.writeFixed(id)
         writer.write(kind.rawValue)
@@ -71,9 +75,11 @@ public struct GroupEvent: Equatable, Sendable {
         writer.writeText(name?.text ?? "")
         writer.writeMilliseconds(atMilliseconds)
         if kind == .avatarChanged { writer.writeText(avatar.text) }
+        if withSignature { GroupSignature.encode(signature, to: &writer) }
+        if signature != nil { writer.write(hasLink) }
     }
 
-    init(from reader: inout ByteReader) throws(ByteReaderError) {
+    init(from reader: inout ByteReader, withSignature: Bool) throws(ByteReaderError) {
         version = try reader.readCounter()
         id = try reader.readUInt64()
         guard let kind = Kind(rawValue: try reader.readByte()) else { throw .invalidValue(field: "group event") }
@@ -88,17 +94,32 @@ public struct GroupEvent: Equatable, Sendable {
         guard name != nil || text.isEmpty else { throw .invalidText }
         atMilliseconds = try reader.readMilliseconds()
         if kind == .avatarChanged { avatar = try reader.readCheckedText() }
+        if withSignature { signature = try GroupSignature.decode(from: &reader) }
+        if signature != nil { hasLink = try reader.readBool() }
     }
 
     /// The event as members receive it: JSON, described on the page of the client protocol.
-    public var body: [UInt8] {
+    /// - Parameter group: any state of the group that still has this event. All give the same bytes.
+    /// - Returns: The body of the message.
+    public func body(in group: Group) -> [UInt8] {
         var json = "{\"version\":\(version),\"event\":\"\(kind)\",\"by\":\"\(author)\""
-        if !members.isEmpty {
-            json += ",\"members\":[" + members.map { "\"\($0)\"" }.joined(separator: ",") + "]"
-        }
+        if !members.isEmpty { json += ",\"members\":\(GroupEvent.list(members))" }
         if let name { json += ",\"name\":\"\(GroupEvent.escaped(name.text))\"" }
         if kind == .avatarChanged { json += ",\"avatar\":\"\(GroupEvent.escaped(avatar.text))\"" }
+        if let signature {
+            json += ",\"device\":\"\(signature.device)\",\"signature\":\"\(signature.base64)\""
+            if signature.isInvitation { json += ",\"invitedAt\":\(signature.version)" }
+            if kind == .added {
+                let names = GroupEvent.list(group.members(at: version).map(\.address))
+                let fields = ",\"hasLink\":\(hasLink),\"list\":\(names)"
+                if json.utf8.count + fields.utf8.count < Limits.bodyBytesMax { json += fields }
+            }
+        }
         return Array((json + "}").utf8)
+    }
+
+    private static func list(_ users: [Address]) -> String {
+        "[" + users.map { "\"\($0)\"" }.joined(separator: ",") + "]"
     }
 
     /// These texts cannot contain control characters, so only these two need escapes in JSON.

@@ -31,12 +31,15 @@ public struct JoinedGroups: Equatable, Sendable {
         public let author: UserName
         /// When it was sent, in milliseconds since 1970.
         public let sentAtMilliseconds: UInt64
+        /// The author's signature, which the members get when the user accepts.
+        public let signature: GroupSignature?
 
         /// Creates an invitation.
-        public init(group: GroupID, author: UserName, sentAtMilliseconds: UInt64) {
+        public init(group: GroupID, author: UserName, sentAtMilliseconds: UInt64, signature: GroupSignature? = nil) {
             self.group = group
             self.author = author
             self.sentAtMilliseconds = sentAtMilliseconds
+            self.signature = signature
         }
     }
 
@@ -125,11 +128,14 @@ public struct JoinedGroups: Equatable, Sendable {
     // MARK: Bytes
 
     private static let formatVersion: UInt8 = 2
+    /// A list with a signed invitation.
+    private static let formatVersionWithSignatures: UInt8 = 3
 
     /// The list's binary form.
     public func encode() -> [UInt8] {
         var writer = ByteWriter(capacity: 8 + entries.count * 16)
-        writer.write(JoinedGroups.formatVersion)
+        let isSigned = invitations.contains { $0.signature != nil }
+        writer.write(isSigned ? JoinedGroups.formatVersionWithSignatures : JoinedGroups.formatVersion)
         writer.write(isClosed)
         writer.writeCount(entries.count)
         for entry in entries {
@@ -142,6 +148,7 @@ public struct JoinedGroups: Equatable, Sendable {
             writer.writeFixed(invitation.group)
             writer.writeText(invitation.author.text)
             writer.writeMilliseconds(invitation.sentAtMilliseconds)
+            if isSigned { GroupSignature.encode(invitation.signature, to: &writer) }
         }
         declined.encode(into: &writer)
         return writer.bytes
@@ -151,7 +158,9 @@ public struct JoinedGroups: Equatable, Sendable {
     public init(decoding bytes: [UInt8]) throws(ByteReaderError) {
         guard !bytes.isEmpty else { return }
         var reader = ByteReader(bytes)
-        guard try reader.readByte() == JoinedGroups.formatVersion else {
+        let format = try reader.readByte()
+        let isSigned = format == JoinedGroups.formatVersionWithSignatures
+        guard isSigned || format == JoinedGroups.formatVersion else {
             throw .invalidValue(field: "version of the groups of a user")
         }
         isClosed = try reader.readBool()
@@ -165,7 +174,8 @@ public struct JoinedGroups: Equatable, Sendable {
             invitations.append(
                 Invitation(
                     group: try reader.readUInt64(), author: try reader.readUserName(),
-                    sentAtMilliseconds: try reader.readMilliseconds()))
+                    sentAtMilliseconds: try reader.readMilliseconds(),
+                    signature: isSigned ? try GroupSignature.decode(from: &reader) : nil))
         }
         declined = try TimedNames(from: &reader, countMax: Limits.declinedMax)
         try reader.finish()

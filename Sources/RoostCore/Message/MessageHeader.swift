@@ -17,7 +17,7 @@ public struct MessageHeader: Equatable, Sendable {
         case erasure = 5
         /// A message between clients that no person sees, such as new keys.
         case control = 6
-        /// A change of a group, see ``GroupEvent/body``. Only nodes create it.
+        /// A change of a group, see ``GroupEvent/body(in:)``. Only nodes create it.
         case groupEvent = 8
         /// Replaces a message that expired before this reader's devices had stored it. Only nodes create it.
         case expired = 9

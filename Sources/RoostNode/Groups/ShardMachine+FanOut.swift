@@ -134,7 +134,7 @@ extension ShardMachine {
             guard let event = list.event(version) else { return nil }
             let origin = MessageOrigin(
                 author: event.author, to: group, key: StreamKey(device: group.group ?? 0, stream: 0), number: version)
-            let content = MessageContent(MessageHeader(kind: .groupEvent, origin: origin), body: event.body)
+            let content = MessageContent(MessageHeader(kind: .groupEvent, origin: origin), body: event.body(in: list))
             return .init(
                 number: assignment.number, sentAtMilliseconds: event.atMilliseconds, body: content.bytes)
         }

@@ -4,7 +4,8 @@ public typealias ClusterVersion = UInt8
 
 extension EpochRecord {
     /// The versions that this program supports: its own and the one before.
-    ///
-    /// Versions 4 and 5 have the same formats. The first release supports both, so that tests can upgrade to it.
     public static let supportedVersions: ClosedRange<ClusterVersion> = 4...5
+
+    /// From this version on, groups and invitations can hold signatures.
+    public static let groupSignaturesVersion: ClusterVersion = 5
 }

@@ -189,7 +189,7 @@ public struct NodeServer: Sendable {
         let peerListener = try await bindPeers(group: group, peers: peers, media: media)
         let gossip = try await openGossip(controlLoop, control: control)
         let passwords = PasswordHasher(cost: settings.passwordCost)
-        let registers = ShardRegisters(shards: shards)
+        let registers = ShardRegisters(shards: shards, control: control)
         media.registers = registers
         let limits = RequestLimits(settings.rates.requests) { counters.requestLimited($0) }
         let departures = [GroupDeparture(registers: registers, passwords: passwords)]

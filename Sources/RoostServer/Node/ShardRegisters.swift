@@ -1,12 +1,18 @@
 import NIOCore
 import RoostCore
 import RoostNode
+import RoostRing
 import RoostTransport
 
 /// Forwards register requests to the shards. Each address always goes to the same shard, so that rounds on one register
 /// seldom collide.
 struct ShardRegisters: RegisterService {
     let shards: [ShardShell]
+    let control: ControlShell
+
+    var storesGroupSignatures: Bool {
+        get async { await control.read { $0.record?.clusterVersion ?? 0 } >= EpochRecord.groupSignaturesVersion }
+    }
 
     func perform(_ request: RegisterRequest) async -> RegisterAnswer {
         let shard = shards[SlotCount.standard.slot(of: request.address.text).shard(of: shards.count)]

@@ -3,10 +3,12 @@ import Hummingbird
 
 /// Decodes JSON request bodies, or explains what is wrong with them.
 enum RequestBody {
+    /// `empty` stands for a request without a body, where that is allowed.
     static func decode<Value: Decodable>(
-        _ type: Value.Type, _ request: Request, _ context: ResourceContext
+        _ type: Value.Type, _ request: Request, _ context: ResourceContext, empty: Value? = nil
     ) async throws -> Value {
         let body = try await request.body.collect(upTo: context.maxUploadSize)
+        if let empty, body.readableBytes == 0 { return empty }
         guard hasPlainNames(body.readableBytesView) else {
             throw ResourceError.badRequest("field names must be plain ASCII")
         }

@@ -280,7 +280,7 @@ import Testing
         }
     }
 
-    @Test func `changes of a chain and lookups of others' keys are rate-limited`() async throws {
+    @Test func `changes of a chain and lookups of unknown users' keys are rate-limited`() async throws {
         var rates = RequestRates.standard
         rates.chains = Rate(burst: 2, interval: .seconds(60))
         rates.lookups = Rate(burst: 1, interval: .seconds(60))
@@ -289,7 +289,8 @@ import Testing
             for index in 0..<2 { #expect(try await put([entries[index]], at: index, server, tokens[11]).status == 204) }
             #expect(try await put([entries[2]], at: 2, server, tokens[11])["code"] == "RATE_LIMITED")
             #expect(try await put([entries[2]], at: 2, server, tokens[12]).status == 204, "a thief cannot block others")
-            _ = try await keys(server, tokens[0])
+            for _ in 0..<3 { _ = try await keys(server, tokens[0]) }
+            #expect(try await server.ask("GET", "/v1/users/eve/keys", token: tokens[0])["code"] == "UNKNOWN_USER")
             #expect(try await server.ask("GET", "/v1/users/bob/keys", token: tokens[0])["code"] == "RATE_LIMITED")
             for _ in 0..<2 { _ = try await keys(server, tokens[11]) }
         }

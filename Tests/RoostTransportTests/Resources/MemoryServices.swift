@@ -10,6 +10,7 @@ final class MemoryRegisters: RegisterService {
         var accounts: [Address: [UInt8]] = [:]
         var fault: RegisterAnswer?
         var changes = 0
+        var storesGroupSignatures = true
         /// A concurrent change that wins: the register's address and new value.
         var rival: (address: Address, value: [UInt8])?
         /// The only register with the fault; `nil` for all.
@@ -29,6 +30,11 @@ final class MemoryRegisters: RegisterService {
     }
 
     private let state = Mutex(State())
+
+    var storesGroupSignatures: Bool {
+        get { state.withLock { $0.storesGroupSignatures } }
+        set { state.withLock { $0.storesGroupSignatures = newValue } }
+    }
 
     /// Lets the next change at this address lose against a concurrent one.
     func overtake(_ address: Address, with value: [UInt8]) {

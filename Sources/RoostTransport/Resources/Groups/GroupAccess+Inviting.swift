@@ -20,9 +20,9 @@ extension GroupAccess {
     // MARK: Adding people
 
     /// Applies `change` with the people whose settings let the author add them, then invites the others. A refused
-    /// change leaves nothing behind.
+    /// change leaves nothing behind. A signature fits only if everybody is added, so a signed change adds all or none.
     func admitting(
-        _ users: [UserName], into group: Address, by author: UserName,
+        _ users: [UserName], into group: Address, by author: UserName, signed: ChangeSignatures? = nil,
         _ change: ([UserName]) async throws(ResourceError) -> Standing
     ) async throws(ResourceError) -> Standing {
         let entrances: [UserName: Entrance]
@@ -33,7 +33,7 @@ extension GroupAccess {
                 try await entrance(of: user, into: group, by: author)
             }
             members = users.filter { entrances[$0] == .member }
-            standing = try await change(members)
+            standing = try await change(signed == nil || members == users ? members : [])
         } catch {
             // Some entries may have been written before another user turned out not to exist.
             await refused(error, users + [author], in: group)
@@ -43,7 +43,7 @@ extension GroupAccess {
         await reconcile(members, in: group)
         standing.invited = users.filter { entrances[$0] != .member }
         _ = try await forEach(standing.invited) { user async throws(ResourceError) in
-            try await invite(user, into: group, by: author, isIgnored: entrances[user] == .ignored)
+            try await invite(user, into: group, by: author, isIgnored: entrances[user] == .ignored, signature: signed?.invitations[user])
         }
         return standing
     }
@@ -78,10 +78,10 @@ extension GroupAccess {
     /// Invites a user. A user who must not be invited gets a write to the same list, so that the response time does not
     /// reveal a block.
     private func invite(
-        _ user: UserName, into group: Address, by author: UserName, isIgnored: Bool
+        _ user: UserName, into group: Address, by author: UserName, isIgnored: Bool, signature: GroupSignature?
     ) async throws(ResourceError) {
         guard let id = group.group else { throw .unknownGroup }
-        let invitation = JoinedGroups.Invitation(group: id, author: author, sentAtMilliseconds: now)
+        let invitation = JoinedGroups.Invitation(group: id, author: author, sentAtMilliseconds: now, signature: signature)
         try await change(user, isIgnored ? .removeInvitation(id) : .invite(invitation))
     }
 
@@ -135,9 +135,16 @@ extension GroupAccess {
         guard let id = group.group, let invitation = try await joined(by: user).invitation(into: id) else {
             throw .unknownRequest
         }
+        // Members do not believe a removed device, so they would give the user no keys.
+        if let device = invitation.signature?.device,
+            try await accounts.account(named: invitation.author)?.devices.contains(where: { $0.id == device }) != true
+        {
+            try await change(user, .removeInvitation(id))
+            throw .unknownRequest
+        }
         try await note(group, for: user)
         do throws(ResourceError) {
-            let standing = try await edit(group, .add([Address(user)]), by: invitation.author)
+            let standing = try await edit(group, .add([Address(user)]), by: invitation.author, signature: invitation.signature)
             try await change(user, .removeInvitation(id))
             return standing
         } catch {

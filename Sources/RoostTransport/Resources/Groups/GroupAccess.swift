@@ -90,19 +90,23 @@ struct GroupAccess: Sendable {
     }
 
     /// Adds people to a group, or invites those who want to be asked.
-    func add(_ users: [UserName], to address: Address, by author: UserName) async throws(ResourceError) -> Standing {
-        try await admitting(users, into: address, by: author) { members async throws(ResourceError) in
+    func add(
+        _ users: [UserName], to address: Address, by author: UserName, signed: ChangeSignatures?
+    ) async throws(ResourceError) -> Standing {
+        try await admitting(users, into: address, by: author, signed: signed) { members async throws(ResourceError) in
             guard !members.isEmpty else { return try await standing(address, seenBy: author) }
-            return try await edit(address, .add(members.map { Address($0) }), by: author)
+            return try await edit(address, .add(members.map { Address($0) }), by: author, signature: signed?.list)
         }
     }
 
     /// Throws if the group's current state does not allow a change. Called before anything is written elsewhere for it.
-    func check(_ edit: Group.Edit, of group: Group, by author: UserName) throws(ResourceError) {
+    func check(
+        _ edit: Group.Edit, of group: Group, by author: UserName, signature: GroupSignature? = nil
+    ) throws(ResourceError) {
         var changed = group
         do throws(Group.Refusal) {
             try changed.make(
-                edit, by: Address(author), id: passwords.randomNumber(), atMilliseconds: now, membersMax: membersMax)
+                edit, by: Address(author), id: passwords.randomNumber(), atMilliseconds: now, membersMax: membersMax, signature: signature)
         } catch {
             throw ResourceError(error)
         }
@@ -110,11 +114,11 @@ struct GroupAccess: Sendable {
 
     /// Changes a group.
     func edit(
-        _ address: Address, _ edit: Group.Edit, by author: UserName
+        _ address: Address, _ edit: Group.Edit, by author: UserName, signature: GroupSignature? = nil
     ) async throws(ResourceError) -> Standing {
         let id = passwords.randomNumber()
         return try await change(
-            address, .edit(edit, by: Address(author), id: id, atMilliseconds: now, membersMax: membersMax)
+            address, .edit(edit, by: Address(author), id: id, atMilliseconds: now, membersMax: membersMax, signature: signature)
         ) { group in
             group.recentChanges.first { $0.id == id }?.version ?? group.version
         }

@@ -8,6 +8,16 @@ struct GroupMemberResources: Sendable {
 
     struct NewMembers: Decodable {
         let members: [String]
+        let signed: ChangeSignatures.Fields
+
+        private enum Field: CodingKey {
+            case members
+        }
+
+        init(from decoder: any Decoder) throws {
+            members = try decoder.container(keyedBy: Field.self).decode([String].self, forKey: .members)
+            signed = try ChangeSignatures.Fields(from: decoder)
+        }
     }
 
     struct Entrance: Decodable {
@@ -17,24 +27,34 @@ struct GroupMemberResources: Sendable {
     /// `POST /v1/groups/{group}/members`
     func add(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
-        let users = try GroupRequest.users(try await RequestBody.decode(NewMembers.self, request, context).members)
-        return try await add(users, by: caller.name, request, context)
+        let body = try await RequestBody.decode(NewMembers.self, request, context)
+        let users = try GroupRequest.users(body.members)
+        let signed = try await signatures(body.signed, adding: users, by: caller.device)
+        return try await add(users, by: caller.name, signed: signed, request, context)
     }
 
     /// `PUT /v1/groups/{group}/members/{name}`
     func addOne(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
-        return try await add([try GroupRequest.user(in: context)], by: caller.name, request, context)
+        return try await add([try GroupRequest.user(in: context)], by: caller.name, signed: nil, request, context)
+    }
+
+    private func signatures(
+        _ fields: ChangeSignatures.Fields, adding users: [UserName], by device: DeviceID
+    ) async throws(ResourceError) -> ChangeSignatures? {
+        guard let signed = try ChangeSignatures(fields, adding: users, by: device) else { return nil }
+        guard await access.registers.storesGroupSignatures else { throw .signaturesNeedUpgrade }
+        return signed
     }
 
     private func add(
-        _ users: [UserName], by author: UserName, _ request: Request, _ context: ResourceContext
+        _ users: [UserName], by author: UserName, signed: ChangeSignatures?, _ request: Request, _ context: ResourceContext
     ) async throws -> Response {
         let address = try GroupRequest.group(in: context)
         // Checked first: callers who may not add people must not learn which users exist.
         let group = try await access.group(address, seenBy: author)
-        try access.check(.add(users.map { Address($0) }), of: group, by: author)
-        let standing = try await access.add(users, to: address, by: author)
+        try access.check(.add(users.map { Address($0) }), of: group, by: author, signature: signed?.list)
+        let standing = try await access.add(users, to: address, by: author, signed: signed)
         return try GroupAnswer(standing).response(from: request, context: context)
     }
 
@@ -78,8 +98,10 @@ struct GroupMemberResources: Sendable {
     func makeLink(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
         let address = try GroupRequest.group(in: context)
+        let fields = try await RequestBody.decode(ChangeSignatures.Fields.self, request, context, empty: .init())
+        let signed = try await signatures(fields, adding: [], by: caller.device)
         let secret = hexadecimal(access.passwords.randomNumber()) + hexadecimal(access.passwords.randomNumber())
-        _ = try await access.edit(address, .makeLink(hash: GroupMemberResources.hash(of: secret)), by: caller.name)
+        _ = try await access.edit(address, .makeLink(hash: GroupMemberResources.hash(of: secret)), by: caller.name, signature: signed?.list)
         var response = try GroupLinkAnswer(group: address.text, secret: secret)
             .response(from: request, context: context)
         response.status = .created

@@ -12,6 +12,10 @@ extension ResourceError {
 
     static let unknownRequest = ResourceError(.notFound, .unknownRequest, "no request from this user is waiting")
 
+    static let signaturesNeedUpgrade = ResourceError(
+        .serviceUnavailable, .unavailable,
+        "the cluster cannot store signed changes yet: ask the operators to finalize its upgrade")
+
     /// The user does not exist.
     static func nobodyToTakeIn(_ user: UserName) -> ResourceError {
         ResourceError(.notFound, .unknownUser, "cannot add \(user): user not found")
@@ -38,6 +42,7 @@ extension ResourceError {
                 .badRequest, .badGroup,
                 "list 1 to \(Limits.groupMembersAtOnce) people, each only once"
             )
+        case .changedMeanwhile: self = .changedMeanwhile
         case .exists, .unreadable: self = .internalError
         }
     }

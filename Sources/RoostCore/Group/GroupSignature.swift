@@ -1,0 +1,51 @@
+/// A device's signature for letting people into a group. Nodes only pass it on: the members check it.
+public struct GroupSignature: Equatable, Sendable {
+    /// The length of an Ed25519 signature.
+    public static let byteCount = 64
+
+    /// The device that signed.
+    public let device: DeviceID
+    /// The version of the member list that the device wanted to create.
+    public let version: UInt32
+    /// An invitation covers one person and holds for later versions too. Other signatures cover the whole list.
+    public let isInvitation: Bool
+    /// The signature.
+    public let bytes: [UInt8]
+
+    /// Creates a signature; `nil` if its length is wrong.
+    public init?(_ bytes: [UInt8], device: DeviceID, version: UInt32, isInvitation: Bool = false) {
+        guard bytes.count == GroupSignature.byteCount else { return nil }
+        self.device = device
+        self.version = version
+        self.isInvitation = isInvitation
+        self.bytes = bytes
+    }
+
+    static func encode(_ signature: GroupSignature?, to writer: inout ByteWriter) {
+        writer.write(signature != nil)
+        guard let signature else { return }
+        writer.writeRaw(signature.bytes)
+        writer.writeFixed(signature.device)
+        writer.writeFixed(signature.version)
+        writer.write(signature.isInvitation)
+    }
+
+    static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> GroupSignature? {
+        guard try reader.readBool() else { return nil }
+        return GroupSignature(
+            try reader.readRaw(byteCount), device: try reader.readUInt64(), version: try reader.readUInt32(),
+            isInvitation: try reader.readBool())
+    }
+
+    /// The signature in base64. This module does without Foundation.
+    var base64: String {
+        let digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
+        let padded = bytes + [0, 0]
+        var text: [UInt8] = []
+        for start in stride(from: 0, to: padded.count, by: 3) {
+            let bits = padded[start..<start + 3].reduce(0) { $0 << 8 | Int($1) }
+            for shift in [18, 12, 6, 0] { text.append(digits[bits >> shift & 63]) }
+        }
+        return String(decoding: text.dropLast(2), as: UTF8.self) + "=="
+    }
+}
