@@ -6,7 +6,9 @@ struct Draft: Equatable, Sendable {
     struct Posted: Equatable, Sendable {
         let message: MessageID
         /// The devices that were in the chains, with or without a key slot.
-        let readers: [Reader]
+        var readers: [Reader]
+        /// Orders the posts to a group. A sender key is posted before the older draft that needs it.
+        var order: UInt64 = 0
     }
 
     let id: EncryptedSession.DraftID
@@ -20,11 +22,13 @@ struct Draft: Equatable, Sendable {
     let content: SecretBytes
     let isControl: Bool
     let lifetimeSeconds: UInt32
-    /// The group whose sender key this message carries. The group's messages wait until it is `sent`.
-    var keyOf: Address?
+    /// To a group: if set, only these devices get a key slot. No devices: the announcement that the own ones changed.
+    var slots: [Reader]?
     /// To a group: the version of the member list that this device must know first.
     var version: UInt32 = 0
     var posted: Posted?
+
+    var isForAllMembers: Bool { to.isGroup && slots == nil }
 }
 
 /// A message that was sent, for readers who could not decrypt it.
@@ -35,7 +39,8 @@ struct SentCopy: Equatable, Sendable {
     static let countMax = 2000
 
     let message: MessageID
-    let readers: [Reader]
+    let to: Address
+    var readers: [Reader]
     /// JSON.
     let content: SecretBytes
     let sentAt: UInt64
@@ -84,6 +89,8 @@ struct PersonState: Equatable, Sendable {
     var answeredAt: [DeviceID: UInt64] = [:]
     /// When the user last wrote to this person, in milliseconds since 1970.
     var writtenAt: UInt64 = 0
+    /// The id at which a group said that this person's keys may have changed; 0 once they are fetched.
+    var keysChangedAt: UInt64 = 0
 
     var isBlocked: Bool { hasNewIdentity || mismatch?.isReported == true }
 }

@@ -11,6 +11,8 @@ extension EncryptedSession {
         case post(Post)
         /// Nothing has to be sent: this is a note to oneself, and there is no other device.
         case completedLocally(DraftID)
+        /// This message to a group will never be sent, because the person is not in the group.
+        case notAMember(DraftID)
         /// Show this message and keep it. Ignore it if the history has a message with this id.
         case show(Message)
         /// Show "waiting for this message" in its place.
@@ -22,8 +24,11 @@ extension EncryptedSession {
         /// Save these records, and end the transaction.
         case save([SessionRecord])
         /// Fetch the keys of an account, with the chain's entries from this number on. Answer with
-        /// ``EncryptedSession/apply(_:now:random:)`` or ``EncryptedSession/keysFailed(of:_:now:random:)``.
+        /// a ``KeysAnswer`` or ``EncryptedSession/keysFailed(of:_:now:random:)``.
         case fetchKeys(UserName, from: Int)
+        /// Fetch a group. Answer with its ``MembersAnswer``, or with
+        /// ``EncryptedSession/groupFailed(_:_:now:random:)``.
+        case fetchGroup(Address)
         /// Append this entry to the own chain, as number `at`. Answer with
         /// ``EncryptedSession/chainAnswered(_:now:random:)``.
         case appendEntry([UInt8], at: Int)

@@ -83,6 +83,7 @@ extension EncryptedSession {
             if drafts.contains(where: { $0.to == Address(user) && $0.posted == nil }) { tellKeyless(user) }
             openWaiting(from: user, now: now)
         }
+        pump(now: now, random: &random)
         return finish()
     }
 
@@ -164,11 +165,11 @@ extension EncryptedSession {
     /// Opens the messages that waited for this account's chain.
     private mutating func openWaiting(from user: UserName, now: UInt64) {
         for waiting in unread
-        where waiting.message == nil && waiting.incoming.place.from == user && !waiting.incoming.place.to.isGroup {
+        where waiting.message == nil && waiting.incoming.place.from == user {
             dropUnread(waiting.id)
             open(waiting.incoming, now: now, mayFetch: false)
         }
-        applyNews(fetched: user, now: now)
+        keysArrived(of: user)
     }
 
     // MARK: New identities
@@ -189,6 +190,16 @@ extension EncryptedSession {
 
     mutating func forgetIdentity(of user: UserName) {
         keys.forget(user)
+        // The server can make a new identity, so it must not be able to ask for what the old one got.
+        for index in copies.indices where copies[index].readers.contains(where: { $0.user == user }) {
+            copies[index].readers.removeAll { $0.user == user }
+            changes.insert(.copy(copies[index].message))
+        }
+        for index in drafts.indices where drafts[index].posted != nil || drafts[index].slots != nil {
+            drafts[index].posted?.readers.removeAll { $0.user == user }
+            drafts[index].slots?.removeAll { $0.user == user }
+            changes.insert(.draft(drafts[index].id))
+        }
         link.fetched[user] = nil
         changePerson(user) {
             $0.hasNewIdentity = false

@@ -9,7 +9,9 @@ extension EncryptedSession {
     public mutating func receive(
         _ incoming: Incoming, now: UInt64, random: inout some Randomness
     ) -> [Action] {
-        if isHeld(incoming) {
+        if incoming.place.to.isGroup {
+            receiveFromGroup(incoming, now: now)
+        } else if isHeld(incoming) {
             keep(incoming, as: nil)
         } else {
             open(incoming, now: now, mayFetch: true)
@@ -18,14 +20,9 @@ extension EncryptedSession {
         return finish()
     }
 
-    /// Later messages of a person stay behind those that wait for the person's keys. Messages to a group keep their
-    /// place among its changes.
+    /// Later messages of a person stay behind those that wait for the person's keys.
     private func isHeld(_ incoming: Incoming) -> Bool {
-        let place = incoming.place
-        if place.to.isGroup { return news.contains { $0.news.group == place.to } }
-        return unread.contains {
-            $0.message == nil && $0.incoming.place.from == place.from && !$0.incoming.place.to.isGroup
-        }
+        unread.contains { $0.message == nil && $0.incoming.place.from == incoming.place.from }
     }
 
     /// `mayFetch` says whether the sender's chain was not just fetched.
@@ -36,7 +33,7 @@ extension EncryptedSession {
                 opened = try keys.open(
                     incoming.body, fromGroup: incoming.route, lifetimeSeconds: incoming.lifetimeSeconds,
                     hasWaited: hasWaited)
-                compareGroup(opened, incoming.place)
+                compareGroup(opened, incoming.place, now: now)
             } else {
                 opened = try keys.open(
                     incoming.body, route: incoming.route, lifetimeSeconds: incoming.lifetimeSeconds, now: now)
@@ -101,21 +98,23 @@ extension EncryptedSession {
     // MARK: What a message says
 
     private mutating func apply(_ content: Content, _ id: MessageID, _ incoming: Incoming, now: UInt64) {
+        if incoming.place.to.isGroup, !content.isForWholeGroup { return }
         switch content {
         case .answer: break
         case .groupKeys(let groupKeys):
             apply(groupKeys, from: incoming.writer, now: now)
-        case .resend(let ids): resend(ids, to: incoming.writer, now: now)
-        case .resent(let id, let json): replace(id, json, from: incoming.place.from, now: now)
+        case .resend(let ids): resend(ids, to: incoming.writer, in: nil, now: now)
+        case .resent(let id, let json): replace(id, json, from: incoming.place.from, in: nil, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .fileRequest, .fileAnswer, .unknown:
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: content)))
         }
     }
 
     /// The author of an unread message has sent it again; `nil` if it is gone.
-    private mutating func replace(_ id: MessageID, _ json: [UInt8]?, from user: UserName, now: UInt64) {
+    mutating func replace(_ id: MessageID, _ json: [UInt8]?, from user: UserName, in group: Address?, now: UInt64) {
         guard let waiting = unread.first(where: { $0.message == id && $0.incoming.place.from == user }) else { return }
         let incoming = waiting.incoming
+        guard incoming.place.to.ifGroup == group else { return }
         if let json {
             do throws(Refused) {
                 let content = try Content(json, lifetimeSeconds: incoming.lifetimeSeconds)

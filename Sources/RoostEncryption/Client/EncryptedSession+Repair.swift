@@ -3,11 +3,11 @@ import RoostCore
 extension EncryptedSession {
     /// Asks the authors of unread messages to send them again, each device at most once an hour.
     mutating func repair(now: UInt64, random: inout some Randomness) {
-        var due: [Reader: [MessageID]] = [:]
-        let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.writer))
+        var due: [RepairPeer: [MessageID]] = [:]
+        let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
-            let writer = unread[index].incoming.writer
+            let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
             unread[index].tries += 1
             unread[index].nextTryAt = now.adding(UnreadMessage.pause)
@@ -19,31 +19,40 @@ extension EncryptedSession {
             guard let message = given.message, !given.incoming.isControl else { continue }
             output.transaction.append(.lost(given.incoming.place, message))
         }
-        for (writer, messages) in due.sorted(by: { $0.key < $1.key }) {
+        for (peer, messages) in due.sorted(by: { $0.key < $1.key }) {
+            let writer = peer.reader
             let devices = keys[writer.user].chain.devices.map(\.id).filter {
                 writer.user != user || $0 != keys.own.device
             }
             // If the device was removed, another one of the account may have the messages.
             let isRemoved = !devices.isEmpty && !devices.contains(writer.device)
-            write(
-                .resend(messages), to: writer.user, only: isRemoved ? devices : [writer.device], renews: true)
+            write(.resend(messages), to: peer, only: isRemoved ? devices : [writer.device], renews: true)
         }
+    }
+
+    private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {
+        let user = peer.reader.user
+        guard let group = peer.group else { return write(content, to: user, only: only, renews: renews) }
+        write(content, toGroup: group, slots: only.map { Reader(user: user, device: $0) }, renews: renews)
     }
 
     /// How often a device may ask, in milliseconds.
     private static let resendPause: UInt64 = 10 * 60 * 1000
 
     /// Sends messages again to a device that could not read them, if it was meant to.
-    mutating func resend(_ ids: [MessageID], to reader: Reader, now: UInt64) {
-        if let last = link.resentAt[reader], now.elapsed(since: last) < EncryptedSession.resendPause { return }
-        link.resentAt[reader] = now
+    mutating func resend(_ ids: [MessageID], to reader: Reader, in group: Address?, now: UInt64) {
+        let peer = RepairPeer(reader: reader, group: group)
+        if let last = link.resentAt[peer], now.elapsed(since: last) < EncryptedSession.resendPause { return }
+        link.resentAt[peer] = now
         for (index, id) in ids.enumerated() where !ids[..<index].contains(id) {
             let content =
-                copies.first { $0.message == id && $0.readers.contains(reader) }?.content
-                ?? drafts.first { $0.posted?.message == id && $0.posted?.readers.contains(reader) == true }?.content
+                copies.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to) }?.content
+                ?? drafts.first { $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to) }?
+                .content
             // In base64, a long message can exceed the limit of a body.
             let fits = (content?.bytes.count ?? 0) <= EncryptedSession.contentBytesMax * 3 / 4 - 100
-            write(.resent(id, fits ? content?.bytes : nil), to: reader.user, only: [reader.device])
+            write(.resent(id, fits ? content?.bytes : nil), to: peer, only: [reader.device])
         }
+        if let group { resendSenderKey(of: group, to: reader) }
     }
 }

@@ -2,7 +2,7 @@ import RoostCore
 
 extension EncryptedSession {
     /// How long the prekeys of an answer are used, in milliseconds.
-    private static let prekeysFresh: UInt64 = 10 * 60 * 1000
+    static let prekeysFresh: UInt64 = 10 * 60 * 1000
     /// How long messages wait for the first prekey of a new device, in milliseconds.
     private static let newDeviceTimeout: UInt64 = 10 * 1000
 
@@ -41,14 +41,14 @@ extension EncryptedSession {
 
     /// Adds a draft that nobody has typed.
     mutating func write(
-        _ content: Content, to user: UserName, only: [DeviceID], renews: Bool = false, keyOf: Address? = nil
+        _ content: Content, to user: UserName, only: [DeviceID], renews: Bool = false
     ) {
         do throws(Refused) {
             let json = try content.json()
             guard json.count <= EncryptedSession.contentBytesMax, drafts.count < EncryptedSession.draftsMax else {
                 return
             }
-            append(json, content, to: Address(user), only: only, renews: renews, keyOf: keyOf)
+            append(json, content, to: Address(user), only: only, renews: renews)
         } catch {
             count(error.code)
         }
@@ -56,15 +56,14 @@ extension EncryptedSession {
 
     @discardableResult
     private mutating func append(
-        _ json: [UInt8], _ content: Content, to address: Address, only: [DeviceID]? = nil, renews: Bool = false,
-        keyOf: Address? = nil
+        _ json: [UInt8], _ content: Content, to address: Address, only: [DeviceID]? = nil, renews: Bool = false
     ) -> DraftID {
         let id = takeID()
         drafts.append(
             Draft(
                 id: id, to: address, only: only, renews: renews, content: SecretBytes(json),
                 isControl: content.isControl,
-                lifetimeSeconds: content.lifetimeSeconds, keyOf: keyOf))
+                lifetimeSeconds: content.lifetimeSeconds))
         changes.insert(.draft(id))
         return id
     }
@@ -85,24 +84,23 @@ extension EncryptedSession {
 
     /// Encrypts the drafts whose keys are there, in order for each recipient.
     mutating func pump(now: UInt64, random: inout some Randomness) {
+        handleGroupItems(now: now)
         guard link.isOnline, isListed else { return }
-        let count = drafts.count
         var held: Set<Address> = []
         for draft in drafts where draft.posted == nil && !held.contains(draft.to) {
-            switch readiness(of: draft, now: now) {
-            case .ready: if !post(draft, now: now, random: &random) { held.insert(draft.to) }
+            guard let other = draft.to.user else { continue }
+            switch readiness(of: draft, to: other, now: now) {
+            case .ready: if !post(draft, to: other, now: now, random: &random) { held.insert(draft.to) }
             case .waits: held.insert(draft.to)
             case .lacksKeys(let users):
                 held.insert(draft.to)
                 for user in users { fetchKeys(of: user) }
             }
         }
-        // A message to a group can lead to others, with its keys.
-        if drafts.count > count { pump(now: now, random: &random) }
+        pumpGroups(now: now, random: &random)
     }
 
-    private func readiness(of draft: Draft, now: UInt64) -> Readiness {
-        guard let other = draft.to.user else { return groupReadiness(of: draft) }
+    private func readiness(of draft: Draft, to other: UserName, now: UInt64) -> Readiness {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
         if keys[other].chain.entries.isEmpty {
@@ -134,8 +132,7 @@ extension EncryptedSession {
     }
 
     /// Returns whether later messages to the same person may follow.
-    private mutating func post(_ draft: Draft, now: UInt64, random: inout some Randomness) -> Bool {
-        guard let other = draft.to.user else { return postToGroup(draft, now: now, random: &random) }
+    private mutating func post(_ draft: Draft, to other: UserName, now: UInt64, random: inout some Randomness) -> Bool {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return true }
         let readers = keys.readers(of: other)
         if other == user, readers.isEmpty {
@@ -184,19 +181,22 @@ extension EncryptedSession {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
         let draft = drafts[index]
         drop(index)
-        if let posted = draft.posted, draft.only == nil {
+        if let posted = draft.posted, draft.only == nil, draft.slots == nil {
             copies.append(
-                SentCopy(message: posted.message, readers: posted.readers, content: draft.content, sentAt: now))
+                SentCopy(
+                    message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now)
+            )
             changes.insert(.copy(posted.message))
             dropOldCopies(now: now)
         }
-        if draft.keyOf != nil { pump(now: now, random: &random) }
         return finish()
     }
 
     /// A posted message was refused and will never be sent.
     public mutating func failed(_ id: DraftID) -> [Action] {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
+        // It may have carried the sender key, so the next message makes a new one.
+        if drafts[index].slots != nil { keys[drafts[index].to]?.ownKey = nil }
         drop(index)
         return finish()
     }
@@ -209,16 +209,9 @@ extension EncryptedSession {
     /// - Returns: The actions to carry out.
     public mutating func stale(_ id: DraftID, other: UInt32) -> [Action] {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
+        if drafts[index].to.isGroup { takeBack(fromGroup: drafts[index], version: other) }
         drafts[index].posted = nil
         changes.insert(.draft(id))
-        if drafts[index].to.isGroup {
-            drafts[index].version = other
-            // Groups read each key once and in order, so the later messages need new keys too.
-            for later in drafts.indices[index...] where drafts[later].to == drafts[index].to {
-                drafts[later].posted = nil
-                changes.insert(.draft(drafts[later].id))
-            }
-        }
         for user in Set([drafts[index].to.user ?? user, user]).sorted() {
             link.fetched[user] = nil
             fetchKeys(of: user)

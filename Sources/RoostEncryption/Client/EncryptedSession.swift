@@ -22,8 +22,8 @@ public struct EncryptedSession: Equatable, Sendable {
     var copies: [SentCopy] = []
     var unread: [UnreadMessage] = []
     var people: [UserName: PersonState] = [:]
-    /// Changes of groups that wait for their signers' chains, in order.
-    var news: [PendingNews] = []
+    /// Events and messages of groups that wait for a chain or for the member list, in order.
+    var groupItems: [Address: [GroupItem]] = [:]
     /// Member lists that other devices of this account have confirmed.
     var lists: [GroupKeys.List] = []
     /// The next id of a draft or an unread message.
@@ -62,9 +62,10 @@ public struct EncryptedSession: Equatable, Sendable {
         var reportedKeyless: Set<UserName> = []
         var prekeySentAt: UInt64?
         /// When messages were last sent again to a device.
-        var resentAt: [Reader: UInt64] = [:]
+        var resentAt: [RepairPeer: UInt64] = [:]
         /// How many entries of the own chain were uploaded again.
         var restored = 0
+        var groups = GroupLookups()
 
         var hasDrained: Bool { drainedAt != nil }
     }
@@ -123,8 +124,7 @@ public struct EncryptedSession: Equatable, Sendable {
         // A restart may have forgotten these questions.
         let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }
-        let signers = news.compactMap(\.news.signature?.user)
-        for user in Set([user] + waiting + mismatched + signers).sorted() { fetchKeys(of: user) }
+        for user in Set([user] + waiting + mismatched).sorted() { fetchKeys(of: user) }
         pump(now: now, random: &random)
         return finish()
     }
@@ -142,6 +142,7 @@ public struct EncryptedSession: Equatable, Sendable {
             changes.insert(.unread(unread[index].id))
         }
         if isListed { renewPrekey(now: now, random: &random) }
+        pump(now: now, random: &random)
         return finish()
     }
 

@@ -63,6 +63,14 @@ public enum Content: Equatable, Sendable {
         }
     }
 
+    /// Whether readers obey it under a sender key.
+    var isForWholeGroup: Bool {
+        switch self {
+        case .erasure, .groupKeys, .resend, .resent: false
+        case .text, .file, .edit, .deletion, .reaction, .lifetime, .answer, .fileRequest, .fileAnswer, .unknown: true
+        }
+    }
+
     /// After how many seconds the message disappears; 0 for never.
     public var lifetimeSeconds: UInt32 {
         switch self {

@@ -4,6 +4,8 @@ import RoostCore
 public struct GroupBody: Equatable, Sendable {
     /// The first byte of the body names its format.
     public static let format: UInt8 = 2
+    /// The whole body of the message that says "my devices have changed".
+    static let devicesChanged: [UInt8] = [3]
     private static let startBytes = 13
     private static let signatureBytes = 64
 

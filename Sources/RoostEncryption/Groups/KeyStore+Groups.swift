@@ -1,9 +1,21 @@
 import RoostCore
 
 extension KeyStore {
+    /// The member list of a group; `nil` if this person is not in it, or this device has no list yet.
+    public func members(of group: Address) -> MemberList? {
+        self[group].flatMap { $0.members.members.contains(own.user) ? $0.members : nil }
+    }
+
+    func view(of list: MemberList) -> ChainView {
+        let chain = ownChain
+        return ChainView(
+            own: UInt32(truncatingIfNeeded: chain.entries.count), chain.head, other: list.version,
+            list.hashes.last ?? [])
+    }
+
     /// The devices that have to read a message to a group.
-    public func readers(of group: GroupKeyring) -> [Reader] {
-        group.members.members.flatMap { user in
+    public func readers(in list: MemberList) -> [Reader] {
+        list.members.flatMap { user in
             self[user].chain.devices.map { Reader(user: user, device: $0.id) }
         }.filter { $0 != Reader(user: own.user, device: own.device) }
     }
@@ -15,17 +27,16 @@ extension KeyStore {
 
     /// Prepares this device's sender key for the next message to a group.
     ///
-    /// - Returns: The devices that lack the key, and the key for them. Send it first: the group's message may leave
-    ///   when these messages are `sent`.
+    /// - Returns: The devices that lack the key, and the key for them. Send it before the message.
     public mutating func prepareSenderKey(
-        for group: Address, now: UInt64, random: inout some Randomness
+        for group: Address, readers: [Reader], now: UInt64, random: inout some Randomness
     ) throws(Refused) -> (missing: [Reader], key: GroupKeys.Key) {
         let keyring = try keyring(group)
         guard keyring.members.isAgreed else {
             throw Refused(.members, "nobody who is trusted has confirmed the member list yet")
         }
         let (key, missing) = try OwnSenderKey.prepare(
-            keyring.ownKey, for: readers(of: keyring), now: now, random: &random)
+            keyring.ownKey, for: readers, now: now, random: &random)
         self[group]?.ownKey = key
         return (missing, GroupKeys.Key(group: group, user: own.user, device: own.device, senderKey: key.key))
     }
@@ -36,13 +47,11 @@ extension KeyStore {
     ) throws(Refused) -> Sealed {
         let keyring = try keyring(group)
         let members = keyring.members
-        guard members.isAgreed, let listHash = members.hash(of: members.version) else {
+        guard members.isAgreed else {
             throw Refused(.members, "nobody who is trusted has confirmed the member list yet")
         }
         guard var senderKey = keyring.ownKey else { throw Refused(.session, "prepare a sender key first") }
-        let chain = ownChain
-        let view = ChainView(
-            own: UInt32(truncatingIfNeeded: chain.entries.count), chain.head, other: members.version, listHash)
+        let view = view(of: members)
         let payloadKey = SecretBytes(random.bytes(32))
         let route = Route(from: own.user, device: own.device, to: group)
         let payload = Payload(view: view, content: content).sealed(key: payloadKey, route: route)
@@ -66,8 +75,8 @@ extension KeyStore {
         _ body: [UInt8], fromGroup route: Route, lifetimeSeconds: UInt32 = 0, hasWaited: Bool = false
     ) throws(Refused) -> Opened {
         let message = try GroupBody(body)
-        var keyring = try keyring(route.to)
-        guard hasWaited || keyring.members.members.contains(route.from) else {
+        let keyring = try keyring(route.to)
+        guard hasWaited || members(of: route.to)?.members.contains(route.from) == true else {
             throw Refused(.members, "\(route.from) is not a member")
         }
         let chain = self[route.from].chain
@@ -80,8 +89,7 @@ extension KeyStore {
         let content = try Content(payload.content, lifetimeSeconds: lifetimeSeconds)
 
         let agreement = keyring.members.compare(payload.view, with: chain)
-        if agreement == .same { keyring.members.confirm(by: route.from) }
-        self[route.to] = keyring
+        if agreement == .same, !keyring.members.isAgreed { self[route.to]?.members.confirm(by: route.from) }
         self[writer].change(senderKey, in: route.to)
         return Opened(
             id: MessageID(ofPayload: message.payload), content: content, view: payload.view, agreement: agreement,
@@ -91,16 +99,12 @@ extension KeyStore {
     /// Whether the sender key that a message needs is there.
     func hasSenderKey(for body: [UInt8], route: Route) -> Bool {
         do throws(Refused) {
-            return self[Reader(user: route.from, device: route.device)].key(try GroupBody(body).key, in: route.to)
-                != nil
+            let message = try GroupBody(body)
+            let key = self[Reader(user: route.from, device: route.device)].key(message.key, in: route.to)
+            return key.map { $0.next <= message.number } ?? false
         } catch {
             return false
         }
-    }
-
-    /// Signs the member list as it is after a change that adds people or opens the link.
-    public func signature(of change: MemberList.Change, in group: Address) throws(Refused) -> [UInt8] {
-        try keyring(group).members.signature(of: change, by: own)
     }
 
     /// Saves the sender keys of a `group keys` message, as far as they may be believed.
@@ -132,7 +136,7 @@ extension KeyStore {
             }
         }
         let lists = groups.sorted { $0.key < $1.key }.compactMap { group, keyring -> GroupKeys.List? in
-            guard keyring.members.isAgreed else { return nil }
+            guard members(of: group)?.isAgreed == true else { return nil }
             let version = keyring.members.version
             return keyring.members.hash(of: version).map { GroupKeys.List(group: group, version: version, hash: $0) }
         }

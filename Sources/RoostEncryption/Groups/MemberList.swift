@@ -19,10 +19,10 @@ public struct MemberList: Equatable, Sendable {
             self.signature = signature
         }
 
-        func hasSigned(_ hash: [UInt8]) -> Bool {
+        func hasSigned(_ bytes: [UInt8], label: String = "Roost 1 members") -> Bool {
             do throws(Refused) {
                 let key = try chain.writerKeys(of: device).signing
-                try Primitives.check(signature, of: hash, label: "Roost 1 members", key: key)
+                try Primitives.check(signature, of: bytes, label: label, key: key)
                 return true
             } catch {
                 return false
@@ -47,6 +47,7 @@ public struct MemberList: Equatable, Sendable {
     public private(set) var isAgreed: Bool
     /// The people whose view of the list counts while it is not agreed.
     public let trusted: [UserName]
+    private var departures: Departures
 
     // MARK: Entering a group
 
@@ -60,20 +61,39 @@ public struct MemberList: Equatable, Sendable {
     ///   - members: the members, with this account.
     ///   - signer: the member who has added this person.
     ///   - before: the last list, if this person was in the group before. Only people from it are trusted.
-    ///   - hasJoinedByLink: there is nobody to trust.
+    ///   - needsNoProof: nothing can be checked, as after joining by a link, or the list lets nobody new in.
     public init(
         own: UserName, group: Address, version: UInt32, isLinkOpen: Bool, members: [UserName], signer: Signer? = nil,
-        before: MemberList? = nil, hasJoinedByLink: Bool = false
+        before: MemberList? = nil, needsNoProof: Bool = false
     ) {
         let hash = MemberList.hash(group, version: version, isLinkOpen: isLinkOpen, members: members)
         let adder = signer?.chain.user
-        trusted = MemberList.sorted((before?.members ?? [adder].compactMap(\.self)) + [own])
-        isAgreed = hasJoinedByLink || adder.map(trusted.contains) == true && signer?.hasSigned(hash) == true
+        let known = before.map { $0.isAgreed ? $0.members : $0.trusted }
+        departures = before?.departures ?? Departures()
+        if let before {
+            departures.note(Array(Set(before.members).subtracting(members)), at: max(version, before.version))
+        }
+        trusted = MemberList.sorted((known ?? [adder].compactMap(\.self)) + [own])
+        isAgreed = needsNoProof || adder.map(trusted.contains) == true && signer?.hasSigned(hash) == true
         self.group = group
         self.version = version
         self.isLinkOpen = isLinkOpen
         self.members = MemberList.sorted(members)
         hashes = [hash]
+    }
+
+    /// The list as an honest server shows it.
+    var shown: MembersAnswer { MembersAnswer(group: group, version: version, isLinkOpen: isLinkOpen, members: members) }
+
+    /// Whether events without signatures could have led from this list to another one.
+    func allows(_ next: MembersAnswer) -> Bool {
+        isAgreed && next.version > version
+            && (isLinkOpen || !next.isLinkOpen && Set(next.members).isSubset(of: members))
+    }
+
+    /// This person is no longer a member, and the event is missing.
+    mutating func leave(_ own: UserName) {
+        members.removeAll { $0 == own }
     }
 
     // MARK: Changes
@@ -90,6 +110,8 @@ public struct MemberList: Equatable, Sendable {
         public var isLinkOpen: Bool?
         /// The signature, which is needed to add people and to open the link.
         public var signer: Signer?
+        /// If set, the signature is an invitation with this version.
+        var invitedAt: UInt32?
 
         /// Creates a change.
         public init(
@@ -114,7 +136,7 @@ public struct MemberList: Equatable, Sendable {
         }
         var isOpen = change.isLinkOpen ?? isLinkOpen
         var after = MemberList.sorted(members + change.added).filter { !change.removed.contains($0) }
-        let letsIn = isOpen || after.contains { !members.contains($0) }
+        let letsIn = isOpen || !Set(after).isSubset(of: members)
         if letsIn, !isLinkOpen, !isSigned(change, isLinkOpen: isOpen, members: after) {
             after.removeAll { !members.contains($0) }
             isOpen = false
@@ -122,14 +144,21 @@ public struct MemberList: Equatable, Sendable {
         version = change.version
         isLinkOpen = isOpen
         members = after
+        departures.note(change.removed, at: version)
         hashes.append(MemberList.hash(group, version: version, isLinkOpen: isLinkOpen, members: members))
         if hashes.count > MemberList.versionsMax { hashes.removeFirst() }
         return change.added.filter { !after.contains($0) }
     }
 
-    /// Whether a member has signed the list as it is after the change.
+    /// Whether a member has signed the list as it is after the change, or has invited the person whom it adds.
     private func isSigned(_ change: Change, isLinkOpen: Bool, members after: [UserName]) -> Bool {
         guard let signer = change.signer, members.contains(signer.chain.user) else { return false }
+        if let invitedAt = change.invitedAt {
+            guard let user = change.added.first, change.added.count == 1, !isLinkOpen, invitedAt <= change.version,
+                departures.allows(user, invitedAt: invitedAt)
+            else { return false }
+            return signer.hasSigned(invitation(of: user, version: invitedAt), label: "Roost 1 invitation")
+        }
         return signer.hasSigned(
             MemberList.hash(group, version: change.version, isLinkOpen: isLinkOpen, members: after))
     }
@@ -142,6 +171,23 @@ public struct MemberList: Equatable, Sendable {
         let hash = MemberList.hash(
             group, version: change.version, isLinkOpen: change.isLinkOpen ?? isLinkOpen, members: after)
         return try own.sign(hash, label: "Roost 1 members")
+    }
+
+    private func invitation(of user: UserName, version: UInt32) -> [UInt8] {
+        [UInt8](joining: .text(group), .u32(version), .text(user))
+    }
+
+    /// Signs the next change. New members believe the whole list, so it must be agreed.
+    func sign(adding users: [UserName], isLinkOpen: Bool?, by own: OwnDevice) throws(Refused) -> SignedChange {
+        guard isAgreed else { throw Refused(.members, "nobody who is trusted has confirmed the member list yet") }
+        guard version < .max else { throw Refused(.members, "the group has had too many changes") }
+        let change = Change(version: version + 1, added: users, isLinkOpen: isLinkOpen)
+        let invitations = try users.map { user throws(Refused) in
+            try own.sign(invitation(of: user, version: change.version), label: "Roost 1 invitation")
+        }
+        return SignedChange(
+            members: users, version: change.version, signature: try signature(of: change, by: own),
+            invitations: invitations)
     }
 
     // MARK: Agreement
@@ -198,6 +244,7 @@ extension MemberList: StoredValue {
         hashes = try reader.readList()
         isAgreed = try reader.readBool()
         trusted = try reader.readList()
+        departures = try reader.read()
     }
 
     func write(to writer: inout ByteWriter) {
@@ -208,5 +255,6 @@ extension MemberList: StoredValue {
         writer.writeList(hashes)
         writer.write(isAgreed)
         writer.writeList(trusted)
+        writer.write(departures)
     }
 }

@@ -36,8 +36,7 @@ public struct OwnSenderKey: Equatable, Sendable {
     ///   - now: milliseconds since 1970.
     ///   - random: the source of new keys.
     /// - Throws: An error of the random source.
-    /// - Returns: The key, and the readers that lack it. Send them `group keys` first: the group's message leaves when
-    ///   these are `sent`.
+    /// - Returns: The key, and the readers that lack it. Send them `group keys` first.
     public static func prepare(
         _ current: OwnSenderKey?, for readers: [Reader], now: UInt64, random: inout some Randomness
     ) throws(Refused) -> (key: OwnSenderKey, missing: [Reader]) {

@@ -19,7 +19,8 @@ extension KeyStore {
 
     private static let answerAfter: UInt32 = 100
 
-    /// Decrypts a message to this person, or one that another device of this account has written to somebody.
+    /// Decrypts a message to this person, or one that another device of this account has written to somebody, or one
+    /// to single devices of a group.
     ///
     /// - Parameters:
     ///   - body: the bytes that arrived.
@@ -35,8 +36,13 @@ extension KeyStore {
         guard let slot = message.slots.first(where: { $0.device == own.device }) else {
             throw Refused(.noSlot, "the message was not encrypted for this device")
         }
+        let list = members(of: route.to)
+        guard !route.to.isGroup || list?.members.contains(route.from) == true else {
+            throw Refused(.members, "\(route.from) is not a member")
+        }
         // A sender can put our slot into a message to somebody else.
-        guard let recipient = route.to.user, route.from == own.user || recipient == own.user else {
+        guard let recipient = list == nil ? route.to.user : own.user, route.from == own.user || recipient == own.user
+        else {
             throw Refused(.tampered, "the message is for \(route.to)")
         }
         var contact = self[route.from]
@@ -61,7 +67,8 @@ extension KeyStore {
         let isTurnDue = slot.opening != nil || slot.header.number >= KeyStore.answerAfter
         return Opened(
             id: MessageID(ofPayload: message.payload), content: content, view: payload.view,
-            agreement: payload.view.compare(with: contact.chain, self[recipient].chain),
+            agreement: list?.compare(payload.view, with: contact.chain)
+                ?? payload.view.compare(with: contact.chain, self[recipient].chain),
             needsAnswer: isBehind || session.ratchet.sendChain == nil && isTurnDue)
     }
 

@@ -48,15 +48,26 @@ extension KeyStore {
         _ content: [UInt8], to user: UserName, only: [DeviceID]? = nil, renews: Bool = false,
         prekeys published: [Reader: [UInt8]] = [:], now: UInt64, random: inout some Randomness
     ) throws(Refused) -> Sealed {
+        let wanted = readers(of: user).filter { reader in
+            only.map { reader.user == user && $0.contains(reader.device) } ?? true
+        }
+        return try seal(
+            content, to: Address(user), view: ChainView(of: ownChain, self[user].chain), for: wanted, renews: renews,
+            prekeys: published, now: now, random: &random)
+    }
+
+    /// Encrypts a message to a person or a group, with a slot for each device that has a session or a prekey.
+    mutating func seal(
+        _ content: [UInt8], to address: Address, view: ChainView, for wanted: [Reader], renews: Bool,
+        prekeys published: [Reader: [UInt8]], now: UInt64, random: inout some Randomness
+    ) throws(Refused) -> Sealed {
         var next = self
-        let view = ChainView(of: ownChain, self[user].chain)
         let payloadKey = SecretBytes(random.bytes(32))
-        let route = Route(from: own.user, device: own.device, to: Address(user))
+        let route = Route(from: own.user, device: own.device, to: address)
         let payload = Payload(view: view, content: content).sealed(key: payloadKey, route: route)
         var slots: [KeySlot] = []
         var readers: [Reader] = []
-        for reader in self.readers(of: user) {
-            if let only, reader.user != user || !only.contains(reader.device) { continue }
+        for reader in wanted {
             var session = renews ? nil : self[reader.user].sessions(with: reader.device).toSend(now: now)
             if session == nil {
                 session = try next.begin(with: reader, published[reader], now: now, random: &random)
@@ -70,8 +81,8 @@ extension KeyStore {
             next[reader.user].change(reader.device) { $0.change(session) }
             readers.append(reader)
         }
-        guard readers.contains(where: { $0.user == user }) else {
-            throw Refused(.prekey, "no device of \(user) has a prekey yet")
+        guard readers.contains(where: { address.isGroup || $0.user == address.user }) else {
+            throw Refused(.prekey, "no device of \(address) has a prekey yet")
         }
         let body = try PersonBody(slots: slots, payload: payload)
         self = next

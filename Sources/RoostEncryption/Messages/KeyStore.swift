@@ -35,7 +35,7 @@ public struct KeyStore: Equatable, Sendable {
         }
     }
 
-    /// The keys of a group; `nil` if this person is in no such group.
+    /// The keys of a group; `nil` if this person never was in it.
     public subscript(group: Address) -> GroupKeyring? {
         get { groups[group] }
         set {
@@ -79,5 +79,9 @@ public struct KeyStore: Equatable, Sendable {
         contacts[user] = nil
         changes.insert(.contact(user))
         for writer in senderKeys.keys where writer.user == user { self[writer] = SenderKeys() }
+        // The new chain can use the ids of the old devices.
+        for (group, keyring) in groups where keyring.ownKey?.holders.contains(where: { $0.user == user }) == true {
+            self[group]?.ownKey = nil
+        }
     }
 }

@@ -41,6 +41,17 @@ public struct PersonBody: Equatable, Sendable {
         try self.init(slots: slots, payload: try reader.rest())
     }
 
+    /// Divides readers among bodies. Devices of two accounts can have the same id, which one body cannot hold.
+    static func batches(of readers: [Reader]) -> [[Reader]] {
+        readers.reduce(into: []) { batches, reader in
+            if let last = batches.last, last.count < slotsMax, !last.contains(where: { $0.device == reader.device }) {
+                batches[batches.count - 1].append(reader)
+            } else {
+                batches.append([reader])
+            }
+        }
+    }
+
     /// The bytes to send.
     public var bytes: [UInt8] {
         slots.reduce(into: [PersonBody.format, UInt8(truncatingIfNeeded: slots.count)]) { $0 += $1.bytes } + payload

@@ -17,4 +17,7 @@ public struct Reader: Hashable, Comparable, Sendable {
     public static func < (left: Reader, right: Reader) -> Bool {
         (left.user, left.device) < (right.user, right.device)
     }
+
+    /// Stands for all devices of a group's member, because the sender may not know them all.
+    static func anyDevice(of user: UserName) -> Reader { Reader(user: user, device: 0) }
 }

@@ -32,12 +32,13 @@ extension ChainView: StoredValue {
 
 extension Draft.Posted: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
-        self.init(message: try reader.read(), readers: try reader.readList())
+        self.init(message: try reader.read(), readers: try reader.readList(), order: try reader.readCounter())
     }
 
     func write(to writer: inout ByteWriter) {
         writer.write(message)
         writer.writeList(readers)
+        writer.writeCounter(order)
     }
 }
 
@@ -56,7 +57,7 @@ extension Draft: StoredValue {
         content = try reader.read()
         isControl = try reader.readBool()
         lifetimeSeconds = try reader.readUInt32()
-        keyOf = try reader.readOptional()
+        if try reader.readBool() { slots = try reader.readList() }
         version = try reader.readUInt32()
         posted = try reader.readOptional()
     }
@@ -73,7 +74,8 @@ extension Draft: StoredValue {
         writer.write(content)
         writer.write(isControl)
         writer.writeFixed(lifetimeSeconds)
-        writer.writeOptional(keyOf)
+        writer.write(slots != nil)
+        if let slots { writer.writeList(slots) }
         writer.writeFixed(version)
         writer.writeOptional(posted)
     }
@@ -82,12 +84,14 @@ extension Draft: StoredValue {
 extension SentCopy: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         self.init(
-            message: try reader.read(), readers: try reader.readList(), content: try reader.read(),
+            message: try reader.read(), to: try reader.readAddress(), readers: try reader.readList(),
+            content: try reader.read(),
             sentAt: try reader.readMilliseconds())
     }
 
     func write(to writer: inout ByteWriter) {
         writer.write(message)
+        writer.write(to)
         writer.writeList(readers)
         writer.write(content)
         writer.writeMilliseconds(sentAt)
@@ -157,6 +161,7 @@ extension PersonState: StoredValue {
             answeredAt[device] = try reader.readMilliseconds()
         }
         writtenAt = try reader.readMilliseconds()
+        keysChangedAt = try reader.readCounter()
     }
 
     func write(to writer: inout ByteWriter) {
@@ -170,5 +175,6 @@ extension PersonState: StoredValue {
             writer.writeMilliseconds(at)
         }
         writer.writeMilliseconds(writtenAt)
+        writer.writeCounter(keysChangedAt)
     }
 }

@@ -53,10 +53,26 @@ extension GroupKeyring: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         members = try reader.read()
         ownKey = try reader.readOptional()
+        announced = Int(try reader.readUInt32())
+        followsAgreedList = try reader.readBool()
     }
 
     func write(to writer: inout ByteWriter) {
         writer.write(members)
         writer.writeOptional(ownKey)
+        writer.writeFixed(UInt32(clamping: announced))
+        writer.write(followsAgreedList)
+    }
+}
+
+extension GroupKeys.List: StoredValue {
+    init(from reader: inout ByteReader) throws(ByteReaderError) {
+        self.init(group: try reader.readAddress(), version: try reader.readUInt32(), hash: try reader.read())
+    }
+
+    func write(to writer: inout ByteWriter) {
+        writer.write(group)
+        writer.writeFixed(version)
+        writer.write(hash)
     }
 }

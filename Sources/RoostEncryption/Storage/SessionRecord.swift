@@ -14,8 +14,8 @@ public enum SessionRecord: Hashable, Comparable, Sendable {
     case unread(UInt64)
     /// Facts about a person besides the keys.
     case person(UserName)
-    /// A change of a group that waits for its signer's chain.
-    case news(UInt64)
+    /// An event or a message of a group that waits for a chain or for the member list.
+    case groupItem(UInt64)
     /// Member lists that other devices of this account have confirmed.
     case lists
 }
@@ -30,7 +30,7 @@ extension SessionRecord: StoredValue {
             case 3: .copy(try reader.read())
             case 4: .unread(try reader.readUInt64())
             case 5: .person(try reader.readUserName())
-            case 6: .news(try reader.readUInt64())
+            case 6: .groupItem(try reader.readUInt64())
             case 7: .lists
             default: throw .invalidValue(field: "record")
             }
@@ -55,7 +55,7 @@ extension SessionRecord: StoredValue {
         case .person(let user):
             write(5)
             writer.write(user)
-        case .news(let id):
+        case .groupItem(let id):
             write(6)
             writer.writeFixed(id)
         case .lists: write(7)
@@ -88,7 +88,7 @@ extension EncryptedSession {
         case .copy(let message): return EncryptedSession.bytes(copies.first { $0.message == message })
         case .unread(let id): return EncryptedSession.bytes(unread.first { $0.id == id })
         case .person(let user): return EncryptedSession.bytes(people[user])
-        case .news(let id): return EncryptedSession.bytes(news.first { $0.id == id })
+        case .groupItem(let id): return EncryptedSession.bytes(groupItems.values.joined().first { $0.id == id })
         case .lists: writer.writeList(lists)
         }
         return writer.bytes
@@ -115,14 +115,16 @@ extension EncryptedSession {
             case .copy: copies.append(try reader.read())
             case .unread: unread.append(try reader.read())
             case .person(let user): people[user] = try reader.read()
-            case .news: news.append(try reader.read())
+            case .groupItem:
+                let item: GroupItem = try reader.read()
+                groupItems[item.group, default: []].append(item)
             case .lists: lists = try reader.readList()
             }
             try reader.finish()
         }
         drafts.sort { $0.id < $1.id }
         unread.sort { $0.id < $1.id }
-        news.sort { $0.id < $1.id }
+        groupItems = groupItems.mapValues { $0.sorted { $0.id < $1.id } }
         copies.sort { $0.sentAt < $1.sentAt }
     }
 }

@@ -28,7 +28,9 @@ public enum GroupChange: RegisterChange, Equatable, Sendable {
             switch self {
             case .create: return .keep
             case .edit(let edit, let author, let id, let atMilliseconds, let membersMax, let signature):
-                try group.make(edit, by: author, id: id, atMilliseconds: atMilliseconds, membersMax: membersMax, signature: signature)
+                try group.make(
+                    edit, by: author, id: id, atMilliseconds: atMilliseconds, membersMax: membersMax,
+                    signature: signature)
             case .markPublished(let published):
                 group.markPublished(published.map { ($0.version, $0.number) })
             }

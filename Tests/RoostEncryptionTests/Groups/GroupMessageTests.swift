@@ -19,7 +19,7 @@ import Testing
         }
         let own = try #require(world.stores[world.alice]).own
         let start = MemberList(
-            own: own.user, group: group, version: 1, isLinkOpen: false, members: [own.user], hasJoinedByLink: true)
+            own: own.user, group: group, version: 1, isLinkOpen: false, members: [own.user], needsNoProof: true)
         var change = MemberList.Change(version: 2, added: [world.bob.user, carol.user])
         change.signer = try signer(world.alice, of: change, to: start)
         for reader in readers {
@@ -42,7 +42,9 @@ import Testing
     /// Sends the sender key to the devices that lack it, then the text.
     private mutating func speak(_ text: String, as writer: Reader) throws -> World.Sent {
         var store = try #require(world.stores[writer])
-        let (missing, key) = try store.prepareSenderKey(for: group, now: world.now, random: &world.random)
+        let readers = store.readers(in: try #require(store.members(of: group)))
+        let (missing, key) = try store.prepareSenderKey(
+            for: group, readers: readers, now: world.now, random: &world.random)
         world.stores[writer] = store
         for reader in missing {
             let keys = GroupKeys(keys: [key])

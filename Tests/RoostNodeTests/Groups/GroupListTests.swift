@@ -59,7 +59,7 @@ struct GroupListTests {
         #expect(try Group(decoding: group.encode()) == group && group.avatar == "cat")
         let event = try #require(group.events.last)
         #expect(
-            String(decoding: event.body, as: UTF8.self)
+            String(decoding: event.body(in: group), as: UTF8.self)
                 == #"{"version":2,"event":"avatarChanged","by":"user-0","avatar":"cat"}"#)
         #expect(plain.first == 1 && group.encode().first == 2)
         try group.make(.setAvatar(""), by: Self.user(0), id: 3, atMilliseconds: 1)

@@ -43,7 +43,9 @@ extension GroupAccess {
         await reconcile(members, in: group)
         standing.invited = users.filter { entrances[$0] != .member }
         _ = try await forEach(standing.invited) { user async throws(ResourceError) in
-            try await invite(user, into: group, by: author, isIgnored: entrances[user] == .ignored, signature: signed?.invitations[user])
+            try await invite(
+                user, into: group, by: author, isIgnored: entrances[user] == .ignored,
+                signature: signed?.invitations[user])
         }
         return standing
     }
@@ -81,7 +83,8 @@ extension GroupAccess {
         _ user: UserName, into group: Address, by author: UserName, isIgnored: Bool, signature: GroupSignature?
     ) async throws(ResourceError) {
         guard let id = group.group else { throw .unknownGroup }
-        let invitation = JoinedGroups.Invitation(group: id, author: author, sentAtMilliseconds: now, signature: signature)
+        let invitation = JoinedGroups.Invitation(
+            group: id, author: author, sentAtMilliseconds: now, signature: signature)
         try await change(user, isIgnored ? .removeInvitation(id) : .invite(invitation))
     }
 
@@ -144,7 +147,8 @@ extension GroupAccess {
         }
         try await note(group, for: user)
         do throws(ResourceError) {
-            let standing = try await edit(group, .add([Address(user)]), by: invitation.author, signature: invitation.signature)
+            let standing = try await edit(
+                group, .add([Address(user)]), by: invitation.author, signature: invitation.signature)
             try await change(user, .removeInvitation(id))
             return standing
         } catch {

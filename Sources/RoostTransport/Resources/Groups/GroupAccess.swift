@@ -106,7 +106,8 @@ struct GroupAccess: Sendable {
         var changed = group
         do throws(Group.Refusal) {
             try changed.make(
-                edit, by: Address(author), id: passwords.randomNumber(), atMilliseconds: now, membersMax: membersMax, signature: signature)
+                edit, by: Address(author), id: passwords.randomNumber(), atMilliseconds: now, membersMax: membersMax,
+                signature: signature)
         } catch {
             throw ResourceError(error)
         }
@@ -118,7 +119,8 @@ struct GroupAccess: Sendable {
     ) async throws(ResourceError) -> Standing {
         let id = passwords.randomNumber()
         return try await change(
-            address, .edit(edit, by: Address(author), id: id, atMilliseconds: now, membersMax: membersMax, signature: signature)
+            address,
+            .edit(edit, by: Address(author), id: id, atMilliseconds: now, membersMax: membersMax, signature: signature)
         ) { group in
             group.recentChanges.first { $0.id == id }?.version ?? group.version
         }

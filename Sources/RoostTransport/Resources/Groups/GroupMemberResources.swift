@@ -48,7 +48,8 @@ struct GroupMemberResources: Sendable {
     }
 
     private func add(
-        _ users: [UserName], by author: UserName, signed: ChangeSignatures?, _ request: Request, _ context: ResourceContext
+        _ users: [UserName], by author: UserName, signed: ChangeSignatures?, _ request: Request,
+        _ context: ResourceContext
     ) async throws -> Response {
         let address = try GroupRequest.group(in: context)
         // Checked first: callers who may not add people must not learn which users exist.
@@ -101,7 +102,8 @@ struct GroupMemberResources: Sendable {
         let fields = try await RequestBody.decode(ChangeSignatures.Fields.self, request, context, empty: .init())
         let signed = try await signatures(fields, adding: [], by: caller.device)
         let secret = hexadecimal(access.passwords.randomNumber()) + hexadecimal(access.passwords.randomNumber())
-        _ = try await access.edit(address, .makeLink(hash: GroupMemberResources.hash(of: secret)), by: caller.name, signature: signed?.list)
+        _ = try await access.edit(
+            address, .makeLink(hash: GroupMemberResources.hash(of: secret)), by: caller.name, signature: signed?.list)
         var response = try GroupLinkAnswer(group: address.text, secret: secret)
             .response(from: request, context: context)
         response.status = .created

@@ -1,0 +1,112 @@
+import RoostCore
+
+/// Fetches the chains and member lists that groups need.
+extension EncryptedSession {
+    // MARK: Chains
+
+    /// Notes that the keys of an account must be fetched before a group uses them.
+    mutating func expectNewKeys(of member: UserName) {
+        let id = takeID()
+        changePerson(member) { $0.keysChangedAt = id }
+    }
+
+    func hasNewKeys(_ member: UserName) -> Bool { people[member]?.keysChangedAt ?? 0 > 0 }
+
+    /// Fetches a member's keys once for a draft or an item. Returns whether the answer is still missing.
+    mutating func awaitKeys(of member: UserName, for id: UInt64) -> Bool {
+        let lookup = link.groups.chains[member] ?? GroupLookups.Lookup()
+        guard lookup.answered <= id, people[member]?.hasNewIdentity != true else { return false }
+        if link.isOnline, lookup.asked <= id, !link.fetching.contains(member), link.fetching.count < GroupLookups.atOnce
+        {
+            link.groups.chains[member, default: lookup].asked = nextID
+            fetchKeys(of: member)
+        }
+        return true
+    }
+
+    /// The nodes have sent all keys of an account, or have none.
+    mutating func keysArrived(of member: UserName) {
+        guard let asked = link.groups.chains[member]?.asked else { return }
+        link.groups.chains[member]?.answered = asked
+        if hasNewKeys(member), people[member]?.keysChangedAt ?? 0 < asked {
+            changePerson(member) { $0.keysChangedAt = 0 }
+        }
+    }
+
+    // MARK: Lists
+
+    /// The account is in these groups. Call it on each connection: a device with a new identity has no other way to
+    /// find the groups that must stop encrypting for the lost devices.
+    public mutating func follow(_ groups: [Address]) -> [Action] {
+        link.groups.followed = Set(groups.prefix(Limits.groupsJoinedMax).filter(\.isGroup))
+        return finish()
+    }
+
+    /// Fetches a list once for a draft or an item. Returns whether the answer is still missing.
+    mutating func awaitList(of group: Address, for id: UInt64, now: UInt64) -> Bool {
+        guard link.groups.lists[group]?.answered ?? 0 <= id else { return false }
+        fetchList(of: group, now: now)
+        return true
+    }
+
+    private mutating func fetchList(of group: Address, now: UInt64) {
+        guard link.isOnline, now >= link.groups.retryAt[group] ?? 0, link.groups.fetching.count < GroupLookups.atOnce,
+            link.groups.fetching.insert(group).inserted
+        else { return }
+        link.groups.lists[group, default: GroupLookups.Lookup()].asked = nextID
+        output.requests.append(.fetchGroup(group))
+    }
+
+    /// Notes that there is a newer version of a list.
+    mutating func expectEvent(after list: MemberList, now: UInt64) {
+        guard link.groups.lags[list.group]?.version != list.version else { return }
+        link.groups.lags[list.group] = GroupLookups.Lag(version: list.version, since: now)
+    }
+
+    /// Fetches the lists that no event has brought.
+    mutating func fetchMissingLists(now: UInt64) {
+        link.groups.followed = link.groups.followed.filter { keys.members(of: $0) == nil }
+        link.groups.lags = link.groups.lags.filter { keys.members(of: $0.key)?.version == $0.value.version }
+        let late = link.groups.lags.filter { now.elapsed(since: $0.value.since) >= GroupLookups.Lag.timeout }
+        for group in link.groups.followed.union(late.keys).sorted() where groupItems[group] == nil {
+            fetchList(of: group, now: now)
+        }
+    }
+
+    /// The nodes have answered ``Action/fetchGroup(_:)``.
+    public mutating func apply(_ answer: MembersAnswer, now: UInt64, random: inout some Randomness) -> [Action] {
+        guard link.groups.fetching.remove(answer.group) != nil else { return [] }
+        if keys.members(of: answer.group)?.hash(of: answer.version) != answer.hash { replaceList(by: answer) }
+        return listArrived(of: answer.group, now: now, random: &random)
+    }
+
+    /// The nodes have answered ``Action/fetchGroup(_:)`` with `UNKNOWN_GROUP`, which is `none`, or not at all.
+    public mutating func groupFailed(
+        _ group: Address, _ failure: KeysFailure, now: UInt64, random: inout some Randomness
+    ) -> [Action] {
+        guard link.groups.fetching.remove(group) != nil else { return [] }
+        guard failure == .none else {
+            link.groups.retryAt[group] = now.adding(GroupLookups.failurePause)
+            return finish()
+        }
+        return listArrived(of: group, now: now, random: &random, isMember: false)
+    }
+
+    private mutating func listArrived(
+        of group: Address, now: UInt64, random: inout some Randomness, isMember: Bool = true
+    ) -> [Action] {
+        let asked = link.groups.lists[group]?.asked ?? 0
+        link.groups.lists[group]?.answered = asked
+        link.groups.followed.remove(group)
+        link.groups.lags[group] = nil
+        let own = user
+        if !isMember { keys[group]?.leave(own) }
+        // `STALE_KEYS` can name a version that was never decided.
+        for index in drafts.indices where drafts[index].to == group && drafts[index].version > 0 {
+            drafts[index].version = 0
+            changes.insert(.draft(drafts[index].id))
+        }
+        pump(now: now, random: &random)
+        return finish()
+    }
+}

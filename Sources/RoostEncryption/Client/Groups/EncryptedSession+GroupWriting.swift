@@ -1,0 +1,178 @@
+import RoostCore
+
+/// Encrypts for groups. Keys and repairs go through the group too, because members need not accept each other's
+/// messages.
+extension EncryptedSession {
+    /// Adds a draft that nobody has typed, for some devices or for all.
+    @discardableResult
+    mutating func write(_ content: Content, toGroup group: Address, slots: [Reader]?, renews: Bool = false) -> Draft? {
+        do throws(Refused) {
+            return appendControl(try content.json(), to: group, slots: slots, renews: renews)
+        } catch {
+            count(error.code)
+            return nil
+        }
+    }
+
+    private mutating func appendControl(_ json: [UInt8], to group: Address, slots: [Reader]?, renews: Bool) -> Draft? {
+        // The messages of a full outbox still need their keys.
+        guard drafts.count < 2 * EncryptedSession.draftsMax else { return nil }
+        let draft = Draft(
+            id: takeID(), to: group, renews: renews, content: SecretBytes(json), isControl: true, lifetimeSeconds: 0,
+            slots: slots)
+        drafts.append(draft)
+        changes.insert(.draft(draft.id))
+        return draft
+    }
+
+    /// Encrypts the drafts to groups whose keys are there. The backlog comes first, because it may hold a removal.
+    mutating func pumpGroups(now: UInt64, random: inout some Randomness) {
+        guard link.hasDrained, !link.fetching.contains(user) else { return }
+        fetchMissingLists(now: now)
+        announceDevices()
+        let waiting = Dictionary(grouping: drafts.lazy.filter { $0.posted == nil && $0.to.isGroup }, by: \.to)
+        for (group, drafts) in waiting.sorted(by: { $0.key < $1.key }) {
+            guard groupItems[group]?.contains(where: { $0.news != nil }) != true else { continue }
+            guard let list = keys.members(of: group) else {
+                for draft in drafts where !awaitList(of: group, for: draft.id, now: now) { refuse(draft) }
+                continue
+            }
+            guard drafts.allSatisfy({ $0.version <= list.version }) else {
+                expectEvent(after: list, now: now)
+                continue
+            }
+            for draft in drafts {
+                guard let slots = draft.slots, !awaitKeys(of: slots.map(\.user), for: draft, now: now) else { continue }
+                postSlots(draft, list, now: now, random: &random)
+            }
+            for draft in drafts where draft.isForAllMembers {
+                guard list.isAgreed, !awaitKeys(of: list.members, for: draft, now: now),
+                    postToAll(draft, list, now: now, random: &random)
+                else { break }
+            }
+        }
+    }
+
+    /// Tells each group when the own chain has grown. `STALE_KEYS` does not cover the chains of other members.
+    private mutating func announceDevices() {
+        guard keys.prekeys.all.contains(where: { $0.uploadedAt != nil }) else { return }
+        let length = keys.ownChain.entries.count
+        for group in keys.groups.filter({ $0.value.announced < length }).keys.sorted() {
+            keys[group]?.announced = length
+            if keys.members(of: group) != nil { _ = appendControl([], to: group, slots: [], renews: false) }
+        }
+    }
+
+    private mutating func refuse(_ draft: Draft) {
+        guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
+        drop(index)
+        output.transaction.append(.notAMember(draft.id))
+    }
+
+    // MARK: Keys of the members
+
+    /// Fetches the chains and prekeys that a draft needs. Returns whether it has to wait for some.
+    private mutating func awaitKeys(of members: [UserName], for draft: Draft, now: UInt64) -> Bool {
+        var waits = false
+        for member in members where lacksKeys(of: member, renews: draft.renews, now: now) {
+            guard awaitKeys(of: member, for: draft.id) else { continue }
+            // After a failed request the group goes on, and the member asks for the message.
+            waits = waits || link.fetching.contains(member) || link.groups.chains[member]?.asked ?? 0 <= draft.id
+        }
+        return waits
+    }
+
+    private func lacksKeys(of member: UserName, renews: Bool, now: UInt64) -> Bool {
+        if hasNewKeys(member) { return true }
+        if let at = link.fetched[member]?.at, now.elapsed(since: at) < EncryptedSession.prekeysFresh { return false }
+        guard link.refetchAt[member] == nil else { return false }
+        let contact = keys[member]
+        return renews || contact.chain.entries.isEmpty
+            || contact.chain.devices.contains {
+                $0.id != keys.own.device && contact.sessions(with: $0.id).toSend(now: now) == nil
+            }
+    }
+
+    /// The devices that may get keys. A verified member with a new identity gets none until the person agrees.
+    private func readers(in list: MemberList) -> [Reader] {
+        keys.readers(in: list).filter { people[$0.user]?.hasNewIdentity != true }
+    }
+
+    private func prekey(of reader: Reader) -> [UInt8]? { link.fetched[reader.user]?.prekeys[reader] }
+
+    // MARK: Posting
+
+    /// Posts the sender key for the devices that lack it, then the message. Returns whether later ones may follow.
+    private mutating func postToAll(
+        _ draft: Draft, _ list: MemberList, now: UInt64, random: inout some Randomness
+    ) -> Bool {
+        let holders = keys[draft.to]?.ownKey?.holders ?? []
+        let reachable = readers(in: list).filter {
+            holders.contains($0) || prekey(of: $0) != nil
+                || keys[$0.user].sessions(with: $0.device).toSend(now: now) != nil
+        }
+        do throws(Refused) {
+            let (missing, key) = try keys.prepareSenderKey(for: draft.to, readers: reachable, now: now, random: &random)
+            for slots in PersonBody.batches(of: missing) {
+                guard let keys = write(.groupKeys(GroupKeys(keys: [key])), toGroup: draft.to, slots: slots) else {
+                    break
+                }
+                postSlots(keys, list, now: now, random: &random)
+            }
+            let sealed = try keys.seal(draft.content.bytes, toGroup: draft.to, random: &random)
+            post(sealed.body, sealed.id, of: draft, list, readers: list.members.map(Reader.anyDevice))
+            return true
+        } catch {
+            count(error.code)
+            return false
+        }
+    }
+
+    private mutating func postSlots(_ draft: Draft, _ list: MemberList, now: UInt64, random: inout some Randomness) {
+        let slots = (draft.slots ?? []).filter {
+            list.members.contains($0.user) && keys[$0.user].chain.keys(of: $0.device) != nil
+        }
+        let prekeys = slots.reduce(into: [Reader: [UInt8]]()) { $0[$1] = prekey(of: $1) }
+        do throws(Refused) {
+            let sealed = try keys.seal(
+                draft.content.bytes, to: draft.to, view: keys.view(of: list), for: slots, renews: draft.renews,
+                prekeys: prekeys, now: now, random: &random)
+            post(sealed.body, sealed.id, of: draft, list, readers: [])
+        } catch {
+            // A draft without slots is the announcement. It also fills the number of one whose readers have all gone.
+            let body = GroupBody.devicesChanged
+            post(body, MessageID(ofPayload: body), of: draft, list, readers: [])
+        }
+    }
+
+    private mutating func post(
+        _ body: [UInt8], _ message: MessageID, of draft: Draft, _ list: MemberList, readers: [Reader]
+    ) {
+        guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
+        let view = keys.view(of: list)
+        drafts[index].posted = Draft.Posted(message: message, readers: readers, order: takeID())
+        changes.insert(.draft(draft.id))
+        output.transaction.append(
+            .post(
+                Post(
+                    id: draft.id, message: message, to: draft.to, body: body, isControl: draft.isControl,
+                    lifetimeSeconds: draft.lifetimeSeconds, seenOwn: view.own, seenOther: view.other)))
+    }
+
+    /// Takes back a message that got `STALE_KEYS`, and those behind it: members use each key once and in order.
+    mutating func takeBack(fromGroup stale: Draft, version: UInt32) {
+        guard let first = stale.posted?.order else { return }
+        for index in drafts.indices where drafts[index].to == stale.to && drafts[index].posted?.order ?? 0 >= first {
+            drafts[index].posted = nil
+            drafts[index].version = version
+            changes.insert(.draft(drafts[index].id))
+        }
+    }
+
+    /// Sends the sender key again to a device that should have it. Others get it with the next message.
+    mutating func resendSenderKey(of group: Address, to reader: Reader) {
+        guard let own = keys[group]?.ownKey, own.holders.contains(reader) else { return }
+        let key = GroupKeys.Key(group: group, user: user, device: keys.own.device, senderKey: own.key)
+        write(.groupKeys(GroupKeys(keys: [key])), toGroup: group, slots: [reader])
+    }
+}

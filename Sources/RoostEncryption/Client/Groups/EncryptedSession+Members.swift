@@ -1,0 +1,112 @@
+import RoostCore
+
+/// Derives member lists from events, and signs changes.
+extension EncryptedSession {
+    /// A message can pass the check for `STALE_KEYS` and still be ordered behind an event. So new members may ask for
+    /// the messages of this many milliseconds before.
+    private static let crossingTime: UInt64 = 10 * 1000
+
+    // MARK: Signing
+
+    /// Signs the request that adds people to a group. After `CHANGED_MEANWHILE`, wait for the event and sign again.
+    ///
+    /// - Returns: `nil` if this device has no list of the group yet.
+    /// - Throws: `members` if the list is not agreed.
+    public func signAdding(_ users: [UserName], to group: Address) throws(Refused) -> SignedChange? {
+        try keys.members(of: group)?.sign(adding: users, isLinkOpen: nil, by: keys.own)
+    }
+
+    /// Signs the request that opens the link of a group, as ``signAdding(_:to:)`` does.
+    public func signLink(of group: Address) throws(Refused) -> SignedChange? {
+        try keys.members(of: group)?.sign(adding: [], isLinkOpen: true, by: keys.own)
+    }
+
+    /// The person has looked at the members of a group and agrees to them.
+    public mutating func agree(toMembersOf group: Address, now: UInt64, random: inout some Randomness) -> [Action] {
+        keys[group]?.members.confirmByPerson()
+        pump(now: now, random: &random)
+        return finish()
+    }
+
+    // MARK: Events
+
+    /// Returns `false` if the event does not fit the list, which must then be fetched.
+    mutating func apply(_ news: GroupNews, now: UInt64) -> Bool {
+        let known = keys.members(of: news.group)
+        if news.admits(user), known == nil || keys[news.group]?.wasAgreed == false {
+            let alone = MembersAnswer(group: news.group, version: news.version, isLinkOpen: false, members: [user])
+            guard let shown = news.kind == .created ? alone : news.list ?? known?.shown else { return false }
+            enter(shown, by: news)
+            return true
+        }
+        guard var list = known else { return false }
+        // A fetched list can be ahead of the stream.
+        if list.hashes.count == 1, news.version <= list.version { return true }
+        var change = news.change(for: user)
+        change.signer = signer(of: news)
+        let strangers: [UserName]
+        do throws(Refused) {
+            strangers = try list.apply(change)
+        } catch {
+            return false
+        }
+        list.confirm(by: lists)
+        keys[news.group]?.members = list
+        if change.removed.contains(user) { keys[news.group]?.ownKey = nil }
+        if !strangers.isEmpty { tell(.strangers(news.group, strangers)) }
+        let added = change.added.filter { !strangers.contains($0) && known?.members.contains($0) == false }
+        guard !added.isEmpty else { return true }
+        welcome(added, to: news.group, now: now)
+        // An invitation does not cover the list. The view of this message does.
+        if change.invitedAt != nil, news.author == user { write(.answer, toGroup: news.group, slots: nil) }
+        return true
+    }
+
+    private func signer(of news: GroupNews) -> MemberList.Signer? {
+        news.signature.map { MemberList.Signer(chain: keys[news.author].chain, device: $0.device, signature: $0.bytes) }
+    }
+
+    private mutating func welcome(_ added: [UserName], to group: Address, now: UInt64) {
+        for member in added { expectNewKeys(of: member) }
+        let readers = added.map(Reader.anyDevice)
+        for index in drafts.indices where drafts[index].to == group && drafts[index].isForAllMembers {
+            drafts[index].posted?.readers += readers
+            changes.insert(.draft(drafts[index].id))
+        }
+        for index in copies.indices
+        where copies[index].to == group && now.elapsed(since: copies[index].sentAt) < EncryptedSession.crossingTime {
+            copies[index].readers += readers
+            changes.insert(.copy(copies[index].message))
+        }
+    }
+
+    // MARK: Lists of the server
+
+    /// Takes a list that was fetched.
+    mutating func replaceList(by answer: MembersAnswer) {
+        let news = groupItems[answer.group]?.first?.news
+        enter(answer, by: news?.admits(user) == true ? news : nil)
+    }
+
+    /// `news` is the event that has let this person in, if this device has got it.
+    private mutating func enter(_ shown: MembersAnswer, by news: GroupNews?) {
+        let old = keys[shown.group]
+        let before = old?.wasAgreed == true ? old?.members : nil
+        // If another device of this account knows the group, the server cannot present it as a new one.
+        let isNew = before == nil && !lists.contains { $0.group == shown.group }
+        let needsNoProof =
+            shown.members == [user] && !shown.isLinkOpen || isNew && news?.kind == .joined
+            || keys.members(of: shown.group)?.allows(shown) == true
+        var list = MemberList(
+            own: user, group: shown.group, version: shown.version, isLinkOpen: shown.isLinkOpen, members: shown.members,
+            signer: isNew || before != nil ? news.flatMap(signer) : nil, before: before, needsNoProof: needsNoProof)
+        list.confirm(by: lists)
+        var keyring = GroupKeyring(members: list)
+        keyring.followsAgreedList = before != nil
+        // The members fetch the keys of somebody who enters.
+        keyring.announced = news == nil ? old?.announced ?? 0 : keys.ownChain.entries.count
+        keys[shown.group] = keyring
+        for member in list.members where member != user { expectNewKeys(of: member) }
+        if !list.isAgreed, old?.members != list { tell(.membersUnconfirmed(shown.group)) }
+    }
+}

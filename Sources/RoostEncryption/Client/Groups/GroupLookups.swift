@@ -1,0 +1,36 @@
+import RoostCore
+
+/// The chains and member lists that groups have asked for on one connection.
+struct GroupLookups: Equatable, Sendable {
+    /// A draft or an item waits for at most one request that began after it. So no member can hold up a group by
+    /// announcing new keys all the time. Ids serve as the clock.
+    struct Lookup: Equatable, Sendable {
+        /// The last request covers the ids below this one.
+        var asked: UInt64 = 0
+        /// The last answer covers the ids below this one.
+        var answered: UInt64 = 0
+    }
+
+    /// A list that somebody knows a newer version of.
+    struct Lag: Equatable, Sendable {
+        /// How long the missing event may take, in milliseconds. A full mailbox leaves events out.
+        static let timeout: UInt64 = 30 * 1000
+
+        let version: UInt32
+        let since: UInt64
+    }
+
+    /// How many chains, and how many lists, are fetched at a time.
+    static let atOnce = 16
+    /// The pause after a failed request for a list, in milliseconds.
+    static let failurePause: UInt64 = 5 * 1000
+
+    var chains: [UserName: Lookup] = [:]
+    var lists: [Address: Lookup] = [:]
+    /// The groups whose lists were requested.
+    var fetching: Set<Address> = []
+    var retryAt: [Address: UInt64] = [:]
+    /// Groups of the account for which this device may lack a list.
+    var followed: Set<Address> = []
+    var lags: [Address: Lag] = [:]
+}
