@@ -19,7 +19,7 @@ public struct MemberList: Equatable, Sendable {
             self.signature = signature
         }
 
-        func hasSigned(_ bytes: [UInt8], label: String = "Roost 1 members") -> Bool {
+        func hasSigned(_ bytes: [UInt8], label: StaticString = "Roost 1 members") -> Bool {
             do throws(Refused) {
                 let key = try chain.writerKeys(of: device).signing
                 try Primitives.check(signature, of: bytes, label: label, key: key)
