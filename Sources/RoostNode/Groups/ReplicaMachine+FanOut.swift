@@ -171,9 +171,9 @@ extension ReplicaMachine {
                 next[index] += 1
                 appended.append(places[index])
             }
-            guard !appended.isEmpty, let entry = entries.index(forKey: recipient.member),
-                !entries.values[entry].subscriptions.isEmpty
-            else { continue }
+            guard !appended.isEmpty, let entry = entries.index(forKey: recipient.member) else { continue }
+            noteArrival(at: entry)
+            guard !entries.values[entry].subscriptions.isEmpty else { continue }
             let batch = ReplicaRequest.Replicate(
                 token: 0, recipient: recipient.member, sender: fanOut.group,
                 key: .ofGroup(fanOut.group, since: recipient.since), messages: entered)

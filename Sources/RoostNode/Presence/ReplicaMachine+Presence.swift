@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMailbox
 import RoostRing
 import RoostSession
 
@@ -159,7 +160,10 @@ extension ReplicaMachine {
     }
 
     private mutating func presenceMayHaveChanged(ofSessionsOn node: NodeID) {
-        for (session, user) in sessionUsers where session.node == node { presenceMayHaveChanged(of: user) }
+        for user in sessionUsers.filter({ $0.key.node == node }).values.sorted() {
+            presenceMayHaveChanged(of: user)
+            if presence.gone.contains(node) { note(.disconnected, of: user) }
+        }
     }
 
     /// Handles a new ring. Nodes that watch users on slots with a new version subscribe again.

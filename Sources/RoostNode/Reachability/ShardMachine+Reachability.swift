@@ -23,6 +23,7 @@ extension ShardMachine {
             }
             if owners.isQuorum(up) { seen += 1 }
             if owners.canReachQuorum(without: down) { possible += 1 }
+            updateNotifier(of: Slot(index), owners, hasQuorum: owners.isQuorum(up))
         }
         let half = ring.slotCount.value / 2
         reach.update(isSeen: seen > half, isPossible: possible > half, now: now)

@@ -20,6 +20,7 @@ extension ReplicaMachine {
         case .copied(let slot, let records):
             for (copied, location) in zip(records, locations) {
                 setLocation(copied.record, bodyBytes: copied.bodyBytes, at: location)
+                if let key = copied.record.user { note(.inherited, ofRegister: key) }
             }
             if endCopying(slot) { finishedMerges.append(.copied(slot)) }
         case .merged(let slot, let version, let marks):
@@ -109,6 +110,8 @@ extension ReplicaMachine {
             readForPush(
                 user: user, device: device, sessionNumber: sessionNumber, slot: slot, items, bodies: bodies,
                 into: &actions)
+        case .headers(let user, let items, let checked):
+            readForReport(of: user, items, bodies: bodies, checked: checked, into: &actions)
         case .fetch(let gateway, let token, let user, let device, let answer, let messages):
             readForFetch(
                 gateway: gateway, token: token, user: user, device: device, answer, messages, bodies: bodies,

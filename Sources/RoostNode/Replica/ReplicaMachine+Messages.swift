@@ -150,6 +150,7 @@ extension ReplicaMachine {
             let isNewStream = index.map { entries.values[$0].mailbox.lacksBeginning(of: batch.key) } ?? false
             reply(isNewStream ? .replicatedNewStream : .replicated, token: batch.token, to: answer, into: &actions)
         }
+        if let index { noteArrival(at: index) }
         notifySessions(of: batch, appended: appended, slot: slot, into: &actions)
     }
 

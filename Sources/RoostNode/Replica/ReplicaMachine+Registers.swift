@@ -33,6 +33,7 @@ extension ReplicaMachine {
             keep(state, of: key, slot: slot, answer: answer, to: gateway, into: &actions)
             for lost in takeAccount(key, of: slot, value) { actions.append(lost) }
             presenceRuleMayHaveChanged(by: key)
+            note(.accountChanged, ofRegister: key)
         case .conflict(let promised):
             let answer = GatewayReply(token: token, kind: .registerConflict(ballot, promised: promised))
             actions.append(.send(gateway, .reply(answer)))

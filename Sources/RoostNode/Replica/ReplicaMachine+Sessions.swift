@@ -54,6 +54,7 @@ extension ReplicaMachine {
         if entry.lastSeen.merge(request.sessionNumber) { presence.unlogged.insert(request.user) }
         entries[request.user] = entry
         presenceMayHaveChanged(of: request.user)
+        note(.connected(request.device), of: request.user)
         sessionUsers[SessionName(node: gateway, session: request.session)] = request.user
         actions.append(.send(gateway, .reply(GatewayReply(token: request.session, kind: .subscribed(backlog)))))
         if entry.sharesReads != request.sharesReads || entry.presence != nil && !entry.isOpen {
@@ -89,6 +90,7 @@ extension ReplicaMachine {
         guard let index = entries.index(forKey: user) else { return }
         entries.values[index].subscriptions.removeAll { $0.gateway == gateway && $0.session == session }
         presenceMayHaveChanged(of: user)
+        note(.disconnected, of: user)
     }
 
     /// Removes a session that its gateway does not know any more.

@@ -27,6 +27,8 @@ struct ReplicaMachine: Sendable {
         var lastSeen = LastSeen()
         /// Whether the mailbox is queued for a deletion check with the other owners.
         var isUnchecked = false
+        /// Whether the next durable message causes a `WaitingEvent`.
+        var announcesArrival = false
     }
 
     /// A register and the location of its state in the log.
@@ -97,6 +99,7 @@ struct ReplicaMachine: Sendable {
     }
     /// Which sessions and nodes are told about whose presence.
     var presence = PresenceRegistry()
+    var waiting = WaitingWatch()
     var freed = FreedSpace()
     /// Mailboxes with expiring messages.
     var expiryQueue = ExpiryQueue()
@@ -167,6 +170,8 @@ struct ReplicaMachine: Sendable {
     enum ReadPurpose: Sendable {
         /// Push the bodies to a session.
         case push(slot: Slot, user: Address, device: DeviceID, sessionNumber: UInt64, [PushItem])
+        /// Continue a report of what waits.
+        case headers(user: Address, [PushItem], checked: [PushItem])
         /// Answer a fetch.
         case fetch(
             gateway: NodeID, token: GatewayToken, user: Address, device: DeviceID, GatewayReply.Fetched,

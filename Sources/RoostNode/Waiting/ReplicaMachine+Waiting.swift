@@ -1,0 +1,105 @@
+import RoostConsensus
+import RoostCore
+import RoostMailbox
+
+/// Events and reports about what waits for devices without a session.
+extension ReplicaMachine {
+    /// Whose mailboxes have events.
+    struct WaitingWatch: Sendable {
+        var isOn = false
+        var coversEverybody = false
+        /// The slots whose users this node notifies.
+        var slots: Set<Slot> = []
+        var events: [(user: Address, event: WaitingEvent)] = []
+    }
+
+    /// Notes a durable message. For almost all messages this tests one flag.
+    @inline(__always)
+    mutating func noteArrival(at index: Int) {
+        if entries.values[index].announcesArrival { note(.arrived, of: entries.keys[index]) }
+    }
+
+    /// Notes a new value of a register, which may belong to a user.
+    mutating func note(_ event: WaitingEvent, ofRegister key: Address) {
+        if waiting.isOn, let user = Address(String(key.placeText)) { note(event, of: user) }
+    }
+
+    mutating func note(_ event: WaitingEvent, of user: Address) {
+        guard waiting.isOn, user.kind == .user, let index = entries.index(forKey: user) else { return }
+        let isWatched = waiting.coversEverybody || !pushSubscriptions(of: user).isEmpty
+        let isNotifier = waiting.slots.contains(entries.values[index].slot)
+        entries.values[index].announcesArrival = isWatched && isNotifier && event != .arrived
+        // A session ends the silence after a push, also on an owner that has pushed before and may take over again.
+        let isForAllOwners = if case .connected = event { true } else { false }
+        if isWatched, isNotifier || isForAllOwners { waiting.events.append((user, event)) }
+    }
+
+    private func pushSubscriptions(of user: Address) -> [UInt8] {
+        registers[user.part(WaitingReport.subscriptionsPart)]?.state.value ?? []
+    }
+
+    /// Reports what waits, once the header of each device's newest message is checked. After a restart or a copy, only
+    /// the log knows whether a message counts as unread.
+    mutating func reportWaiting(of user: Address, checked: [PushItem], into actions: inout [ShardAction]) {
+        var report = WaitingReport()
+        guard let index = entries.index(forKey: user), waiting.slots.contains(entries.values[index].slot),
+            let account = storedAccount(of: user), account.state != .disabled
+        else { return waiting.events.append((user, .report(report))) }
+        var unchecked: [PushItem] = []
+        for known in account.devices {
+            var device = WaitingReport.Device(id: known.id, tokenMark: account.tokenMark(of: known.id) ?? 0)
+            device.warnedAtMilliseconds = known.warnedAtMilliseconds
+            device.isConnected = entries.values[index].subscriptions.contains {
+                $0.device == known.id && !presence.gone.contains($0.gateway)
+            }
+            let unread = device.isConnected ? [] : entries.values[index].mailbox.unreadMessages(for: known.id)
+            // A checked message comes first. Otherwise a steady flow of new ones would delay the report for ever.
+            let confirmed = checked.compactMap { item in
+                unread.contains { $0.key == item.key && $0.message.number >= item.message.number } ? item : nil
+            }
+            let items = unread.map { PushItem(key: $0.key, sender: $0.sender, message: $0.message) }
+            if let newest = confirmed.max(by: PushItem.isOlder) {
+                device.newest = MessageReference(
+                    key: newest.key, number: newest.message.number,
+                    sentAtMilliseconds: newest.message.sentAtMilliseconds)
+                let ends = items.map(\.message.expiry)
+                device.expiry = ends.contains(.never) ? .never : ends.max() ?? .never
+            } else if let newest = items.max(by: PushItem.isOlder) {
+                unchecked.append(newest)
+            }
+            report.devices.append(device)
+        }
+        if checked.isEmpty { entries.values[index].announcesArrival = true }
+        guard unchecked.isEmpty else {
+            let token = newToken()
+            reads[token] = .headers(user: user, unchecked, checked: checked)
+            return actions.append(.read(unchecked.compactMap(\.message.location), token: token))
+        }
+        report.subscriptions = pushSubscriptions(of: user)
+        report.readMark = entries.values[index].mailbox.readMark
+        waiting.events.append((user, .report(report)))
+    }
+
+    /// Continues a report. An unreadable message counts as unread, because another owner will deliver it.
+    mutating func readForReport(
+        of user: Address, _ items: [PushItem], bodies: [[UInt8]?], checked: [PushItem],
+        into actions: inout [ShardAction]
+    ) {
+        var checked = checked
+        for (item, body) in zip(items, bodies) {
+            guard let index = entries.index(forKey: user) else { break }
+            let header = body.map { MessageContent(bytes: $0).header } ?? .plain
+            noteUnread(header, item.key, number: item.message.number, from: item.sender, to: user, at: index)
+            if entries.values[index].mailbox.streams[item.key]?.uncounted.contains(item.message.number) == false {
+                checked.append(item)
+            }
+        }
+        reportWaiting(of: user, checked: checked, into: &actions)
+    }
+}
+
+extension ReplicaMachine.PushItem {
+    fileprivate static func isOlder(_ one: Self, _ other: Self) -> Bool {
+        (one.message.sentAtMilliseconds, one.key) < (other.message.sentAtMilliseconds, other.key)
+    }
+}
