@@ -21,7 +21,8 @@ extension ClientSession {
     mutating func readElsewhere(
         from: Address, _ key: StreamKey, upTo: StreamNumber, into actions: inout [Action]
     ) {
-        if let index = index(from: from.text, key), upTo > state.inbound[index].readUpTo {
+        let index = openStream(from: from, key)
+        if upTo > state.inbound[index].readUpTo {
             state.inbound[index].readUpTo = upTo
             state.inbound[index].readConfirmedUpTo = upTo
             actions.append(.save)
@@ -34,14 +35,19 @@ extension ClientSession {
         index(from: from.text, key).map { state.inbound[$0].watermark } ?? 0
     }
 
+    /// How far the user has read a stream, on any device.
+    func readUpTo(from: Address, _ key: StreamKey) -> StreamNumber {
+        index(from: from.text, key).map { state.inbound[$0].readUpTo } ?? 0
+    }
+
+    private mutating func openStream(from: Address, _ key: StreamKey) -> Int {
+        if let known = index(from: from.text, key) { return known }
+        state.inbound.append(InboundStream(from: from.text, key: key))
+        return state.inbound.endIndex - 1
+    }
+
     mutating func handle(_ message: ServerFrame.Message, into actions: inout [Action]) {
-        let index: Int
-        if let known = self.index(from: message.from.text, message.key) {
-            index = known
-        } else {
-            state.inbound.append(InboundStream(from: message.from.text, key: message.key))
-            index = state.inbound.endIndex - 1
-        }
+        let index = openStream(from: message.from, message.key)
         state.inbound[index].ackDue = max(state.inbound[index].ackDue, message.number)
         guard message.number > state.inbound[index].watermark else {
             // The cluster has lost the acknowledgement of this message, and perhaps its `read` too.

@@ -17,13 +17,23 @@ extension ClientSession {
         into actions: inout [Action]
     ) -> MessageID? {
         guard body.count <= Limits.bodyBytesMax else { return nil }
-        let id = state.nextMessageID
+        let message = OutboundStream.Message(
+            id: 0, number: 0, body: body, kind: kind == .plain ? nil : kind.rawValue,
+            lifetimeSeconds: lifetimeSeconds == 0 ? nil : lifetimeSeconds)
+        return queue(message, to: to, now: now, into: &actions)
+    }
+
+    /// Gives a message its id and its number.
+    mutating func queue(
+        _ message: OutboundStream.Message, to: Address, now: Instant, into actions: inout [Action]
+    ) -> MessageID {
+        var message = message
+        message.id = state.nextMessageID
         state.nextMessageID += 1
-        state.outbound[currentStream(to: to.text)].append(
-            id: id, body: body, kind: kind, lifetimeSeconds: lifetimeSeconds)
+        state.outbound[currentStream(to: to.text)].append(message)
         actions.append(.save)
         pump(now: now, into: &actions)
-        return id
+        return message.id
     }
 
     /// Sends what the limits allow: each stream from its lowest unsent number upward.
@@ -52,7 +62,8 @@ extension ClientSession {
                         .send(
                             .init(
                                 id: message.id, to: state.outbound[index].to, stream: state.outbound[index].stream,
-                                number: message.number, content: message.content, isRetry: message.wasWritten))))
+                                number: message.number, content: message.content, isRetry: message.writes > 0,
+                                seen: message.seen))))
             }
         }
     }
@@ -119,8 +130,8 @@ extension ClientSession {
             actions.append(.note(error))
             delay(index, now: now)
         case .givenUp:
-            // The error of another message in the stream gave the reason.
-            if let index { delay(index, now: now) }
+            // The error of another message in the stream gave the reason. The message may be taken back by now.
+            if let index, error.number < state.outbound[index].nextNumber { delay(index, now: now) }
         case .unknownUser, .badUserName, .notAMember:
             refuseAll(to: error.to, error, into: &actions)
         case .bodyTooLarge, .badNumber, .badFrame, .badAck, .unauthenticated, .sessionReplaced, .deviceRemoved,
@@ -136,14 +147,18 @@ extension ClientSession {
         state.outbound[index].messages.removeLast(unsent.count)
         state.outbound[index].cursor = .max
         var fresh = OutboundStream(to: state.outbound[index].to, stream: newStreamNumber())
-        for message in unsent { fresh.append(message) }
+        for var message in unsent {
+            // Readers may have the body from the old stream, so `STALE_KEYS` must not replace it.
+            message.seen = nil
+            fresh.append(message)
+        }
         if state.outbound[index].messages.isEmpty { state.outbound.remove(at: index) }
         state.outbound.append(fresh)
         actions.append(.save)
     }
 
     /// Restarts at the lowest unsent number after an increasing delay.
-    private mutating func delay(_ index: Int, now: Instant) {
+    mutating func delay(_ index: Int, now: Instant) {
         guard state.outbound[index].retryAt == nil else { return }
         let wait = TimeSpan.milliseconds(250) * (1 << UInt64(min(state.outbound[index].failures, 5)))
         state.outbound[index].failures += 1
@@ -181,7 +196,7 @@ extension ClientSession {
         UInt64.random(in: 1..<(1 << 53), using: &random)
     }
 
-    private func index(to: String, stream: UInt64) -> Int? {
+    func index(to: String, stream: UInt64) -> Int? {
         state.outbound.firstIndex { $0.stream == stream && $0.to == to }
     }
 

@@ -77,7 +77,7 @@ public struct ClientSession: Sendable {
         // It is unknown whether these messages reached a node before the restart, so they count as written.
         for stream in self.state.outbound.indices {
             for index in self.state.outbound[stream].messages.indices {
-                self.state.outbound[stream].messages[index].wasWritten = true
+                self.state.outbound[stream].messages[index].writes = 1
             }
         }
     }
@@ -205,7 +205,7 @@ public struct ClientSession: Sendable {
             state.outbound[index].retryAt = nil
         }
         // Asks for receipts that were missed while offline, but only where a tick can still rise.
-        for (index, stream) in state.outbound.enumerated() where stream.sentUpTo > 0 && !stream.messages.isEmpty {
+        for (index, stream) in state.outbound.enumerated() where stream.messages.count > stream.unsent.count {
             actions.append(.write(.query(id: UInt64(index + 1), to: stream.to, stream: stream.stream)))
         }
         watchRetryAt = nil

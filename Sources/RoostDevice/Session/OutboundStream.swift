@@ -1,20 +1,29 @@
 import RoostCore
+import RoostSession
 
 extension ClientSession {
     /// A stream from this device to one recipient: the messages that are not read yet, by number.
     struct OutboundStream: Codable, Equatable, Sendable {
         struct Message: Codable, Equatable, Sendable {
-            let id: MessageID
+            var id: MessageID
             var number: StreamNumber
             /// Empty once it is `sent`.
             var body: [UInt8]
-            var tick: Tick
+            var tick = Tick.waiting
             /// The kind; `nil` for a plain message, as in the states of earlier versions.
             var kind: UInt8?
             /// How long it can wait for its reader; `nil` for no limit.
             var lifetimeSeconds: UInt32?
-            /// Whether it may have reached a node already. Sending it again is then a retry.
-            var wasWritten: Bool
+            /// How often it may have reached a node. From the second time on it is a retry.
+            var writes = 0
+            /// The draft that was encrypted. The history keeps the ticks of such a message, so it is dropped at `sent`.
+            var draft: DraftID?
+            /// The device chains for which it was encrypted.
+            var seen: SeenKeys?
+
+            private enum CodingKeys: String, CodingKey {
+                case id, number, body, tick, kind, lifetimeSeconds
+            }
 
             /// The content to send.
             var content: MessageContent {
@@ -50,19 +59,12 @@ extension ClientSession {
             messages[index(above: sentUpTo)...]
         }
 
-        mutating func append(id: MessageID, body: [UInt8], kind: MessageHeader.Kind, lifetimeSeconds: UInt32) {
-            append(
-                Message(
-                    id: id, number: nextNumber, body: body, tick: .waiting, kind: kind == .plain ? nil : kind.rawValue,
-                    lifetimeSeconds: lifetimeSeconds == 0 ? nil : lifetimeSeconds, wasWritten: false))
-        }
-
         /// Appends a message as a new one. It may come from another stream.
         mutating func append(_ message: Message) {
             var message = message
             message.number = nextNumber
             message.tick = .waiting
-            message.wasWritten = false
+            message.writes = 0
             messages.append(message)
             nextNumber += 1
         }
@@ -77,7 +79,7 @@ extension ClientSession {
             let index = index(above: max(cursor, sentUpTo + 1) - 1)
             guard index < messages.endIndex else { return nil }
             let message = messages[index]
-            messages[index].wasWritten = true
+            messages[index].writes += 1
             cursor = message.number + 1
             return message
         }
@@ -111,7 +113,7 @@ extension ClientSession {
         /// Drops messages that can get no more receipts, and the oldest if there are too many.
         private mutating func forgetDone() {
             let sent = messages.count - unsent.count
-            let done = messages[..<sent].prefix { $0.tick >= .read }.count
+            let done = messages[..<sent].prefix { $0.tick >= .read || $0.draft != nil }.count
             messages.removeFirst(max(done, sent - OutboundStream.trackedMax))
         }
 

@@ -7,8 +7,6 @@ struct Draft: Equatable, Sendable {
         let message: MessageID
         /// The devices that were in the chains, with or without a key slot.
         var readers: [Reader]
-        /// Orders the posts to a group. A sender key is posted before the older draft that needs it.
-        var order: UInt64 = 0
     }
 
     let id: EncryptedSession.DraftID
@@ -28,6 +26,8 @@ struct Draft: Equatable, Sendable {
     var version: UInt32 = 0
     var posted: Posted?
 
+    /// Whether it is for the whole conversation, not for single devices.
+    var isComposed: Bool { only == nil && slots == nil }
     var isForAllMembers: Bool { to.isGroup && slots == nil }
 }
 
@@ -87,8 +87,8 @@ struct PersonState: Equatable, Sendable {
     var mismatch: Mismatch?
     /// When this device last replied automatically to each of their devices, in milliseconds since 1970.
     var answeredAt: [DeviceID: UInt64] = [:]
-    /// When the user last wrote to this person, in milliseconds since 1970.
-    var writtenAt: UInt64 = 0
+    /// When the user last wrote to this person or, having accepted them, heard from them; in milliseconds since 1970.
+    var talkedAt: UInt64 = 0
     /// The id at which a group said that this person's keys may have changed; 0 once they are fetched.
     var keysChangedAt: UInt64 = 0
 

@@ -6,13 +6,12 @@ extension EncryptedSession {
     /// Everything up to ``save(_:)`` belongs to one transaction. Otherwise a restart could use a key twice or lose a
     /// message. The actions after it are requests to the nodes: a restart may forget them.
     public enum Action: Equatable, Sendable {
-        /// Give this message a number, and send it after the transaction. If a message with this id was posted before,
-        /// replace its body and send it again: its number is still free.
+        /// Give this message a number, and send it after the transaction.
         case post(Post)
         /// Nothing has to be sent: this is a note to oneself, and there is no other device.
-        case completedLocally(DraftID)
-        /// This message to a group will never be sent, because the person is not in the group.
-        case notAMember(DraftID)
+        case completedLocally(DraftID, MessageID)
+        /// A draft will never be sent: its recipient does not exist, or this person is not in the group.
+        case undeliverable(DraftID, to: Address)
         /// Show this message and keep it. Ignore it if the history has a message with this id.
         case show(Message)
         /// Show "waiting for this message" in its place.
@@ -23,21 +22,8 @@ extension EncryptedSession {
         case notice(Notice)
         /// Save these records, and end the transaction.
         case save([SessionRecord])
-        /// Fetch the keys of an account, with the chain's entries from this number on. Answer with
-        /// a ``KeysAnswer`` or ``EncryptedSession/keysFailed(of:_:now:random:)``.
-        case fetchKeys(UserName, from: Int)
-        /// Fetch a group. Answer with its ``MembersAnswer``, or with
-        /// ``EncryptedSession/groupFailed(_:_:now:random:)``.
-        case fetchGroup(Address)
-        /// Append this entry to the own chain, as number `at`. Answer with
-        /// ``EncryptedSession/chainAnswered(_:now:random:)``.
-        case appendEntry([UInt8], at: Int)
-        /// Offer this new device to the others of the account, with its public keys and a tag.
-        case requestLink(DeviceParty, tag: [UInt8])
-        /// Tell a new device that it was added.
-        case answerLink(DeviceID, tag: [UInt8])
-        /// Publish a prekey. Answer with ``EncryptedSession/prekeyStored(_:now:)``.
-        case uploadPrekey(UInt32, [UInt8])
+        /// Ask the nodes, and pass the outcome to ``EncryptedSession/answered(_:with:now:random:)``.
+        case request(Request)
     }
 
     /// Names a message of this device until it is `sent`.
@@ -93,6 +79,18 @@ extension EncryptedSession {
         case deviceAdded(DeviceID)
         /// Another device must add this one before it can read and write.
         case mustBeLinked
+        /// The nodes have this device's request to be linked: the person can type its code on another device.
+        case linkOffered
+        /// No device has answered the code in time.
+        case linkExpired
+        /// This device is in the chain and has published its first prekey: it can read and write.
+        case listed
+        /// A change of this account's devices that the person asked for is complete, or has failed.
+        case changeEnded(ChangeFailure?)
+        /// This device's database or the server was restored from a backup. Messages of the time since may be missing.
+        case restoredFromBackup
+        /// The server has lost entries of this account's chain and refuses to take them again, for this reason.
+        case chainNotRestored(String)
         /// The server shows another chain than the device that the person holds. This device stays unlinked.
         case linkForged
         /// Another device has removed this one, or the account has a new identity.

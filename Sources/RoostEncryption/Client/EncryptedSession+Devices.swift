@@ -1,229 +1,157 @@
 import RoostCore
 
-/// A change of the own chain. It is signed again if another device was faster.
-enum ChainChange: Equatable, Sendable {
-    /// Begins the chain.
-    case begin
-    /// Adds a device, and tells it with the code.
-    case add(DeviceParty, LinkCode, [GroupKeys])
-    case remove(DeviceID)
-}
-
+/// Changes of the own chain. Each step begins with a fresh copy of the chain, so any failure leads to a new fetch.
 extension EncryptedSession {
-    /// The nodes' answer to ``Action/appendEntry(_:at:)``.
-    public enum ChainAnswer: Equatable, Sendable {
-        /// The chain has the entry.
-        case stored
-        /// `CHANGED_MEANWHILE`, or no answer: the chain decides.
-        case unclear
-        /// The entry was refused for another reason.
-        case refused
-    }
-
     /// How often a change is signed, if other devices change the chain at the same time.
     private static let changeTriesMax = 5
+    private static let entriesOfRequestMax = 64
 
-    private mutating func begin(_ change: ChainChange) {
+    /// Adds the new device that shows this code. Ask the person first: it will read all messages.
+    public mutating func addDevice(code: LinkCode) throws(ChangeFailure) -> [Action] {
+        guard isListed else { throw .impossible("this device is not linked itself") }
+        return try begin(.find(code))
+    }
+
+    /// Removes a device of this account.
+    public mutating func removeDevice(_ device: DeviceID) throws(ChangeFailure) -> [Action] {
+        do throws(Refused) {
+            _ = try appending(try keys.ownChain.entry(removing: device, by: keys.own))
+        } catch {
+            throw .impossible(error.reason)
+        }
+        return try begin(.remove(device))
+    }
+
+    /// Begins a new chain with this device alone.
+    public mutating func beginIdentity() throws(ChangeFailure) -> [Action] {
+        guard people[user]?.isVerified != true else {
+            throw .impossible("this device belongs to the old identity: log in as a new device first")
+        }
+        return try begin(.identity)
+    }
+
+    private mutating func begin(_ change: ChainChange) throws(ChangeFailure) -> [Action] {
+        guard ownChange == nil else { throw .impossible("another change of the devices has not ended yet") }
         ownChange = change
-        ownChangeTries = 0
-    }
-
-    /// Adds a new device that has shown its code to the person. Ask the person first: it will read all messages.
-    ///
-    /// - Parameters:
-    ///   - device: the new device with the keys that the server has forwarded.
-    ///   - tag: the tag over these keys.
-    ///   - code: the code that the person has typed or scanned.
-    /// - Returns: The actions to carry out.
-    /// - Throws: `signature` if the tag was made with another code.
-    public mutating func add(
-        _ device: DeviceParty, tag: [UInt8], code: LinkCode
-    ) throws(Refused) -> [Action] {
-        guard device.user == user else { throw Refused(.device, "this is a device of another account") }
-        try LinkCode.check(tag, expected: code.request(from: device))
-        _ = try entry(adding: device)
-        begin(.add(device, code, keys.groupKeysForNewDevice()))
+        link.changeConflicts = 0
         fetchKeys(of: user)
         return finish()
     }
 
-    /// Makes the code that this new device shows to the person.
-    public mutating func startLinking(random: inout some Randomness) -> (code: LinkCode, actions: [Action]) {
-        let code = LinkCode(random: &random)
-        linkCode = code
-        output.requests.append(.requestLink(keys.own.party, tag: code.request(from: keys.own.party)))
-        return (code, finish())
-    }
-
-    /// An old device has added this one, and proves with the tag that it knows the code.
-    public mutating func linkAnswered(tag: [UInt8]) -> [Action] {
-        linkAnswer = tag
-        fetchKeys(of: user)
-        return finish()
-    }
-
-    /// Removes another device of this account.
-    public mutating func remove(_ device: DeviceID) throws(Refused) -> [Action] {
-        _ = try entry(removing: device)
-        begin(.remove(device))
-        fetchKeys(of: user)
-        return finish()
-    }
-
-    private func entry(adding device: DeviceParty) throws(Refused) -> [UInt8] {
-        try checked(try keys.ownChain.entry(adding: device.device, device.keys, by: keys.own))
-    }
-
-    private func entry(removing device: DeviceID) throws(Refused) -> [UInt8] {
-        try checked(try keys.ownChain.entry(removing: device, by: keys.own))
+    private mutating func endChange(_ failure: ChangeFailure?) {
+        ownChange = nil
+        tell(.changeEnded(failure))
     }
 
     /// Nothing is uploaded that others would refuse.
-    private func checked(_ entry: [UInt8]) throws(Refused) -> [UInt8] {
+    private func appending(_ entry: [UInt8]) throws(Refused) -> Request {
         var chain = keys.ownChain
         try chain.append(entry)
-        return entry
+        return .appendEntries([entry], at: chain.entries.count - 1)
     }
 
-    /// The nodes have answered ``Action/appendEntry(_:at:)``.
-    public mutating func chainAnswered(
-        _ answer: ChainAnswer, now: UInt64, random: inout some Randomness
-    ) -> [Action] {
-        switch answer {
-        case .stored, .unclear: fetchKeys(of: user)
-        case .refused: ownChange = nil
-        }
-        return finish()
+    private func firstEntry() throws(Refused) -> [UInt8] {
+        try DeviceChain(user: user).entry(adding: keys.own.device, keys.own.keys, by: keys.own)
     }
 
-    mutating func beginChain(now: UInt64) {
-        guard keys.ownChain.entries.isEmpty else { return restoreChain(from: 0) }
-        begin(.begin)
-        appendChange(now: now)
-    }
-
-    /// The server was restored from a backup and lacks entries of the own chain. The answer to the upload leads to the
-    /// next one.
-    mutating func restoreChain(from length: Int) {
-        guard length >= link.restored, length < keys.ownChain.entries.count else { return }
-        link.restored = length + 1
-        output.requests.append(.appendEntry(keys.ownChain.entries[length], at: length))
-    }
-
-    /// The own chain is known as the server has it.
-    mutating func ownChainFetched(now: UInt64, random: inout some Randomness) {
-        appendChange(now: now)
-        checkOwnChain()
-        guard isListed else {
-            if keys.ownChain.removed.contains(where: { $0.id == keys.own.device }) {
-                tell(.removed)
-            } else if !link.hasReportedLinking {
-                link.hasReportedLinking = true
-                tell(.mustBeLinked)
-            }
-            return
-        }
-        renewPrekey(now: now, random: &random)
-    }
-
-    /// Trusts a chain that this device has begun, or that a device with the code has confirmed. The server could have
-    /// made any other.
-    private mutating func checkOwnChain() {
-        let chain = keys.ownChain
-        guard people[user]?.isVerified != true, chain.keys(of: keys.own.device) == keys.own.keys,
-            let index = chain.entries.firstIndex(where: { DeviceChain.adds(keys.own.device, $0) })
-        else { return }
-        if index > 0 {
-            guard let linkCode, let linkAnswer else { return }
-            guard SecretBytes(linkAnswer) == SecretBytes(linkCode.answer(to: chain.heads[index + 1])) else {
-                return tell(.linkForged)
-            }
-        }
-        linkCode = nil
-        changePerson(user) { $0.isVerified = true }
-    }
-
-    /// Signs the next entry, or ends the change if the chain has it.
-    private mutating func appendChange(now: UInt64) {
-        guard let change = ownChange else { return }
-        ownChangeTries += 1
-        guard ownChangeTries <= EncryptedSession.changeTriesMax else { return ownChange = nil }
+    /// Takes the next step of the change. The own chain was just fetched.
+    mutating func continueChange() {
+        guard let change = ownChange, link.changeRequest == nil else { return }
         let chain = keys.ownChain
         do throws(Refused) {
-            let entry: [UInt8]
+            let request: Request
             switch change {
-            case .begin:
-                guard chain.entries.isEmpty else { return ownChange = nil }
-                entry = try self.entry(adding: keys.own.party)
+            case .find: request = .fetchLink
             case .add(let device, let code, let groupKeys):
-                if chain.keys(of: device.device) == device.keys { return added(device, code, groupKeys) }
-                entry = try self.entry(adding: device)
+                guard chain.keys(of: device.device) == device.keys, let index = chain.index(adding: device.device)
+                else {
+                    request = try appending(try chain.entry(adding: device.device, device.keys, by: keys.own))
+                    break
+                }
+                for json in groupKeys { write(Content(json.bytes), to: user, only: [device.device]) }
+                ownChange = .answer(device.device, tag: code.answer(to: chain.heads[index + 1]))
+                return continueChange()
+            case .answer(let device, let tag): request = .answerLink(device, tag: tag)
             case .remove(let device):
-                guard chain.keys(of: device) != nil else { return removed(now: now) }
-                entry = try self.entry(removing: device)
+                // The nodes log the device out after they have stored the entry, so the request is repeated until 204.
+                if let index = chain.index(removing: device) {
+                    request = .appendEntries([chain.entries[index]], at: index)
+                } else {
+                    request = try appending(try chain.entry(removing: device, by: keys.own))
+                }
+            case .identity where isListed, .stored: return endChange(nil)
+            case .identity: request = .beginIdentity(entry: try firstEntry())
             }
-            output.requests.append(.appendEntry(entry, at: chain.entries.count))
+            link.changeRequest = request
+            ask(request)
         } catch {
-            ownChange = nil
+            endChange(.impossible(error.reason))
         }
     }
 
-    private mutating func added(_ device: DeviceParty, _ code: LinkCode, _ groupKeys: [GroupKeys]) {
-        ownChange = nil
-        let chain = keys.ownChain
-        // The tag covers the entry that added the device, which need not be the last one.
-        let index = chain.entries.lastIndex { DeviceChain.adds(device.device, $0) }
-        guard let index else { return }
-        output.requests.append(.answerLink(device.device, tag: code.answer(to: chain.heads[index + 1])))
-        for keys in groupKeys { write(.groupKeys(keys), to: user, only: [device.device]) }
+    mutating func changeAnswered(_ answer: Answer, now: UInt64) {
+        link.changeRequest = nil
+        switch (answer, ownChange) {
+        case (.link(let device, let keys, let tag, _), .find(let code)): takeOffer(of: device, keys, tag: tag, code)
+        // A device that has removed itself can fetch nothing.
+        case (.done, .answer), (.done, .remove(keys.own.device)): return endChange(nil)
+        case (.done, .add): break
+        case (.done, _): ownChange = .stored
+        case (.refused("CHANGED_MEANWHILE", _), _) where link.changeConflicts < EncryptedSession.changeTriesMax:
+            link.changeConflicts += 1
+        case (.refused(let code, let text), _): return endChange(.refused(code: code, text: text))
+        default: return scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause))
+        }
+        fetchKeys(of: user)
     }
 
-    /// Tells the people to whom this person has written lately, so that they stop encrypting for the removed device.
-    private mutating func removed(now: UInt64) {
-        ownChange = nil
-        let recent = people.filter {
-            $0.value.writtenAt > 0 && now.elapsed(since: $0.value.writtenAt) < SentCopy.lifetime
-        }
-        for user in recent.keys.sorted() {
-            write(.answer, to: user, only: keys[user].chain.devices.map(\.id))
-        }
-    }
-
-    // MARK: Prekeys
-
-    /// How long to wait for the answer to an upload, in milliseconds.
-    private static let uploadPause: UInt64 = 60 * 1000
-
-    /// Makes a prekey if one is due, or uploads the last one again after an interruption.
-    mutating func renewPrekey(now: UInt64, random: inout some Randomness) {
-        let hasJustAsked = link.prekeySentAt.map { now.elapsed(since: $0) < EncryptedSession.uploadPause } ?? false
-        guard keys.prekeys.isDue(now: now), !hasJustAsked else { return }
-        link.prekeySentAt = now
+    private mutating func takeOffer(of device: DeviceID, _ joined: [UInt8], tag: [UInt8], _ code: LinkCode) {
+        guard let offered = DeviceKeys(joined: joined) else { return endChange(.wrongCode) }
+        let party = DeviceParty(user: user, device: device, keys: offered)
         do throws(Refused) {
-            var prekey = keys.prekeys.all.last
-            if prekey == nil || prekey?.uploadedAt != nil {
-                prekey = try keys.prekeys.create(for: keys.own, random: &random)
+            try LinkCode.check(tag, expected: code.request(from: party))
+            var groupKeys: [SecretBytes] = []
+            for part in keys.groupKeysForNewDevice() {
+                groupKeys.append(SecretBytes(try Content.groupKeys(part).json()))
             }
-            if let prekey { output.requests.append(.uploadPrekey(prekey.id, prekey.published)) }
+            ownChange = .add(party, code, groupKeys: groupKeys)
+        } catch {
+            endChange(.wrongCode)
+        }
+    }
+
+    /// Tells recent contacts that the chain has grown. Their nodes compare `seen` only when a connection first uses a
+    /// stream.
+    mutating func announceChain(now: UInt64) {
+        let recent = people.filter {
+            $0.value.talkedAt > 0 && now.elapsed(since: $0.value.talkedAt) < SentCopy.lifetime
+        }
+        for other in Set(recent.keys).union([user]).sorted() {
+            write(.answer, to: other, only: keys[other].chain.devices.map(\.id))
+        }
+    }
+
+    // MARK: Entries that the server lacks
+
+    /// The account has no chain yet, or the server was restored from a backup.
+    mutating func uploadChain(from length: Int) {
+        guard link.uploadedFrom != length else { return }
+        link.uploadedFrom = length
+        do throws(Refused) {
+            let entries = keys.ownChain.entries.isEmpty ? [try firstEntry()] : keys.ownChain.entries
+            ask(.appendEntries(Array(entries.dropFirst(length).prefix(Self.entriesOfRequestMax)), at: length))
         } catch {
             count(error.code)
         }
     }
 
-    /// The server's copy decides: an answer to an upload can be lost, and so can the prekey, if the server was restored
-    /// from a backup.
-    mutating func comparePrekey(_ published: [UInt8]?, now: UInt64) {
-        guard let last = keys.prekeys.all.last else { return }
-        if published == last.published {
-            keys.prekeys.uploaded(last.id, now: now)
-        } else if last.uploadedAt != nil {
-            output.requests.append(.uploadPrekey(last.id, last.published))
+    mutating func uploadAnswered(_ answer: Answer, now: UInt64) {
+        switch answer {
+        case .done, .refused("CHANGED_MEANWHILE", _): fetchKeys(of: user)
+        case .refused(_, let text): tell(.chainNotRestored(text))
+        default:
+            link.uploadedFrom = nil
+            backOff(user, now: now)
         }
-    }
-
-    /// The nodes have stored a prekey.
-    public mutating func prekeyStored(_ id: UInt32, now: UInt64) -> [Action] {
-        keys.prekeys.uploaded(id, now: now)
-        return finish()
     }
 }

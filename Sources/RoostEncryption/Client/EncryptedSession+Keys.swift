@@ -29,17 +29,19 @@ public struct KeysAnswer: Equatable, Sendable {
 }
 
 extension EncryptedSession {
-    /// Why an account's keys could not be fetched.
-    public enum KeysFailure: Equatable, Sendable {
-        /// `NO_KEYS` or `UNKNOWN_USER`.
-        case none
-        /// Any other reason. Ask again later.
-        case unavailable
+    /// The pause after a request without an answer, in milliseconds.
+    static let failurePause: UInt64 = 2 * 1000
+    private static let missPauseMax: UInt64 = 10 * 60 * 1000
+    private static let newDevicePause: UInt64 = 1000
+
+    /// Fetches the keys of an account, if there is a connection.
+    public mutating func refreshKeys(of user: UserName) -> [Action] {
+        fetchKeys(of: user)
+        return finish()
     }
 
-    private static let failurePause: UInt64 = 5 * 1000
-    private static let noKeysPause: UInt64 = 10 * 60 * 1000
-    private static let newDevicePause: UInt64 = 2 * 1000
+    /// Whether a request for the keys of an account is on its way.
+    public func isFetching(_ user: UserName) -> Bool { link.fetching.contains(user) }
 
     mutating func fetchKeys(of user: UserName) {
         guard link.isOnline else { return }
@@ -47,44 +49,44 @@ extension EncryptedSession {
             link.fetchAgain.insert(user)
             return
         }
-        output.requests.append(.fetchKeys(user, from: keys[user].chain.entries.count))
+        link.fetchAgain.remove(user)
+        ask(.fetchKeys(user, from: keys[user].chain.entries.count))
     }
 
     mutating func scheduleRefetch(_ user: UserName, at: UInt64) {
         link.refetchAt[user] = min(link.refetchAt[user] ?? .max, at)
     }
 
-    /// The nodes have answered ``Action/fetchKeys(_:from:)``.
-    public mutating func apply(
-        _ answer: KeysAnswer, now: UInt64, random: inout some Randomness
-    ) -> [Action] {
-        guard link.fetching.remove(answer.user) != nil else { return [] }
-        link.refetchAt[answer.user] = nil
-        if let known = keys[answer.user].chain.identity, known != answer.identity {
-            takeNewIdentity(of: answer.user)
-        } else {
-            append(answer, now: now, random: &random)
-        }
-        pump(now: now, random: &random)
-        return finish()
+    /// Asks again after a pause that doubles each time.
+    mutating func backOff(_ user: UserName, now: UInt64) {
+        let misses = link.misses[user, default: 0]
+        link.misses[user] = min(misses + 1, 10)
+        scheduleRefetch(user, at: now.adding(min(1000 << UInt64(misses), EncryptedSession.missPauseMax)))
     }
 
-    /// The nodes have no keys of an account, or did not answer.
-    public mutating func keysFailed(
-        of user: UserName, _ failure: KeysFailure, now: UInt64, random: inout some Randomness
-    ) -> [Action] {
-        guard link.fetching.remove(user) != nil else { return [] }
-        link.fetchAgain.remove(user)
-        switch failure {
-        case .unavailable: scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause))
-        case .none where user == self.user: beginChain(now: now)
-        case .none:
-            scheduleRefetch(user, at: now.adding(EncryptedSession.noKeysPause))
-            if drafts.contains(where: { $0.to == Address(user) && $0.posted == nil }) { tellKeyless(user) }
+    mutating func keysAnswered(of user: UserName, _ answer: Answer, now: UInt64, random: inout some Randomness) {
+        guard link.fetching.remove(user) != nil else { return }
+        link.refetchAt[user] = nil
+        switch answer {
+        case .keys(let shown) where shown.user == user:
+            guard keys[user].chain.identity ?? shown.identity == shown.identity else {
+                return takeNewIdentity(of: user)
+            }
+            append(shown, now: now, random: &random)
+        case .refused where link.fetchAgain.contains(user): fetchKeys(of: user)
+        case .refused("NO_KEYS", _) where user == self.user:
+            uploadChain(from: 0)
+            backOff(user, now: now)
+        case .refused(let code, _) where code == "NO_KEYS" || code == "UNKNOWN_USER":
+            for draft in drafts where draft.to == Address(user) && draft.posted == nil {
+                if code == "NO_KEYS" { tellKeyless(user) } else { refuse(draft) }
+            }
+            // Each question for an unknown user counts against a limit.
+            if code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
             openWaiting(from: user, now: now)
+        case .refused: backOff(user, now: now)
+        default: scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause))
         }
-        pump(now: now, random: &random)
-        return finish()
     }
 
     /// Tells the person once for each connection.
@@ -96,18 +98,18 @@ extension EncryptedSession {
         let user = answer.user
         let before = keys[user].chain
         let known = before.entries.count
-        if user == self.user, answer.length < known { return restoreChain(from: answer.length) }
-        // The own chain may have grown since the request.
+        if user == self.user, answer.length < known { uploadChain(from: answer.length) }
+        let mayBeShorter = user == self.user || link.agreed.contains(user)
         let new = answer.entries.dropFirst(max(0, known - answer.from))
         do throws(Refused) {
-            guard answer.from <= known, answer.length >= known else {
+            guard answer.from <= known, answer.length >= known || mayBeShorter else {
                 throw Refused(.chain, "the server shows a shorter chain")
             }
             try keys.append(Array(new), to: user)
         } catch {
             count(error.code)
             distrust(user)
-            scheduleRefetch(user, at: now.adding(EncryptedSession.mismatchPause))
+            backOff(user, now: now)
             return openWaiting(from: user, now: now)
         }
         let added = keys[user].chain.devices.filter { before.keys(of: $0.id) == nil }
@@ -116,13 +118,18 @@ extension EncryptedSession {
                 link.learnedAt[Reader(user: user, device: device.id)] = now
                 if user == self.user, device.id != keys.own.device { tell(.deviceAdded(device.id)) }
             }
+            if user == self.user, new.contains(where: { DeviceChain.isSigned($0, by: keys.own.device) }) {
+                announceChain(now: now)
+            }
         }
         let isComplete = new.isEmpty || keys[user].chain.entries.count >= answer.length
         guard isComplete, link.fetchAgain.remove(user) == nil else { return fetchKeys(of: user) }
         takePrekeys(answer, now: now)
-        if user == self.user {
+        if user == self.user, answer.length >= known {
+            checkOwnChain()
+            continueChange()
             comparePrekey(answer.prekeys[keys.own.device], now: now)
-            ownChainFetched(now: now, random: &random)
+            renewPrekey(now: now, random: &random)
         }
         recheckMismatches(about: user, now: now)
         openWaiting(from: user, now: now)
@@ -141,25 +148,28 @@ extension EncryptedSession {
         var isIncomplete = false
         for device in keys[answer.user].chain.devices {
             let reader = Reader(user: answer.user, device: device.id)
-            if let published = answer.prekeys[device.id], isUsable(published, of: reader, device.keys) {
+            if let published = answer.prekeys[device.id] {
                 prekeys[reader] = published
             } else if let learnedAt = link.learnedAt[reader], reader != Reader(user: user, device: keys.own.device) {
-                isIncomplete = isIncomplete || now.elapsed(since: learnedAt) < 5 * EncryptedSession.newDevicePause
+                isIncomplete = isIncomplete || now.elapsed(since: learnedAt) < EncryptedSession.newDeviceTimeout
             }
         }
         link.fetched[answer.user] = Fetched(at: now, prekeys: prekeys)
         if isIncomplete { scheduleRefetch(answer.user, at: now.adding(EncryptedSession.newDevicePause)) }
     }
 
-    private mutating func isUsable(_ published: [UInt8], of reader: Reader, _ keys: DeviceKeys?) -> Bool {
-        guard let keys else { return false }
-        do throws(Refused) {
-            _ = try CheckedPrekey(published, of: DeviceParty(user: reader.user, device: reader.device, keys: keys))
-            return true
-        } catch {
-            count(error.code)
-            return false
+    /// The prekeys of those devices with which a session must begin. A bad one leaves out only its device.
+    mutating func checkedPrekeys(of readers: [Reader], renews: Bool, now: UInt64) -> [Reader: CheckedPrekey] {
+        var checked: [Reader: CheckedPrekey] = [:]
+        for reader in readers where renews || keys.lacksSession(with: reader, now: now) {
+            guard let published = link.fetched[reader.user]?.prekeys[reader] else { continue }
+            do throws(Refused) {
+                checked[reader] = try CheckedPrekey(published, of: try keys.party(reader))
+            } catch {
+                count(error.code)
+            }
         }
+        return checked
     }
 
     /// Opens the messages that waited for this account's chain.
@@ -175,8 +185,12 @@ extension EncryptedSession {
     // MARK: New identities
 
     private mutating func takeNewIdentity(of user: UserName) {
-        if user == self.user {
+        if user == self.user, isVerified(user) {
             tell(.removed)
+            scheduleRefetch(user, at: .max)
+        } else if user == self.user {
+            forgetIdentity(of: user)
+            fetchKeys(of: user)
         } else if people[user]?.isVerified == true {
             guard people[user]?.hasNewIdentity != true else { return }
             changePerson(user) { $0.hasNewIdentity = true }

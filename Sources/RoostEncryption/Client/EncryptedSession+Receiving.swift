@@ -46,7 +46,8 @@ extension EncryptedSession {
         }
     }
 
-    mutating func count(_ code: Refused.Code) {
+    /// Counts a failure.
+    public mutating func count(_ code: Refused.Code) {
         failures[code, default: 0] += 1
     }
 
@@ -57,30 +58,30 @@ extension EncryptedSession {
             fetchKeys(of: incoming.place.from)
         case .noSlot where incoming.isControl:
             break  // It was for other devices.
-        case .noSlot, .session, .prekey, .tampered:
+        // A new number with a key that was used before comes from a database that was restored from a backup.
+        case .noSlot, .session, .prekey, .tampered, .duplicate:
             // The sender key of a group can arrive after the message.
             if code != .session || !incoming.place.to.isGroup { count(code) }
-            guard let message = EncryptedSession.id(of: incoming.body) else { return }
+            guard let message = incoming.id else { return }
             keep(incoming, as: message, nextTryAt: link.hasDrained ? now.adding(UnreadMessage.firstTryDelay) : nil)
             if !incoming.isControl { output.transaction.append(.waiting(incoming.place, message)) }
-        case .duplicate, .replay, .format, .signature, .zeroSecret, .chain, .members, .device:
+        case .format where !incoming.isControl && ![PersonBody.format, GroupBody.format].contains(incoming.body.first):
+            let id = MessageID(
+                ofPayload: [UInt8](joining: .u64(incoming.place.key.stream), .u64(incoming.place.number)))
+            output.transaction.append(.show(Message(id: id, place: incoming.place, content: .unknown)))
+        case .device, .members:
+            // The author may have written it in good faith, just before its removal.
             count(code)
-        }
-    }
-
-    private static func id(of body: [UInt8]) -> MessageID? {
-        do throws(Refused) {
-            let isGroup = body.first == GroupBody.format
-            return MessageID(ofPayload: isGroup ? try GroupBody(body).payload : try PersonBody(body).payload)
-        } catch {
-            return nil
+            if !incoming.isControl, let id = incoming.id { output.transaction.append(.lost(incoming.place, id)) }
+        case .replay, .format, .signature, .zeroSecret, .chain:
+            count(code)
         }
     }
 
     mutating func keep(_ incoming: Incoming, as message: MessageID?, nextTryAt: UInt64? = nil) {
         let ofPerson = unread.count { $0.incoming.place.from == incoming.place.from }
         guard unread.count < UnreadMessage.countMax, ofPerson < UnreadMessage.ofPersonMax else {
-            if !incoming.isControl, let message = message ?? EncryptedSession.id(of: incoming.body) {
+            if !incoming.isControl, let message = message ?? incoming.id {
                 output.transaction.append(.lost(incoming.place, message))
             }
             return
@@ -107,6 +108,31 @@ extension EncryptedSession {
         case .resent(let id, let json): replace(id, json, from: incoming.place.from, in: nil, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .fileRequest, .fileAnswer, .unknown:
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: content)))
+            noteTalk(incoming.place, now: now)
+        }
+    }
+
+    /// Remembers who must be told of changed devices. What another own device writes accepts its recipient here too.
+    private mutating func noteTalk(_ place: Incoming.Place, now: UInt64) {
+        guard let other = place.conversation(of: user).user, place.from == user || people[other]?.isAccepted == true,
+            now.elapsed(since: people[other]?.talkedAt ?? 0) >= EncryptedSession.answerPause
+        else { return }
+        changePerson(other) { ($0.isAccepted, $0.talkedAt) = (true, now) }
+    }
+
+    /// Decrypts messages on a copy of the keys. `shown` is their author's chain from entry 0 on.
+    public func preview(_ messages: [Incoming], keys shown: KeysAnswer, now: UInt64) -> [Message] {
+        var copy = keys
+        return messages.compactMap { incoming in
+            do throws(Refused) {
+                try copy.append(Array(shown.entries.dropFirst(copy[shown.user].chain.entries.count)), to: shown.user)
+                let opened = try copy.open(
+                    incoming.body, route: incoming.route, lifetimeSeconds: incoming.lifetimeSeconds, now: now)
+                return opened.content.isControl
+                    ? nil : Message(id: opened.id, place: incoming.place, content: opened.content)
+            } catch {
+                return nil  // It is repaired when it is delivered.
+            }
         }
     }
 
@@ -149,14 +175,11 @@ extension EncryptedSession {
             if people[place.from]?.mismatch != nil { changePerson(place.from) { $0.mismatch = nil } }
             return
         }
-        guard people[place.from]?.mismatch == nil, let recipient = place.to.user else { return }
+        guard people[place.from]?.mismatch?.isReported != true, let recipient = place.to.user else { return }
         changePerson(place.from) { $0.mismatch = PersonState.Mismatch(view: opened.view, to: recipient) }
         // The missing entries may be new.
         for user in Set([place.from, recipient]).sorted() { fetchKeys(of: user) }
     }
-
-    /// How often to ask whether chains agree again, in milliseconds.
-    static let mismatchPause: UInt64 = 3600 * 1000
 
     /// Decides about views that did not agree, as soon as both chains were fetched.
     mutating func recheckMismatches(about fetched: UserName, now: UInt64) {
@@ -168,7 +191,7 @@ extension EncryptedSession {
                 changePerson(user) { $0.mismatch = nil }
                 continue
             }
-            scheduleRefetch(user, at: now.adding(EncryptedSession.mismatchPause))
+            for lagging in Set([user, mismatch.to]) { backOff(lagging, now: now) }
             guard !mismatch.isReported else { continue }
             changePerson(user) { $0.mismatch?.isReported = true }
             tell(.chainsDiffer(user))

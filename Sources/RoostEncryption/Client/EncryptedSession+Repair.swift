@@ -26,7 +26,9 @@ extension EncryptedSession {
             }
             // If the device was removed, another one of the account may have the messages.
             let isRemoved = !devices.isEmpty && !devices.contains(writer.device)
-            write(.resend(messages), to: peer, only: isRemoved ? devices : [writer.device], renews: true)
+            let renews = now.elapsed(since: link.repairedAt[writer] ?? 0) >= UnreadMessage.pause
+            if renews { link.repairedAt[writer] = now }
+            write(.resend(messages), to: peer, only: isRemoved ? devices : [writer.device], renews: renews)
         }
     }
 
@@ -36,14 +38,21 @@ extension EncryptedSession {
         write(content, toGroup: group, slots: only.map { Reader(user: user, device: $0) }, renews: renews)
     }
 
-    /// How often a device may ask, in milliseconds.
-    private static let resendPause: UInt64 = 10 * 60 * 1000
+    /// Deletes what is kept of a message that has disappeared or was deleted.
+    public mutating func forget(_ message: MessageID) -> [Action] {
+        if let index = copies.firstIndex(where: { $0.message == message }) {
+            copies.remove(at: index)
+            changes.insert(.copy(message))
+        }
+        for waiting in unread where waiting.message == message { dropUnread(waiting.id) }
+        return finish()
+    }
 
     /// Sends messages again to a device that could not read them, if it was meant to.
     mutating func resend(_ ids: [MessageID], to reader: Reader, in group: Address?, now: UInt64) {
         let peer = RepairPeer(reader: reader, group: group)
-        if let last = link.resentAt[peer], now.elapsed(since: last) < EncryptedSession.resendPause { return }
-        link.resentAt[peer] = now
+        let ids = ids.prefix(link.resent[peer, default: RepairBudget()].take(ids.count, now: now))
+        guard !ids.isEmpty else { return }
         for (index, id) in ids.enumerated() where !ids[..<index].contains(id) {
             let content =
                 copies.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to) }?.content

@@ -4,7 +4,7 @@ extension EncryptedSession {
     /// How long the prekeys of an answer are used, in milliseconds.
     static let prekeysFresh: UInt64 = 10 * 60 * 1000
     /// How long messages wait for the first prekey of a new device, in milliseconds.
-    private static let newDeviceTimeout: UInt64 = 10 * 1000
+    static let newDeviceTimeout: UInt64 = 10 * 1000
 
     /// Writes a message to a user or a group. It is safe on this device when the transaction ends, and leaves as soon
     /// as it can be encrypted.
@@ -17,12 +17,16 @@ extension EncryptedSession {
         guard json.count <= EncryptedSession.contentBytesMax else {
             throw Refused(.format, "the message is longer than \(EncryptedSession.contentBytesMax) bytes")
         }
+        guard content.lifetimeSeconds <= Limits.lifetimeSecondsMax else {
+            throw Refused(.format, "the lifetime is longer than \(Limits.lifetimeSecondsMax) seconds")
+        }
+        guard address.user != nil || address.isGroup else { throw Refused(.format, "this is no user and no group") }
         guard drafts.count < EncryptedSession.draftsMax else { return nil }
         let id = append(json, content, to: address)
         if let user = address.user {
             changePerson(user) {
                 $0.isAccepted = true
-                $0.writtenAt = now
+                $0.talkedAt = now
             }
             renewSessions(with: user, now: now)
         }
@@ -103,16 +107,12 @@ extension EncryptedSession {
     private func readiness(of draft: Draft, to other: UserName, now: UInt64) -> Readiness {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
-        if keys[other].chain.entries.isEmpty {
-            return link.refetchAt[other] == nil ? .lacksKeys([other]) : .waits
+        // `STALE_KEYS` comes only once, and does not show a new identity. So each connection needs its own answers.
+        if let missing = users.first(where: { link.fetched[$0] == nil }) {
+            return link.refetchAt[missing] == nil ? .lacksKeys([missing]) : .waits
         }
-        // A contact may have a new identity, which `STALE_KEYS` does not show.
-        if link.fetched[other] == nil, link.refetchAt[other] == nil { return .lacksKeys([other]) }
-        let beginning =
-            draft.renews
-            ? keys.readers(of: other) : keys.readersWithoutSession(of: other, now: now)
-        let lacking = beginning.filter { reader in
-            draft.only.map { reader.user == other && $0.contains(reader.device) } ?? true
+        let lacking = keys.readers(of: other, only: draft.only).filter {
+            draft.renews || keys.lacksSession(with: $0, now: now)
         }
         let unfetched = Set(lacking.map(\.user)).filter { user in
             guard let fetched = link.fetched[user] else { return true }
@@ -134,20 +134,21 @@ extension EncryptedSession {
     /// Returns whether later messages to the same person may follow.
     private mutating func post(_ draft: Draft, to other: UserName, now: UInt64, random: inout some Randomness) -> Bool {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return true }
-        let readers = keys.readers(of: other)
+        let readers = keys.readers(of: other, only: draft.only)
         if other == user, readers.isEmpty {
             drop(index)
-            output.transaction.append(.completedLocally(draft.id))
+            if draft.isComposed {
+                output.transaction.append(.completedLocally(draft.id, MessageID(ofPayload: random.bytes(32))))
+            }
             return true
         }
-        let prekeys = [user, other].reduce(into: [Reader: [UInt8]]()) { all, user in
-            all.merge(link.fetched[user]?.prekeys ?? [:]) { _, new in new }
-        }
+        let prekeys = checkedPrekeys(of: readers, renews: draft.renews, now: now)
         do throws(Refused) {
             let sealed = try keys.seal(
-                draft.content.bytes, to: other, only: draft.only, renews: draft.renews, prekeys: prekeys, now: now,
+                draft.content.bytes, to: draft.to, view: ChainView(of: keys.ownChain, keys[other].chain), for: readers,
+                renews: draft.renews, prekeys: prekeys, now: now,
                 random: &random)
-            drafts[index].posted = Draft.Posted(message: sealed.id, readers: readers)
+            drafts[index].posted = Draft.Posted(message: sealed.id, readers: [other, user].map(Reader.anyDevice))
             changes.insert(.draft(draft.id))
             output.transaction.append(
                 .post(
@@ -163,7 +164,7 @@ extension EncryptedSession {
                 return true
             }
             link.fetched[other] = nil
-            scheduleRefetch(other, at: now.adding(EncryptedSession.prekeysFresh))
+            backOff(other, now: now)
             tellKeyless(other)
             return false
         }
@@ -174,14 +175,32 @@ extension EncryptedSession {
         drafts.remove(at: index)
     }
 
+    mutating func refuse(_ draft: Draft) {
+        guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
+        drop(index)
+        if draft.isComposed { output.transaction.append(.undeliverable(draft.id, to: draft.to)) }
+    }
+
+    /// Deletes a draft that is not encrypted; `nil` if there is no such draft.
+    public mutating func withdraw(_ id: DraftID) -> [Action]? {
+        guard let index = drafts.firstIndex(where: { $0.id == id && $0.posted == nil }) else { return nil }
+        drop(index)
+        return finish()
+    }
+
+    /// The id of a posted message; `nil` if it is only for single devices.
+    public func composedMessage(_ id: DraftID) -> MessageID? {
+        drafts.first { $0.id == id && $0.isComposed }?.posted?.message
+    }
+
     // MARK: Answers of the nodes
 
     /// A posted message is on the disks of a majority.
-    public mutating func sent(_ id: DraftID, now: UInt64, random: inout some Randomness) -> [Action] {
+    public mutating func sent(_ id: DraftID, now: UInt64) -> [Action] {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
         let draft = drafts[index]
         drop(index)
-        if let posted = draft.posted, draft.only == nil, draft.slots == nil {
+        if let posted = draft.posted, draft.isComposed {
             copies.append(
                 SentCopy(
                     message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now)
@@ -201,18 +220,21 @@ extension EncryptedSession {
         return finish()
     }
 
-    /// The nodes answered `STALE_KEYS`: the message has not taken its number. It is encrypted again.
+    /// The nodes answered `STALE_KEYS`: these messages have not taken their numbers. They are posted again.
     ///
     /// - Parameters:
-    ///   - id: the message.
+    ///   - ids: the refused message, and all behind it in its stream.
     ///   - other: the second number of the answer's `seen`.
     /// - Returns: The actions to carry out.
-    public mutating func stale(_ id: DraftID, other: UInt32) -> [Action] {
-        guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
-        if drafts[index].to.isGroup { takeBack(fromGroup: drafts[index], version: other) }
-        drafts[index].posted = nil
-        changes.insert(.draft(id))
-        for user in Set([drafts[index].to.user ?? user, user]).sorted() {
+    public mutating func stale(_ ids: Set<DraftID>, other: UInt32) -> [Action] {
+        var users: Set<UserName> = []
+        for index in drafts.indices where ids.contains(drafts[index].id) {
+            drafts[index].posted = nil
+            if drafts[index].to.isGroup { drafts[index].version = other }
+            changes.insert(.draft(drafts[index].id))
+            users.formUnion([drafts[index].to.user ?? user, user])
+        }
+        for user in users.sorted() {
             link.fetched[user] = nil
             fetchKeys(of: user)
         }

@@ -30,14 +30,12 @@ public struct EncryptedSession: Equatable, Sendable {
     var nextID: UInt64 = 1
     /// What a restart and a new connection forget.
     var link = Link()
-    // A restart also forgets the next ones: then the person begins again.
-    /// A change of the own chain that the server has not confirmed.
-    var ownChange: ChainChange?
-    var ownChangeTries = 0
-    /// The code that this new device shows.
-    var linkCode: LinkCode?
-    /// The tag with which an old device has answered the code.
-    var linkAnswer: [UInt8]?
+    var ownChange: ChainChange? {
+        didSet { changes.insert(.ownChange) }
+    }
+    var linking: Linking? {
+        didSet { changes.insert(.linking) }
+    }
     var changes: Set<SessionRecord> = []
     /// The actions of the current event.
     var output = Output()
@@ -60,11 +58,34 @@ public struct EncryptedSession: Equatable, Sendable {
         var hasReportedLinking = false
         /// People of whom the person was told that they have no keys.
         var reportedKeyless: Set<UserName> = []
-        var prekeySentAt: UInt64?
-        /// When messages were last sent again to a device.
-        var resentAt: [RepairPeer: UInt64] = [:]
-        /// How many entries of the own chain were uploaded again.
-        var restored = 0
+        /// How often an account's keys were fetched in vain.
+        var misses: [UserName: Int] = [:]
+        /// People to whom the person wants to write although the server's chain does not fit.
+        var agreed: Set<UserName> = []
+        /// How many messages were sent again to a device, and since when.
+        var resent: [RepairPeer: RepairBudget] = [:]
+        /// When a repair last began a session with a device.
+        var repairedAt: [Reader: UInt64] = [:]
+        var hasRetiredSessions = false
+
+        /// The id of the prekey that the server has, 0 for none; `nil` before its answer.
+        var publishedPrekey: UInt32?
+        /// The server's prekey is newer than this device's database.
+        var lacksPrivatePrekey = false
+        /// The earliest time for the next upload of a prekey.
+        var uploadAt: UInt64 = 0
+
+        /// The request for `ownChange` that is on its way.
+        var changeRequest: Request?
+        var changeConflicts = 0
+        /// The first entry of the last upload of the own chain.
+        var uploadedFrom: Int?
+        /// Whether the nodes have the request to link this device.
+        var isOffered = false
+        /// When to ask for the answer to it.
+        var pollAt: UInt64 = 0
+        /// When to ask for the account's groups.
+        var groupsAt: UInt64 = 0
         var groups = GroupLookups()
 
         var hasDrained: Bool { drainedAt != nil }
@@ -95,6 +116,17 @@ public struct EncryptedSession: Equatable, Sendable {
         keys.ownChain.keys(of: keys.own.device) == keys.own.keys && people[user]?.isVerified == true
     }
 
+    /// The number of messages that are not `sent`, including those with keys.
+    public var draftCount: Int { drafts.count }
+
+    /// The number of messages that could not be opened yet.
+    public var unreadCount: Int { unread.count + groupItems.values.reduce(0) { $0 + $1.count } }
+
+    /// How many of them wait only for the answer to a request.
+    public var openingCount: Int {
+        unreadCount - unread.count { $0.message != nil || people[$0.incoming.place.from]?.hasNewIdentity == true }
+    }
+
     /// Ends an event.
     mutating func finish() -> [Action] {
         changes.formUnion(keys.takeChanges().map(SessionRecord.keys))
@@ -108,6 +140,10 @@ public struct EncryptedSession: Equatable, Sendable {
 
     mutating func tell(_ notice: Notice) {
         output.transaction.append(.notice(notice))
+    }
+
+    mutating func ask(_ request: Request) {
+        output.requests.append(.request(request))
     }
 
     mutating func changePerson(_ user: UserName, _ body: (inout PersonState) -> Void) {
@@ -125,6 +161,7 @@ public struct EncryptedSession: Equatable, Sendable {
         let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }
         for user in Set([user] + waiting + mismatched).sorted() { fetchKeys(of: user) }
+        continueLinking(now: now)
         pump(now: now, random: &random)
         return finish()
     }
@@ -137,11 +174,12 @@ public struct EncryptedSession: Equatable, Sendable {
     /// The backlog has arrived.
     public mutating func drained(now: UInt64, random: inout some Randomness) -> [Action] {
         forgetOld(now: now)
-        for index in unread.indices where unread[index].message != nil && unread[index].nextTryAt == nil {
+        // A later try than this was planned by a clock that has been set back since.
+        let latest = now.adding(UnreadMessage.pause)
+        for index in unread.indices where unread[index].message != nil && unread[index].nextTryAt ?? .max > latest {
             unread[index].nextTryAt = now.adding(UnreadMessage.firstTryDelay)
             changes.insert(.unread(unread[index].id))
         }
-        if isListed { renewPrekey(now: now, random: &random) }
         pump(now: now, random: &random)
         return finish()
     }
@@ -164,7 +202,8 @@ public struct EncryptedSession: Equatable, Sendable {
             if now.elapsed(since: drainedAt) >= EncryptedSession.day { forgetOld(now: now) }
             repair(now: now, random: &random)
         }
-        if isListed { renewPrekey(now: now, random: &random) }
+        renewPrekey(now: now, random: &random)
+        continueLinking(now: now)
         pump(now: now, random: &random)
         return finish()
     }
@@ -179,15 +218,23 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The person has compared the safety numbers, or takes that back.
     public mutating func verify(_ user: UserName, isVerified: Bool = true) -> [Action] {
-        changePerson(user) { $0.isVerified = isVerified }
+        // Only linking can verify the own chain.
+        if user != self.user { changePerson(user) { $0.isVerified = isVerified } }
         return finish()
     }
+
+    /// Whether the safety numbers were compared.
+    public func isVerified(_ user: UserName) -> Bool { people[user]?.isVerified == true }
+
+    /// Whether messages to somebody wait until the person agrees.
+    public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true }
 
     /// The person wants to write to somebody in spite of a ``Notice/newIdentity(_:mustAgree:)`` or a
     /// ``Notice/chainsDiffer(_:)``.
     public mutating func agree(to user: UserName, now: UInt64, random: inout some Randomness) -> [Action] {
         if people[user]?.hasNewIdentity == true { forgetIdentity(of: user) }
         changePerson(user) { $0.mismatch = nil }
+        link.agreed.insert(user)
         fetchKeys(of: user)
         pump(now: now, random: &random)
         return finish()

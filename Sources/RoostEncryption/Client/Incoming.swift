@@ -2,6 +2,23 @@ import RoostCore
 
 /// A message as it arrived from the nodes.
 public struct Incoming: Equatable, Sendable {
+    /// The stream and number under which the nodes deliver a message. Read marks and a group's receipts refer to them.
+    public struct Delivery: Hashable, Sendable {
+        /// The author, or the group.
+        public let from: Address
+        /// The stream.
+        public let key: StreamKey
+        /// The message's number in it.
+        public let number: StreamNumber
+
+        /// Creates a delivery.
+        public init(from: Address, key: StreamKey, number: StreamNumber) {
+            self.from = from
+            self.key = key
+            self.number = number
+        }
+    }
+
     /// The place of a message: its stream, and its number there.
     public struct Place: Hashable, Sendable {
         /// The author.
@@ -14,14 +31,24 @@ public struct Incoming: Equatable, Sendable {
         public let number: StreamNumber
         /// When the sender's node received it, in milliseconds since 1970.
         public let sentAt: UInt64
+        /// How it came to this device.
+        public let delivery: Delivery
 
-        /// Creates a place.
-        public init(from: UserName, to: Address, key: StreamKey, number: StreamNumber, sentAt: UInt64) {
+        /// Creates a place. Without `delivery`, the message came on its author's stream.
+        public init(
+            from: UserName, to: Address, key: StreamKey, number: StreamNumber, sentAt: UInt64, delivery: Delivery? = nil
+        ) {
+            self.delivery = delivery ?? Delivery(from: Address(from), key: key, number: number)
             self.from = from
             self.to = to
             self.key = key
             self.number = number
             self.sentAt = sentAt
+        }
+
+        /// The group, or the other person as `reader` sees it.
+        public func conversation(of reader: UserName) -> Address {
+            to.isGroup || from == reader ? to : Address(from)
         }
     }
 
@@ -40,6 +67,16 @@ public struct Incoming: Equatable, Sendable {
         self.isControl = isControl
         self.lifetimeSeconds = lifetimeSeconds
         self.body = body
+    }
+
+    /// The message's id, which needs no key; `nil` if the body has no known format.
+    public var id: MessageID? {
+        do throws(Refused) {
+            let isGroup = body.first == GroupBody.format
+            return MessageID(ofPayload: isGroup ? try GroupBody(body).payload : try PersonBody(body).payload)
+        } catch {
+            return nil
+        }
     }
 
     var writer: Reader { Reader(user: place.from, device: place.key.device) }

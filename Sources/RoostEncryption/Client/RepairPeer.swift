@@ -9,9 +9,26 @@ struct RepairPeer: Hashable, Comparable, Sendable {
         (left.reader, left.group?.text ?? "") < (right.reader, right.group?.text ?? "")
     }
 
-    /// Whether the device may have a message again that went to these readers.
+    /// Whether the device may have a message again that went to these readers. It may have been linked after the
+    /// message was encrypted, so its account counts.
     func wasAddressed(_ readers: [Reader], in conversation: Address) -> Bool {
-        conversation.ifGroup == group && readers.contains(group == nil ? reader : .anyDevice(of: reader.user))
+        conversation.ifGroup == group && readers.contains(.anyDevice(of: reader.user))
+    }
+}
+
+/// Limits the messages that are sent again to one device.
+struct RepairBudget: Equatable, Sendable {
+    private static let span: UInt64 = 10 * 60 * 1000
+
+    private var since: UInt64 = 0
+    private var used = 0
+
+    /// Returns how many of `count` messages may be sent now.
+    mutating func take(_ count: Int, now: UInt64) -> Int {
+        if now.elapsed(since: since) >= RepairBudget.span { (since, used) = (now, 0) }
+        let allowed = min(count, Content.listMax - used)
+        used += allowed
+        return allowed
     }
 }
 

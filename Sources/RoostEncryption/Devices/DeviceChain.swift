@@ -145,9 +145,19 @@ public struct DeviceChain: Equatable, Sendable {
         return fields + (try own.sign(fields, label: "Roost 1 entry"))
     }
 
-    /// Whether an entry adds a device.
-    static func adds(_ device: DeviceID, _ entry: [UInt8]) -> Bool {
-        Array(entry[32..<41]) == [UInt8](joining: .u8(adds), .u64(device))
+    /// The number of the entry that has added a device.
+    func index(adding device: DeviceID) -> Int? { index(of: DeviceChain.adds, device) }
+
+    /// The number of the entry that has removed a device.
+    func index(removing device: DeviceID) -> Int? { index(of: DeviceChain.removes, device) }
+
+    private func index(of change: UInt8, _ device: DeviceID) -> Int? {
+        entries.firstIndex { $0[32..<41].elementsEqual([UInt8](joining: .u8(change), .u64(device))) }
+    }
+
+    /// Whether a checked entry names this device as its signer.
+    static func isSigned(_ entry: [UInt8], by device: DeviceID) -> Bool {
+        entry[105..<113].elementsEqual([UInt8].u64(device))
     }
 
     private struct Entry {

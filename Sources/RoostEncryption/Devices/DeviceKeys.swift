@@ -14,6 +14,11 @@ public struct DeviceKeys: Hashable, Sendable {
         self.agreement = agreement
     }
 
+    /// Reads both keys, one after the other.
+    init?(joined: [UInt8]) {
+        self.init(signing: Array(joined.prefix(Self.keyBytes)), agreement: Array(joined.dropFirst(Self.keyBytes)))
+    }
+
     static let keyBytes = 32
 
     /// Both keys, one after the other.

@@ -20,9 +20,18 @@ extension KeyStore {
         }.filter { !isOwn($0) }.sorted()
     }
 
-    /// The devices with which a session must begin before a message. Fetch their prekeys.
-    public func readersWithoutSession(of user: UserName, now: UInt64) -> [Reader] {
-        readers(of: user).filter { self[$0.user].sessions(with: $0.device).toSend(now: now) == nil }
+    /// `only` limits them to some devices of the recipient.
+    func readers(of user: UserName, only: [DeviceID]?) -> [Reader] {
+        readers(of: user).filter { reader in only.map { reader.user == user && $0.contains(reader.device) } ?? true }
+    }
+
+    func lacksSession(with reader: Reader, now: UInt64) -> Bool {
+        self[reader.user].sessions(with: reader.device).toSend(now: now) == nil
+    }
+
+    func party(_ reader: Reader) throws(Refused) -> DeviceParty {
+        let keys = try self[reader.user].chain.writerKeys(of: reader.device)
+        return DeviceParty(user: reader.user, device: reader.device, keys: keys)
     }
 
     private func isOwn(_ reader: Reader) -> Bool {
@@ -48,18 +57,20 @@ extension KeyStore {
         _ content: [UInt8], to user: UserName, only: [DeviceID]? = nil, renews: Bool = false,
         prekeys published: [Reader: [UInt8]] = [:], now: UInt64, random: inout some Randomness
     ) throws(Refused) -> Sealed {
-        let wanted = readers(of: user).filter { reader in
-            only.map { reader.user == user && $0.contains(reader.device) } ?? true
+        let wanted = readers(of: user, only: only)
+        var checked: [Reader: CheckedPrekey] = [:]
+        for reader in wanted where renews || lacksSession(with: reader, now: now) {
+            if let bytes = published[reader] { checked[reader] = try CheckedPrekey(bytes, of: try party(reader)) }
         }
         return try seal(
             content, to: Address(user), view: ChainView(of: ownChain, self[user].chain), for: wanted, renews: renews,
-            prekeys: published, now: now, random: &random)
+            prekeys: checked, now: now, random: &random)
     }
 
     /// Encrypts a message to a person or a group, with a slot for each device that has a session or a prekey.
     mutating func seal(
         _ content: [UInt8], to address: Address, view: ChainView, for wanted: [Reader], renews: Bool,
-        prekeys published: [Reader: [UInt8]], now: UInt64, random: inout some Randomness
+        prekeys: [Reader: CheckedPrekey], now: UInt64, random: inout some Randomness
     ) throws(Refused) -> Sealed {
         var next = self
         let payloadKey = SecretBytes(random.bytes(32))
@@ -70,7 +81,7 @@ extension KeyStore {
         for reader in wanted {
             var session = renews ? nil : self[reader.user].sessions(with: reader.device).toSend(now: now)
             if session == nil {
-                session = try next.begin(with: reader, published[reader], now: now, random: &random)
+                session = try next.begin(with: reader, prekeys[reader], now: now, random: &random)
             }
             guard var session else { continue }
             let (header, messageKey) = try session.ratchet.next(random: &random)
@@ -91,12 +102,10 @@ extension KeyStore {
 
     /// `nil` if the device has no prekey.
     private mutating func begin(
-        with reader: Reader, _ published: [UInt8]?, now: UInt64, random: inout some Randomness
+        with reader: Reader, _ prekey: CheckedPrekey?, now: UInt64, random: inout some Randomness
     ) throws(Refused) -> DeviceSession? {
-        guard let published else { return nil }
-        let keys = try self[reader.user].chain.writerKeys(of: reader.device)
-        let party = DeviceParty(user: reader.user, device: reader.device, keys: keys)
-        let handshake = try Handshake(from: own, to: party, try CheckedPrekey(published, of: party), random: &random)
+        guard let prekey else { return nil }
+        let handshake = try Handshake(from: own, to: try party(reader), prekey, random: &random)
         let session = DeviceSession(handshake, begunAt: now)
         self[reader.user].change(reader.device) { $0.use(session, now: now) }
         return session

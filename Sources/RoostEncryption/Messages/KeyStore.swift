@@ -74,6 +74,14 @@ public struct KeyStore: Equatable, Sendable {
         }
     }
 
+    /// The next messages begin new sessions and sender keys. The old sessions stay for reading.
+    mutating func retireSendingKeys() {
+        for (user, contact) in contacts {
+            for device in contact.sessions.keys { self[user].change(device) { $0.retire() } }
+        }
+        for group in groups.keys { self[group]?.ownKey = nil }
+    }
+
     /// Forgets everything about a contact, who has a new identity.
     public mutating func forget(_ user: UserName) {
         contacts[user] = nil

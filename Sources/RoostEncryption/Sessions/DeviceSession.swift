@@ -9,7 +9,7 @@ public struct DeviceSession: Equatable, Sendable {
     /// Numbers the reads on the sessions with one device; 0 if nothing was read on this one.
     public internal(set) var lastRead: UInt64 = 0
     /// When it was begun, in milliseconds since 1970.
-    public let begunAt: UInt64
+    public internal(set) var begunAt: UInt64
     /// When another session took its place, in milliseconds since 1970.
     public internal(set) var replacedAt: UInt64?
 
@@ -92,6 +92,11 @@ public struct DeviceSessions: Equatable, Sendable {
     mutating func change(_ session: DeviceSession) {
         guard let index = all.firstIndex(where: { $0.id == session.id }) else { return }
         all[index] = session
+    }
+
+    /// Makes all sessions too old for sending.
+    mutating func retire() {
+        for index in all.indices { all[index].begunAt = 0 }
     }
 
     /// The number of the next read.

@@ -45,10 +45,12 @@ public struct OwnPrekeys: Equatable, Sendable {
         self.all = all
     }
 
-    /// Makes the next prekey. Save it before you upload its public half.
-    public mutating func create(for own: OwnDevice, random: inout some Randomness) throws(Refused) -> OwnPrekey {
+    /// Makes the next prekey. Save it before you upload its public half. Its id is higher than `taken`.
+    public mutating func create(for own: OwnDevice, above taken: UInt32 = 0, random: inout some Randomness)
+        throws(Refused) -> OwnPrekey
+    {
         let agreement = SecretBytes(random.bytes(32))
-        let id = (all.last?.id ?? 0) &+ 1
+        let id = max(all.last?.id ?? 0, taken) &+ 1
         let prekey = try OwnPrekey(id: id, agreement: agreement, kem: SecretBytes(random.bytes(64)), own: own)
         all.append(prekey)
         return prekey

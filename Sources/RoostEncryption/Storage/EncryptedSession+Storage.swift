@@ -32,13 +32,12 @@ extension ChainView: StoredValue {
 
 extension Draft.Posted: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
-        self.init(message: try reader.read(), readers: try reader.readList(), order: try reader.readCounter())
+        self.init(message: try reader.read(), readers: try reader.readList())
     }
 
     func write(to writer: inout ByteWriter) {
         writer.write(message)
         writer.writeList(readers)
-        writer.writeCounter(order)
     }
 }
 
@@ -103,7 +102,10 @@ extension Incoming: StoredValue {
         self.init(
             place: Place(
                 from: try reader.readUserName(), to: try reader.readAddress(), key: try reader.readStreamKey(),
-                number: try reader.readStreamNumber(), sentAt: try reader.readMilliseconds()),
+                number: try reader.readStreamNumber(), sentAt: try reader.readMilliseconds(),
+                delivery: Delivery(
+                    from: try reader.readAddress(), key: try reader.readStreamKey(),
+                    number: try reader.readStreamNumber())),
             isControl: try reader.readBool(), lifetimeSeconds: try reader.readUInt32(), body: try reader.read())
     }
 
@@ -113,6 +115,9 @@ extension Incoming: StoredValue {
         writer.write(place.key)
         writer.writeStreamNumber(place.number)
         writer.writeMilliseconds(place.sentAt)
+        writer.write(place.delivery.from)
+        writer.write(place.delivery.key)
+        writer.writeStreamNumber(place.delivery.number)
         writer.write(isControl)
         writer.writeFixed(lifetimeSeconds)
         writer.write(body)
@@ -160,7 +165,7 @@ extension PersonState: StoredValue {
             let device = try reader.readUInt64()
             answeredAt[device] = try reader.readMilliseconds()
         }
-        writtenAt = try reader.readMilliseconds()
+        talkedAt = try reader.readMilliseconds()
         keysChangedAt = try reader.readCounter()
     }
 
@@ -174,7 +179,7 @@ extension PersonState: StoredValue {
             writer.writeFixed(device)
             writer.writeMilliseconds(at)
         }
-        writer.writeMilliseconds(writtenAt)
+        writer.writeMilliseconds(talkedAt)
         writer.writeCounter(keysChangedAt)
     }
 }

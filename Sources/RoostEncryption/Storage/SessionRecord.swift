@@ -18,6 +18,10 @@ public enum SessionRecord: Hashable, Comparable, Sendable {
     case groupItem(UInt64)
     /// Member lists that other devices of this account have confirmed.
     case lists
+    /// A change of the own chain that has not ended.
+    case ownChange
+    /// The code of this new device.
+    case linking
 }
 
 extension SessionRecord: StoredValue {
@@ -32,6 +36,8 @@ extension SessionRecord: StoredValue {
             case 5: .person(try reader.readUserName())
             case 6: .groupItem(try reader.readUInt64())
             case 7: .lists
+            case 8: .ownChange
+            case 9: .linking
             default: throw .invalidValue(field: "record")
             }
     }
@@ -59,6 +65,8 @@ extension SessionRecord: StoredValue {
             write(6)
             writer.writeFixed(id)
         case .lists: write(7)
+        case .ownChange: write(8)
+        case .linking: write(9)
         }
     }
 
@@ -90,6 +98,8 @@ extension EncryptedSession {
         case .person(let user): return EncryptedSession.bytes(people[user])
         case .groupItem(let id): return EncryptedSession.bytes(groupItems.values.joined().first { $0.id == id })
         case .lists: writer.writeList(lists)
+        case .ownChange: return EncryptedSession.bytes(ownChange)
+        case .linking: return EncryptedSession.bytes(linking)
         }
         return writer.bytes
     }
@@ -119,6 +129,8 @@ extension EncryptedSession {
                 let item: GroupItem = try reader.read()
                 groupItems[item.group, default: []].append(item)
             case .lists: lists = try reader.readList()
+            case .ownChange: ownChange = try reader.read(ChainChange.self)
+            case .linking: linking = try reader.read(Linking.self)
             }
             try reader.finish()
         }

@@ -35,11 +35,11 @@ extension EncryptedSession {
 
     // MARK: Lists
 
-    /// The account is in these groups. Call it on each connection: a device with a new identity has no other way to
-    /// find the groups that must stop encrypting for the lost devices.
-    public mutating func follow(_ groups: [Address]) -> [Action] {
-        link.groups.followed = Set(groups.prefix(Limits.groupsJoinedMax).filter(\.isGroup))
-        return finish()
+    /// Each connection asks for the account's groups: a device with a new identity has no other way to find those that
+    /// must stop encrypting for the lost devices.
+    mutating func groupsAnswered(_ answer: Answer, now: UInt64) {
+        guard case .groups(let groups) = answer else { return link.groupsAt = now.adding(GroupLookups.failurePause) }
+        link.groups.followed.formUnion(groups.prefix(Limits.groupsJoinedMax).filter(\.isGroup))
     }
 
     /// Fetches a list once for a draft or an item. Returns whether the answer is still missing.
@@ -54,7 +54,7 @@ extension EncryptedSession {
             link.groups.fetching.insert(group).inserted
         else { return }
         link.groups.lists[group, default: GroupLookups.Lookup()].asked = nextID
-        output.requests.append(.fetchGroup(group))
+        ask(.fetchGroup(group))
     }
 
     /// Notes that there is a newer version of a list.
@@ -65,6 +65,10 @@ extension EncryptedSession {
 
     /// Fetches the lists that no event has brought.
     mutating func fetchMissingLists(now: UInt64) {
+        if now >= link.groupsAt {
+            link.groupsAt = .max
+            ask(.fetchGroups)
+        }
         link.groups.followed = link.groups.followed.filter { keys.members(of: $0) == nil }
         link.groups.lags = link.groups.lags.filter { keys.members(of: $0.key)?.version == $0.value.version }
         let late = link.groups.lags.filter { now.elapsed(since: $0.value.since) >= GroupLookups.Lag.timeout }
@@ -73,28 +77,18 @@ extension EncryptedSession {
         }
     }
 
-    /// The nodes have answered ``Action/fetchGroup(_:)``.
-    public mutating func apply(_ answer: MembersAnswer, now: UInt64, random: inout some Randomness) -> [Action] {
-        guard link.groups.fetching.remove(answer.group) != nil else { return [] }
-        if keys.members(of: answer.group)?.hash(of: answer.version) != answer.hash { replaceList(by: answer) }
-        return listArrived(of: answer.group, now: now, random: &random)
-    }
-
-    /// The nodes have answered ``Action/fetchGroup(_:)`` with `UNKNOWN_GROUP`, which is `none`, or not at all.
-    public mutating func groupFailed(
-        _ group: Address, _ failure: KeysFailure, now: UInt64, random: inout some Randomness
-    ) -> [Action] {
-        guard link.groups.fetching.remove(group) != nil else { return [] }
-        guard failure == .none else {
-            link.groups.retryAt[group] = now.adding(GroupLookups.failurePause)
-            return finish()
+    mutating func listAnswered(of group: Address, _ answer: Answer, now: UInt64) {
+        guard link.groups.fetching.remove(group) != nil else { return }
+        switch answer {
+        case .members(let list) where list.group == group:
+            if keys.members(of: group)?.hash(of: list.version) != list.hash { replaceList(by: list) }
+            listArrived(of: group, isMember: true)
+        case .refused("UNKNOWN_GROUP", _): listArrived(of: group, isMember: false)
+        default: link.groups.retryAt[group] = now.adding(GroupLookups.failurePause)
         }
-        return listArrived(of: group, now: now, random: &random, isMember: false)
     }
 
-    private mutating func listArrived(
-        of group: Address, now: UInt64, random: inout some Randomness, isMember: Bool = true
-    ) -> [Action] {
+    private mutating func listArrived(of group: Address, isMember: Bool) {
         let asked = link.groups.lists[group]?.asked ?? 0
         link.groups.lists[group]?.answered = asked
         link.groups.followed.remove(group)
@@ -106,7 +100,5 @@ extension EncryptedSession {
             drafts[index].version = 0
             changes.insert(.draft(drafts[index].id))
         }
-        pump(now: now, random: &random)
-        return finish()
     }
 }

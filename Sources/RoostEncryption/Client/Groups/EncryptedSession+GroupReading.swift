@@ -12,7 +12,6 @@ extension EncryptedSession {
     }
 
     mutating func receiveFromGroup(_ incoming: Incoming, now: UInt64) {
-        guard incoming.writer != Reader(user: user, device: keys.own.device) else { return }
         if incoming.body == GroupBody.devicesChanged {
             // The keys of people who enter the list later are fetched anyway.
             guard keys.members(of: incoming.place.to)?.members.contains(incoming.place.from) == true else { return }

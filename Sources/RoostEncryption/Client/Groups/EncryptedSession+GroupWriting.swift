@@ -27,7 +27,7 @@ extension EncryptedSession {
 
     /// Encrypts the drafts to groups whose keys are there. The backlog comes first, because it may hold a removal.
     mutating func pumpGroups(now: UInt64, random: inout some Randomness) {
-        guard link.hasDrained, !link.fetching.contains(user) else { return }
+        guard link.hasDrained, !link.fetching.contains(user), link.fetched[user] != nil else { return }
         fetchMissingLists(now: now)
         announceDevices()
         let waiting = Dictionary(grouping: drafts.lazy.filter { $0.posted == nil && $0.to.isGroup }, by: \.to)
@@ -55,18 +55,12 @@ extension EncryptedSession {
 
     /// Tells each group when the own chain has grown. `STALE_KEYS` does not cover the chains of other members.
     private mutating func announceDevices() {
-        guard keys.prekeys.all.contains(where: { $0.uploadedAt != nil }) else { return }
+        guard isReady else { return }
         let length = keys.ownChain.entries.count
         for group in keys.groups.filter({ $0.value.announced < length }).keys.sorted() {
             keys[group]?.announced = length
             if keys.members(of: group) != nil { _ = appendControl([], to: group, slots: [], renews: false) }
         }
-    }
-
-    private mutating func refuse(_ draft: Draft) {
-        guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
-        drop(index)
-        output.transaction.append(.notAMember(draft.id))
     }
 
     // MARK: Keys of the members
@@ -132,7 +126,7 @@ extension EncryptedSession {
         let slots = (draft.slots ?? []).filter {
             list.members.contains($0.user) && keys[$0.user].chain.keys(of: $0.device) != nil
         }
-        let prekeys = slots.reduce(into: [Reader: [UInt8]]()) { $0[$1] = prekey(of: $1) }
+        let prekeys = checkedPrekeys(of: slots, renews: draft.renews, now: now)
         do throws(Refused) {
             let sealed = try keys.seal(
                 draft.content.bytes, to: draft.to, view: keys.view(of: list), for: slots, renews: draft.renews,
@@ -150,23 +144,13 @@ extension EncryptedSession {
     ) {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
         let view = keys.view(of: list)
-        drafts[index].posted = Draft.Posted(message: message, readers: readers, order: takeID())
+        drafts[index].posted = Draft.Posted(message: message, readers: readers)
         changes.insert(.draft(draft.id))
         output.transaction.append(
             .post(
                 Post(
                     id: draft.id, message: message, to: draft.to, body: body, isControl: draft.isControl,
                     lifetimeSeconds: draft.lifetimeSeconds, seenOwn: view.own, seenOther: view.other)))
-    }
-
-    /// Takes back a message that got `STALE_KEYS`, and those behind it: members use each key once and in order.
-    mutating func takeBack(fromGroup stale: Draft, version: UInt32) {
-        guard let first = stale.posted?.order else { return }
-        for index in drafts.indices where drafts[index].to == stale.to && drafts[index].posted?.order ?? 0 >= first {
-            drafts[index].posted = nil
-            drafts[index].version = version
-            changes.insert(.draft(drafts[index].id))
-        }
     }
 
     /// Sends the sender key again to a device that should have it. Others get it with the next message.

@@ -1,0 +1,110 @@
+import RoostCore
+import RoostEncryption
+import RoostSession
+
+/// What the person does. Everything works without a connection, and goes on when there is one.
+extension DeviceMachine {
+    // MARK: Messages
+
+    /// Writes a message to a user or a group. Add it to the history in the transaction of the next step, before the
+    /// step's own changes.
+    ///
+    /// - Returns: Its id in later changes; `nil` if too many messages wait.
+    /// - Throws: `format` if the message or its lifetime is too long.
+    public mutating func compose(_ content: Content, to address: Address, now: Time) throws(Refused) -> DraftID? {
+        advance(to: now)
+        guard let draft = try encryption.compose(content, to: address, now: wall, random: &random) else { return nil }
+        perform(draft.actions)
+        return draft.id
+    }
+
+    /// Takes back a draft. Returns `false` if it may have left the device.
+    public mutating func withdraw(_ draft: DraftID) -> Bool {
+        guard let actions = encryption.withdraw(draft) else { return false }
+        perform(actions)
+        return true
+    }
+
+    /// A message has disappeared or was deleted: deletes the copy that is kept for repairs, and stops asking for it.
+    public mutating func forget(_ message: MessageID) {
+        perform(encryption.forget(message))
+    }
+
+    /// The person has seen a stream up to this message. Its author and the person's other devices are told.
+    public mutating func markRead(upTo message: Incoming.Delivery) {
+        withSession { session, _, actions in
+            session.markRead(from: message.from, message.key, upTo: message.number, into: &actions)
+        }
+    }
+
+    /// Sets the people and groups on the screen.
+    public mutating func watch(_ shown: [Address]) {
+        withSession { session, _, actions in session.watch(shown, into: &actions) }
+    }
+
+    /// The person is typing or recording. Can be called for every key.
+    public mutating func type(to address: Address, isRecording: Bool = false, now: Time) {
+        advance(to: now)
+        withSession { $0.type(to: address, isRecording: isRecording, now: $1, into: &$2) }
+    }
+
+    // MARK: People
+
+    /// Decrypts the first messages of a message request, with the sender's keys from entry 0 on. It changes nothing, so
+    /// the messages open again when they are delivered.
+    public func preview(_ messages: [ServerFrame.Message], keys: KeysAnswer) -> [EncryptedSession.Message] {
+        encryption.preview(messages.compactMap { Incoming($0, to: encryption.user) }, keys: keys, now: wall)
+    }
+
+    /// Fetches the chain of an account, for its safety number or its devices. It is there when
+    /// `encryption.isFetching(user)` is false again. Needs a connection.
+    public mutating func refreshKeys(of user: UserName) {
+        perform(encryption.refreshKeys(of: user))
+    }
+
+    /// The person has accepted somebody's message request, or made them a contact.
+    public mutating func accept(_ user: UserName) {
+        perform(encryption.accept(user))
+    }
+
+    /// The person has compared the safety numbers, or takes that back.
+    public mutating func verify(_ user: UserName, isVerified: Bool = true) {
+        perform(encryption.verify(user, isVerified: isVerified))
+    }
+
+    /// The person wants to write in spite of the notice `newIdentity`, `chainsDiffer` or `membersUnconfirmed`.
+    public mutating func agree(to address: Address, now: Time) {
+        advance(to: now)
+        if let user = address.user {
+            perform(encryption.agree(to: user, now: wall, random: &random))
+        } else {
+            perform(encryption.agree(toMembersOf: address, now: wall, random: &random))
+        }
+    }
+
+    // MARK: Devices
+
+    /// Offers this new device to the others of the account. Show the code at the notice `linkOffered`. Linking ends
+    /// with `listed`, `linkExpired` or `linkForged`; until then the code stays the same.
+    public mutating func startLinking(now: Time) -> LinkCode {
+        advance(to: now)
+        let started = encryption.startLinking(now: wall, random: &random)
+        perform(started.actions)
+        return started.code
+    }
+
+    /// Adds the device that shows this code. Ends with the notice `changeEnded`.
+    public mutating func addDevice(code: LinkCode) throws(EncryptedSession.ChangeFailure) {
+        perform(try encryption.addDevice(code: code))
+    }
+
+    /// Removes a device, or this one to log out. Ends with the notice `changeEnded`.
+    public mutating func removeDevice(_ device: DeviceID) throws(EncryptedSession.ChangeFailure) {
+        perform(try encryption.removeDevice(device))
+    }
+
+    /// Begins a new chain with this unlinked device, because all others are lost. Ends with the notice `changeEnded`.
+    public mutating func beginIdentity() throws(EncryptedSession.ChangeFailure) {
+        perform(try encryption.beginIdentity())
+    }
+}

@@ -1,0 +1,136 @@
+import RoostCore
+import RoostEncryption
+import RoostSession
+
+extension DeviceMachine {
+    /// A frame has arrived.
+    public mutating func received(_ frame: ServerFrame, now: Time) {
+        advance(to: now)
+        switch frame {
+        case .welcome where session.link == .greeting:
+            // The retries leave before anything new.
+            pass(frame)
+            return perform(encryption.connected(now: wall, random: &random))
+        case .error(let error): return refused(error)
+        case .sent(let to, let stream, let upTo, let at):
+            let unsent = session.stream(to: to.text).flatMap { $0.stream == stream ? $0.unsent : nil } ?? []
+            let drafts = unsent.prefix { $0.number <= upTo }.compactMap(\.draft)
+            pass(frame)
+            for draft in drafts { sent(draft, at: at == 0 ? nil : at) }
+            return
+        case .accepted(let id, let to, _, _):
+            let draft = session.stream(to: to.text)?.unsent.first { $0.id == id }?.draft
+            if let draft, encryption.composedMessage(draft) != nil { step.effects.append(.accepted(draft)) }
+        case .receipt(let receipt): step.history.append(.receipt(receipt))
+        case .message(let message): reportMissed(before: message)
+        default: break
+        }
+        pass(frame)
+    }
+
+    private mutating func pass(_ frame: ServerFrame) {
+        withSession { $0.received(frame, now: $1, into: &$2) }
+    }
+
+    // MARK: Sending
+
+    mutating func number(_ post: EncryptedSession.Post) {
+        var message = ClientSession.OutboundStream.Message(id: 0, number: 0, body: post.body)
+        message.kind = post.isControl ? MessageHeader.Kind.control.rawValue : nil
+        message.lifetimeSeconds = post.lifetimeSeconds
+        message.draft = post.id
+        message.seen = SeenKeys(own: post.seenOwn, other: post.seenOther)
+        withSession { _ = $0.queue(message, to: post.to, now: $1, into: &$2) }
+        reportPlaces(ofLast: 1, to: post.to.text)
+    }
+
+    private mutating func reportPlaces(ofLast count: Int, to: String) {
+        guard let stream = session.stream(to: to) else { return }
+        let key = StreamKey(device: encryption.keys.own.device, stream: stream.stream)
+        for message in stream.unsent.suffix(count) {
+            guard let draft = message.draft, let id = encryption.composedMessage(draft) else { continue }
+            step.history.append(.encrypted(draft, id, key, message.number))
+        }
+    }
+
+    private mutating func sent(_ draft: DraftID, at: UInt64?) {
+        if let id = encryption.composedMessage(draft) { step.history.append(.sent(draft, id, at: at)) }
+        perform(encryption.sent(draft, now: wall))
+    }
+
+    private mutating func refused(_ error: ErrorFrame) {
+        if error.code == .staleKeys {
+            let drafts = session.takeBack(error, now: instant).compactMap(\.draft)
+            return perform(encryption.stale(Set(drafts), other: error.seen?.other ?? 0))
+        }
+        let before = session.stream(to: error.to)
+        guard error.number == 0 || error.to.isEmpty || error.stream == before?.stream else { return }
+        pass(.error(error))
+        guard let before, !before.unsent.isEmpty else { return }
+        guard let after = session.stream(to: error.to), !after.unsent.isEmpty else {
+            // All were refused. An owner may hold some of them, so the next message begins another stream.
+            session.state.outbound.removeAll { $0.to == error.to }
+            for draft in before.unsent.compactMap(\.draft) {
+                if encryption.composedMessage(draft) != nil {
+                    step.history.append(.refused(draft, error.code, text: error.text))
+                }
+                perform(encryption.failed(draft))
+            }
+            return
+        }
+        guard after.stream != before.stream else { return }
+        // The bodies stay the same: a reader who has one already knows it by its id.
+        reportPlaces(ofLast: after.unsent.count, to: error.to)
+        if error.code == .sequenceReused { perform(encryption.rolledBack()) }
+    }
+
+    // MARK: Receiving
+
+    private mutating func reportMissed(before message: ServerFrame.Message) {
+        guard message.lostFrom > 0, message.number > 0 else { return }
+        let last = max(message.lostFrom - 1, session.watermark(from: message.from, message.key))
+        guard last < message.number - 1 else { return }
+        let conversation = message.content.header.origin?.to ?? message.from
+        step.history.append(.missed(in: conversation, count: message.number - 1 - last))
+    }
+
+    /// Handles a message that is new by its number.
+    mutating func open(_ message: ServerFrame.Message) {
+        if message.content.header.kind == .groupEvent { return takeEvent(message) }
+        guard let incoming = Incoming(message, to: encryption.user) else { return }
+        if incoming.place.from == encryption.user, incoming.place.key.device == encryption.keys.own.device {
+            if !incoming.isControl, let id = incoming.id { step.history.append(.echo(id, incoming.place)) }
+        } else {
+            perform(encryption.receive(incoming, now: wall, random: &random))
+        }
+    }
+
+    private mutating func takeEvent(_ message: ServerFrame.Message) {
+        guard message.from.isGroup else { return }
+        let delivery = Incoming.Delivery(from: message.from, key: message.key, number: message.number)
+        do throws(Refused) {
+            let news = try GroupNews(event: message.body, in: message.from)
+            step.history.append(.groupEvent(delivery, body: message.body, sentAt: message.sentAtMilliseconds))
+            perform(encryption.takeNews(news, now: wall, random: &random))
+        } catch {
+            encryption.count(error.code)
+        }
+    }
+}
+
+extension Incoming {
+    /// The message of a frame for `reader`; `nil` if it has no body of a client.
+    init?(_ message: ServerFrame.Message, to reader: UserName) {
+        let (header, body) = message.content.parts
+        guard header.kind == .plain || header.kind == .control,
+            let author = (header.origin?.author ?? message.from).user
+        else { return nil }
+        let place = Place(
+            from: author, to: header.origin?.to ?? Address(reader), key: header.origin?.key ?? message.key,
+            number: header.origin?.number ?? message.number, sentAt: message.sentAtMilliseconds,
+            delivery: Delivery(from: message.from, key: message.key, number: message.number))
+        self.init(
+            place: place, isControl: header.kind == .control, lifetimeSeconds: header.lifetimeSeconds,
+            body: Array(body))
+    }
+}

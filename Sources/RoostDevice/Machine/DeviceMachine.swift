@@ -1,0 +1,163 @@
+import RoostCore
+import RoostEncryption
+import RoostSession
+
+/// All protocol rules of an encrypting client: a ``ClientSession`` that carries the bodies of an `EncryptedSession`.
+///
+/// The shell passes any number of events, such as all frames of one read. Then it calls ``takeStep()`` and carries out
+/// the result. The process may be killed at any moment.
+public struct DeviceMachine: Sendable {
+    /// The two clocks of the device.
+    public struct Time: Equatable, Sendable {
+        /// The monotonic clock.
+        public var instant: Instant
+        /// Milliseconds since 1970. They may be wrong: the machine never compares them with another clock.
+        public var wallMilliseconds: UInt64
+
+        /// Creates a time.
+        public init(instant: Instant, wallMilliseconds: UInt64) {
+            self.instant = instant
+            self.wallMilliseconds = wallMilliseconds
+        }
+    }
+
+    /// Chains, member lists, safety numbers and the counts of failures.
+    public internal(set) var encryption: EncryptedSession
+    var session: ClientSession
+    var random: any Randomness & Sendable
+    var step = DeviceStep()
+    /// The records of the encryption that the next step saves.
+    var changes: Set<SessionRecord> = []
+    /// The streams as the database has them.
+    var saved: ClientSession.State
+    /// Counts the connections that have ended.
+    var connection: UInt64 = 0
+    var isDrainedDue = false
+    /// The time of the current event.
+    private(set) var instant = Instant.zero
+    /// The wall clock at the zero of the monotonic one. It never falls, or a corrected clock would stop all timers.
+    private var wallAtZero: UInt64 = 0
+    private var wokenAt = Instant.zero
+
+    private static let wakePause = TimeSpan.seconds(1)
+    /// While this many messages wait for keys, nothing is acknowledged, so the nodes keep the rest of the backlog. With
+    /// a window of 64 messages, this stays below the 200 unread messages that are kept of one person.
+    private static let openingMax = 100
+
+    /// Makes the keys of a device that has just logged in. The first step saves them. When the device connects, it
+    /// begins the account's chain and reports `listed`, or it reports `mustBeLinked`.
+    public init(
+        user: UserName, device: DeviceID, random: some Randomness & Sendable, client: String = "roost-client"
+    ) throws(Refused) {
+        var random = random
+        let own = try OwnDevice(user: user, device: device, random: &random)
+        self.init(EncryptedSession(own: own), ClientSession.State(), random: random, client: client)
+        changes = [.keys(.device)]
+    }
+
+    /// Restores a machine from all of its records.
+    public init(
+        records: [[UInt8]: [UInt8]], random: some Randomness & Sendable, client: String = "roost-client"
+    ) throws(ByteReaderError) {
+        var encrypted: [SessionRecord: [UInt8]] = [:]
+        for (key, value) in records where try RecordKind(of: key) == .encryption {
+            encrypted[try SessionRecord(Array(key.dropFirst()))] = value
+        }
+        self.init(try EncryptedSession(encrypted), try ClientSession.State(records), random: random, client: client)
+    }
+
+    private init(
+        _ encryption: EncryptedSession, _ state: ClientSession.State, random: some Randomness & Sendable, client: String
+    ) {
+        var random = random
+        let seed = random.bytes(8).reduce(0) { $0 << 8 | UInt64($1) }
+        self.encryption = encryption
+        self.random = random
+        saved = state
+        session = ClientSession(state: state, seed: seed, client: client)
+    }
+
+    /// Whether the session is authenticated now.
+    public var isOnline: Bool { session.isOnline }
+
+    /// The number of messages that are not `sent` yet, including those with keys.
+    public var unsentCount: Int { encryption.draftCount }
+
+    /// When to call ``wake(now:)``.
+    public var nextDeadline: Instant {
+        isOnline ? min(session.nextDeadline, wokenAt + DeviceMachine.wakePause) : .distantFuture
+    }
+
+    /// Returns what the events since the last call have led to.
+    public mutating func takeStep() -> DeviceStep {
+        let opening = encryption.openingCount
+        if isOnline, opening < DeviceMachine.openingMax {
+            withSession { session, _, actions in session.readCycleEnded(into: &actions) }
+        }
+        if isDrainedDue, opening == 0 {
+            isDrainedDue = false
+            step.effects.append(.drained)
+        }
+        step.records = changes.sorted().map {
+            DeviceStep.Record(key: [RecordKind.encryption.rawValue] + $0.bytes, value: encryption.bytes(of: $0))
+        }
+        step.records += session.state.records(changedSince: saved)
+        saved = session.state
+        changes = []
+        defer { step = DeviceStep() }
+        return step
+    }
+
+    // MARK: Events of the shell
+
+    /// A WebSocket is open.
+    public mutating func connected(now: Time) {
+        advance(to: now)
+        withSession { $0.connected(now: $1, into: &$2) }
+    }
+
+    /// The connection ended or could not be opened.
+    public mutating func disconnected(_ end: SocketEnd, now: Time) {
+        advance(to: now)
+        forgetConnection()
+        withSession { $0.disconnected(end, now: $1, into: &$2) }
+    }
+
+    /// The app closes the client.
+    public mutating func stop() {
+        forgetConnection()
+        withSession { session, _, actions in session.stop(into: &actions) }
+    }
+
+    /// An HTTP request has ended.
+    public mutating func answered(_ request: KeyRequest, with answer: EncryptedSession.Answer, now: Time) {
+        advance(to: now)
+        guard request.connection == connection else { return }
+        perform(encryption.answered(request.kind, with: answer, now: wall, random: &random))
+    }
+
+    /// ``nextDeadline`` has passed.
+    public mutating func wake(now: Time) {
+        advance(to: now)
+        wokenAt = instant
+        withSession { $0.wake(now: $1, into: &$2) }
+        perform(encryption.wake(now: wall, random: &random))
+    }
+
+    mutating func forgetConnection() {
+        connection += 1
+        isDrainedDue = false
+        encryption.disconnected()
+        step.effects.removeAll { if case .write = $0 { true } else { false } }
+    }
+
+    // MARK: Time
+
+    /// The time of the current event, in milliseconds since 1970.
+    var wall: UInt64 { wallAtZero + instant.nanoseconds / 1_000_000 }
+
+    mutating func advance(to now: Time) {
+        instant = now.instant
+        if now.wallMilliseconds > wall { wallAtZero += now.wallMilliseconds - wall }
+    }
+}

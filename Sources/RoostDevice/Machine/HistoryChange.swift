@@ -1,0 +1,37 @@
+import RoostCore
+import RoostEncryption
+import RoostSession
+
+/// A change of what the person sees.
+public enum HistoryChange: Equatable, Sendable {
+    /// A draft has its id and its place in this device's stream. Both can change until it is `sent`.
+    case encrypted(DraftID, MessageID, StreamKey, StreamNumber)
+    /// A draft is on the disks of a majority. `at` is the time that readers see, in milliseconds since 1970; `nil` if
+    /// the nodes did not tell it.
+    case sent(DraftID, MessageID, at: UInt64?)
+    /// A draft will never be sent.
+    case refused(DraftID, ErrorCode, text: String)
+    /// A message of this device has come back, from a group or as a note to oneself. This can precede `sent`.
+    case echo(MessageID, Incoming.Place)
+    /// The ticks of a stream of this account, from this device or another. They only rise. They can precede `sent` and
+    /// the copies of another device's messages.
+    case receipt(StreamReceipt)
+    /// The ticks of a watched group, by the numbers of delivery.
+    case groupReceipt(Address, GroupProgress)
+
+    /// Keep this message of somebody else, or of another own device. It replaces a `waiting` or `lost` line with its
+    /// id. Ignore it if the history has had a message with this id.
+    case show(EncryptedSession.Message, isRead: Bool)
+    /// Show "waiting for this message", unless the history has had this id.
+    case waiting(Incoming.Place, MessageID)
+    /// Show "could not be read: ask the sender to send it again", unless the history has had the message itself.
+    case lost(Incoming.Place, MessageID)
+    /// The nodes have dropped messages of a conversation before this device got them.
+    case missed(in: Address, count: UInt64)
+    /// A group has changed. `body` is the event's JSON.
+    case groupEvent(Incoming.Delivery, body: [UInt8], sentAt: UInt64)
+    /// On another device, the person has read a stream up to this message.
+    case readElsewhere(Incoming.Delivery)
+    /// Tell the person.
+    case notice(EncryptedSession.Notice)
+}

@@ -1,0 +1,31 @@
+import RoostCore
+import RoostSession
+
+/// What a ``DeviceMachine`` needs beyond plain messages.
+extension ClientSession {
+    /// The current stream to a recipient.
+    func stream(to: String) -> OutboundStream? {
+        state.outbound.last { $0.to == to }
+    }
+
+    /// Handles `STALE_KEYS`: takes back the refused message and all behind it, and frees their numbers. The later ones
+    /// were encrypted for the same devices, and the nodes have given them up.
+    ///
+    /// A message that was written twice stays: the nodes may accept the retry, and one number would get two bodies.
+    mutating func takeBack(_ error: ErrorFrame, now: Instant) -> [OutboundStream.Message] {
+        guard let index = index(to: error.to, stream: error.stream) else { return [] }
+        let taken = Array(state.outbound[index].unsent.drop { $0.number < error.number })
+        // Another id belongs to an earlier body under this number.
+        guard let first = taken.first, first.number == error.number, error.id == 0 || error.id == first.id else {
+            return []
+        }
+        guard taken.allSatisfy({ $0.writes <= 1 }) else {
+            delay(index, now: now)
+            return []
+        }
+        state.outbound[index].messages.removeLast(taken.count)
+        state.outbound[index].nextNumber = first.number
+        state.outbound[index].cursor = min(state.outbound[index].cursor, first.number)
+        return taken
+    }
+}
