@@ -62,7 +62,10 @@ let standalone: LinkerSetting = .unsafeFlags(
 
 let package = Package(
     name: "roost",
+    // For RoostClient. CryptoKit has ML-KEM from these versions on.
+    platforms: [.macOS(.v26), .iOS(.v26)],
     products: [
+        .library(name: "RoostClient", targets: ["RoostClient"]),
         .executable(name: "roost", targets: ["roost"]),
         .executable(name: "roost-sim", targets: ["roost-sim"]),
         .executable(name: "roost-bench", targets: ["roost-bench"]),
@@ -159,6 +162,14 @@ let package = Package(
 
         layer("RoostOperator"),
 
+        // The library for apps
+        layer(
+            "RoostClient",
+            [
+                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostEncryption", "RoostDevice",
+                "RoostConnection", grdb, nioCore, nioPosix, nioHTTP1,
+            ]),
+
         // L5: commands
         .executableTarget(
             name: "roost",
@@ -243,6 +254,7 @@ let package = Package(
             ]),
         tests("RoostS3Tests", ["RoostCore", "RoostS3", nioCore]),
         tests("RoostServerTests", ["RoostCore", "RoostTransport", "RoostServer", metrics]),
+        tests("RoostClientTests", ["RoostCore", "RoostEncryption", "RoostClient"]),
         tests("RoostOperatorTests", ["RoostOperator"]),
         tests(
             "ClusterTests",

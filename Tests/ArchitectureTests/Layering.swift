@@ -86,6 +86,14 @@ enum Layering {
             ],
             system: platform),
 
+        Layer(
+            name: "RoostClient", level: 4,
+            needs: [
+                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostEncryption", "RoostDevice",
+                "RoostConnection",
+            ],
+            products: ["GRDB", "NIOCore", "NIOPosix", "NIOHTTP1"], system: ["Foundation", "Synchronization", "Dispatch"]),
+
         Layer(name: "RoostOperator", level: 4, needs: [], system: platform),
 
         Layer(

@@ -1,0 +1,16 @@
+/// The progress of logging in, linking and changing the account's devices, for the calls that wait for it.
+struct DeviceChanges {
+    enum Link: Equatable {
+        case offered
+        case failed(String)
+    }
+
+    var isLoggingIn = false
+    var needsLink = false
+    var link: Link?
+
+    var isChanging = false
+    /// Kept in memory only, and only during a change.
+    var password: String?
+    var outcome: Result<Void, RoostClient.Failure>?
+}

@@ -1,0 +1,61 @@
+import RoostCore
+import RoostDevice
+import RoostEncryption
+
+extension RoostClient {
+    /// The 60 digits that this person and `user` compare, in person or in a call. If both see the same ones, the server
+    /// has not given either of them false keys. Without a connection, the number is that of the stored keys.
+    public func safetyNumber(with user: String) async throws(Failure) -> String {
+        let name = try RoostClient.userName(user)
+        if machine?.isOnline == true || machine?.encryption.safetyNumber(with: name) == nil {
+            try await refreshKeys(of: name)
+        }
+        guard let number = machine?.encryption.safetyNumber(with: name) else {
+            throw .refused(code: "NO_KEYS", text: "\(user) does not exist or has no keys yet")
+        }
+        return number.description
+    }
+
+    /// Whether the person has compared the safety number with `user`.
+    public func isVerified(_ user: String) -> Bool {
+        UserName(user).flatMap { machine?.encryption.isVerified($0) } ?? false
+    }
+
+    /// Records that the safety numbers were the same. If `user` gets a new identity later, messages wait for
+    /// ``trust(_:)``.
+    public func setVerified(_ user: String, _ isVerified: Bool = true) throws(Failure) {
+        let name = try RoostClient.userName(user)
+        _ = try credentials()
+        try step { _ in
+            guard user != self.user, machine?.encryption.safetyNumber(with: name) != nil else {
+                throw Failure.invalid(reason: "there is no safety number with \(user) yet: compare it first")
+            }
+            machine?.verify(name, isVerified: isVerified)
+        }
+    }
+
+    /// The person wants to write to a user or a group in spite of a notice. The waiting messages leave.
+    public func trust(_ conversation: String) throws(Failure) {
+        let address = try RoostClient.address(conversation)
+        _ = try credentials()
+        let answered: [Notice] = [
+            .newIdentity(user: conversation, needsTrust: true), .devicesDiffer(user: conversation),
+            .membersUnconfirmed(group: conversation),
+        ]
+        try step { step in
+            machine?.agree(to: address, now: now)
+            try answered.forEach(step.history.dismiss)
+        }
+    }
+
+    /// How many messages were refused since the start, by the codes of the specification. Empty without faults.
+    public var decryptionFailures: [String: Int] {
+        (machine?.encryption.failures ?? [:]).reduce(into: [:]) { $0[$1.key.rawValue] = $1.value }
+    }
+
+    func refreshKeys(of user: UserName) async throws(Failure) {
+        try await wait(to: "fetch the keys of \(user)") { machine?.isOnline == true }
+        try step { _ in machine?.refreshKeys(of: user) }
+        try await wait(to: "fetch the keys of \(user)") { machine?.encryption.isFetching(user) == false }
+    }
+}

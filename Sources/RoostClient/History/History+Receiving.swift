@@ -1,0 +1,141 @@
+import Foundation
+import GRDB
+import RoostCore
+import RoostEncryption
+import RoostFiles
+
+extension History {
+    /// Takes a message that was decrypted. Each payload counts once.
+    package func receive(_ content: Content, hash: MessageID, _ arrival: Arrival) throws {
+        let isRead = try advance(arrival.position, in: arrival.conversation).isRead
+        guard try run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [hash.data]) > 0 else { return }
+        var placeholder = try placeholder(for: hash, arrival)
+        if let id = placeholder, content.body == nil || content == .erasure {
+            try remove([id], from: arrival.conversation)
+            placeholder = nil
+        }
+        switch content {
+        case .edit(let target, _), .deletion(let target), .reaction(let target, _):
+            return try receive(change: content, of: target, arrival)
+        case .erasure:
+            guard Address(arrival.conversation)?.isGroup == false else { return }
+            try erase(arrival.conversation, upTo: arrival.time)
+        case .lifetime(let seconds): try setLifetime(seconds, in: arrival.conversation, changedAt: arrival.time)
+        case .text, .file:
+            // A device that has seen no change of the lifetime follows the latest message.
+            try setLifetime(content.lifetimeSeconds, in: arrival.conversation, changedAt: 0)
+        default: break
+        }
+        guard let body = content.body else { return }
+        let isUnread = !isRead && arrival.author != user && (content.marks != nil || content == .unknown)
+        let id = try placeholder ?? insert(hash: hash, arrival)
+        try fill(id, with: body, content, isUnread: isUnread)
+        if !isUnread { try startLifetime(of: id) }
+        try run("UPDATE payload SET message = ? WHERE hash = ?", [id, hash.data])
+        try applyEarlyChanges(of: hash, to: id, in: arrival.conversation)
+        try report(id, as: RoostClient.Event.message)
+    }
+
+    /// Takes an entry without a payload, or with one that cannot be read.
+    package func receive(entry body: Message.Body, hash: MessageID? = nil, _ arrival: Arrival) throws {
+        let isRead = try advance(arrival.position, in: arrival.conversation).isRead
+        if let hash, try hasRead(hash) { return }
+        let placeholder = try hash.flatMap { try self.placeholder(for: $0, arrival) }
+        let id = try placeholder ?? insert(hash: hash, arrival)
+        try fill(id, with: body, nil, isUnread: hash != nil && !isRead && arrival.author != user)
+        if case .groupChanged(let change) = body, let name = change.name {
+            try setTitle(name, of: arrival.conversation)
+        }
+        try report(id) { placeholder == nil ? .message($0) : .changed($0) }
+    }
+
+    /// The nodes have dropped messages before this device got them.
+    func receiveGap(of count: UInt64, in conversation: String) throws {
+        try addConversation(conversation)
+        try run("INSERT INTO message (conversation, author, time) VALUES (?1, ?1, ?2)", [conversation, try nodeTime])
+        let id = db.lastInsertedRowID
+        try fill(id, with: .missing(count: count), nil, isUnread: false)
+        try report(id, as: RoostClient.Event.message)
+    }
+
+    func hasRead(_ hash: MessageID) throws -> Bool {
+        try !rows("SELECT 1 FROM payload WHERE hash = ?", [hash.data]).isEmpty
+    }
+
+    /// Anybody can send a copy of a payload that does not open, so the hash alone does not identify the entry.
+    private func placeholder(for hash: MessageID, _ arrival: Arrival) throws -> Message.ID? {
+        try numbers(
+            "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND author = ?",
+            [hash.data, arrival.conversation, arrival.author]
+        ).first
+    }
+
+    private func insert(hash: MessageID?, _ arrival: Arrival) throws -> Message.ID {
+        try addConversation(arrival.conversation)
+        let stream = try streamID(of: arrival.position)
+        let isGroup = Address(arrival.conversation)?.isGroup == true
+        let origin = isGroup ? History.groupOrigin : arrival.origin?.key.column
+        let originNumber = (isGroup ? arrival.position : arrival.origin).map { Int64(remote: $0.number) }
+        let status = arrival.author == user ? try status(in: arrival.conversation, origin, originNumber) : nil
+        try run(
+            """
+            INSERT INTO message (conversation, author, time, hash, stream, number, status, origin, originNumber)
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
+            """,
+            [
+                arrival.conversation, arrival.author, arrival.time, hash?.data, stream,
+                Int64(remote: arrival.position.number), status?.rawValue, origin, originNumber,
+            ])
+        return db.lastInsertedRowID
+    }
+
+    /// Sets or replaces the content of a message.
+    func fill(_ id: Message.ID, with body: Message.Body, _ content: Content?, isUnread: Bool) throws {
+        var (text, json, file, fileID): (String?, Data?, Data?, Data?)
+        if case .text(let words) = body { text = words } else { json = try History.json(body) }
+        if case .file(let shared, _) = content {
+            (text, file, fileID) = (shared.name, Data(try Content.file(shared).json()), Data(shared.id.bytes))
+        }
+        let marks = content?.marks ?? Content.Marks()
+        try run(
+            """
+            UPDATE message SET text = ?, body = ?, file = ?, fileID = ?, replyToHash = ?, isForwarded = ?,
+            lifetime = max(lifetime, ?), isUnread = ? WHERE id = ?
+            """,
+            [
+                text.map { Data($0.utf8) }, json, file, fileID, marks.about?.data, marks.isForwarded,
+                marks.lifetimeSeconds, isUnread, id,
+            ])
+    }
+}
+
+extension Content {
+    /// The entry that this content adds to the history; `nil` for none.
+    var body: RoostClient.Message.Body? {
+        switch self {
+        case .text(let text, _): .text(text)
+        case .file(let file, _): .file(RoostClient.File(file))
+        case .lifetime(let seconds): .lifetimeChanged(seconds: seconds)
+        case .erasure: .erased
+        case .unknown: .unknown
+        default: nil
+        }
+    }
+
+    /// The marks of a text or a file; `nil` for other content.
+    var marks: Marks? {
+        get {
+            switch self {
+            case .text(_, let marks), .file(_, let marks): marks
+            default: nil
+            }
+        }
+        set {
+            switch self {
+            case .text(let text, _): self = .text(text, newValue ?? Marks())
+            case .file(let file, _): self = .file(file, newValue ?? Marks())
+            default: break
+            }
+        }
+    }
+}

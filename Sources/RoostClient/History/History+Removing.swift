@@ -1,0 +1,86 @@
+import Foundation
+import GRDB
+import RoostEncryption
+
+extension History {
+    /// The latest change counts. One that is made on this device has no time yet, and is the latest.
+    func setLifetime(_ seconds: UInt32, in id: String, changedAt time: Int64?) throws {
+        try addConversation(id)
+        let before = try lifetime(in: id)
+        try run(
+            """
+            UPDATE conversation SET lifetime = ?1, lifetimeChangedAt = coalesce(?2, max(lifetimeChangedAt, 1))
+            WHERE id = ?3 AND coalesce(lifetimeChangedAt <= ?2, 1)
+            """, [seconds, time, id])
+        if try lifetime(in: id) != before { emit(.conversation(try conversation(id))) }
+    }
+
+    func lifetime(in id: String) throws -> UInt32 {
+        UInt32(clamping: try numbers("SELECT lifetime FROM conversation WHERE id = ?", [id]).first ?? 0)
+    }
+
+    /// Counts by this device's clock alone, so it does not matter whether that is right.
+    func startLifetime(of id: Message.ID) throws {
+        try run(
+            """
+            UPDATE message SET disappearsAt = ? + lifetime * 1000
+            WHERE id = ? AND lifetime > 0 AND disappearsAt IS NULL
+            """, [now, id])
+    }
+
+    /// Removes the messages whose lifetime has ended.
+    package func removeExpired() throws {
+        let due = try rows("SELECT id, conversation FROM message WHERE disappearsAt <= ?", [now])
+        let byConversation = Dictionary(grouping: due) { $0[1] as String }
+        for (conversation, rows) in byConversation.sorted(by: { $0.key < $1.key }) {
+            try remove(rows.map { $0[0] }, from: conversation)
+        }
+        try run("DELETE FROM earlyChange WHERE storedAt < ?", [now - History.earlyChangeLifetime])
+    }
+
+    /// Messages that were sent after the erasure, or have yet to be sent, stay.
+    func erase(_ conversation: String, upTo time: Int64) throws {
+        let sql = "SELECT id FROM message WHERE conversation = ? AND time <= ? AND status IS NOT 0"
+        try remove(try numbers(sql, [conversation, time]), from: conversation)
+        try run("DELETE FROM earlyChange WHERE conversation = ? AND time <= ?", [conversation, time])
+    }
+
+    func remove(_ ids: [Message.ID], from conversation: String) throws {
+        for id in ids {
+            try forgetContent(of: id)
+            try run("DELETE FROM message WHERE id = ?", [id])
+        }
+        if !ids.isEmpty { emit(.removed(ids, conversation: conversation)) }
+    }
+
+    /// Has the copies of a message and of its edits deleted.
+    func forgetContent(of id: Message.ID) throws {
+        let hashes = try rows("SELECT hash FROM payload WHERE message = ?", [id])
+        effects.forgotten += hashes.compactMap { MessageID(column: $0[0]) }
+        if effects.removed.isEmpty { try setNeedsScrub() }
+        effects.removed.append(id)
+    }
+
+    /// Deletes the keys and numbers of this device. The next device sends the messages that were never encrypted.
+    /// The others may have arrived, so only the person can decide to send them again.
+    func forgetDevice() throws {
+        for entry in try outbox(where: "hash IS NOT NULL") {
+            try fail(entry, reason: "this device was logged out: send the message again if it has not arrived")
+        }
+        try run("DELETE FROM record")
+        try run("UPDATE outbox SET draft = NULL")
+        let (waiting, lost) = (try History.json(Message.Body.waiting), try History.json(Message.Body.unreadable))
+        try run("UPDATE message SET body = ? WHERE body = ?", [lost, waiting])
+        try setNeedsScrub()
+    }
+
+    /// Empties all tables.
+    func removeEverything() throws {
+        let sql = """
+            SELECT name FROM pragma_table_list
+            WHERE schema = 'main' AND type = 'table' AND name NOT LIKE 'sqlite%' AND name NOT LIKE 'grdb%'
+            """
+        for table in try rows(sql) { try db.execute(sql: "DELETE FROM \(table[0] as String)") }
+        try setNeedsScrub()
+    }
+}

@@ -1,0 +1,17 @@
+import Foundation
+
+extension RoostClient {
+    /// A device of this account.
+    public struct Device: Identifiable, Equatable, Sendable {
+        /// The number that the nodes gave the device.
+        public let id: UInt64
+        /// The person's name for it; may be empty.
+        public let name: String
+        /// When it logged in; `nil` if it is logged out but still linked.
+        public let addedAt: Date?
+        /// Whether it is this device.
+        public let isCurrent: Bool
+        /// Whether messages are encrypted for it. A device that is not logged in cannot know, and says `false`.
+        public let isLinked: Bool
+    }
+}

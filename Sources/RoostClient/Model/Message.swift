@@ -1,0 +1,105 @@
+import Foundation
+
+extension RoostClient {
+    /// One entry of a conversation's history.
+    ///
+    /// Texts and names come from other people. Escape them before you write them to a terminal or into HTML.
+    public struct Message: Identifiable, Equatable, Sendable {
+        /// The content of a message.
+        public enum Body: Codable, Equatable, Sendable {
+            /// A text.
+            case text(String)
+            /// A file that can be downloaded.
+            case file(File)
+            /// The author has deleted the message.
+            case deleted
+            /// The message cannot be decrypted yet. The client asks the author's device for it.
+            case waiting
+            /// The message could not be decrypted. The person must ask the author to send it again.
+            case unreadable
+            /// The message's lifetime ended before it reached this device.
+            case expired
+            /// The nodes have dropped this number of messages.
+            case missing(count: UInt64)
+            /// Later messages disappear after this time; never if it is 0.
+            case lifetimeChanged(seconds: UInt32)
+            /// The author has erased the conversation up to here.
+            case erased
+            /// The author has changed the group.
+            case groupChanged(GroupChange)
+            /// A newer app has made the message.
+            case unknown
+        }
+
+        /// The progress of an own message. It never goes back.
+        public enum Status: Int, Codable, Comparable, Sendable {
+            /// The message is safe on this device.
+            case waiting
+            /// A majority of the recipient's nodes have it on disk.
+            case sent
+            /// The recipient has it on a device. In a group: all members.
+            case delivered
+            /// The recipient has seen it. In a group: all members.
+            case read
+            /// Its lifetime ended before the recipient got it.
+            case expired
+            /// The nodes have refused it for good.
+            case failed
+
+            /// Compares the progress.
+            public static func < (left: Status, right: Status) -> Bool { left.rawValue < right.rawValue }
+        }
+
+        /// Names the message on this device only. Later messages have higher ids, and no id is used twice.
+        public let id: Int64
+        /// The other person's name, or the group's id.
+        public let conversation: String
+        /// The author's name.
+        public let author: String
+        /// The content, after all edits.
+        public let body: Body
+        /// When the nodes took the message, by their clocks. Before that, when it was written.
+        public let time: Date
+        /// The progress of an own message; `nil` for those of others.
+        public let status: Status?
+        /// Why the message has failed.
+        public let failure: String?
+        /// Whether it was written on this device.
+        public let isFromThisDevice: Bool
+        /// Whether the person has yet to see it.
+        public let isUnread: Bool
+        /// Whether the author has changed the text.
+        public let isEdited: Bool
+        /// Whether somebody else wrote the content first.
+        public let isForwarded: Bool
+        /// The message that this one answers, if the history has it.
+        public let replyTo: Int64?
+        /// The reactions, by the names of their authors.
+        public let reactions: [String: String]
+        /// How long the message stays after it was read, or an own one after it was sent; 0 for no limit.
+        public let lifetimeSeconds: UInt32
+        /// When the message disappears, by this device's clock; `nil` until its lifetime has begun.
+        public let disappearsAt: Date?
+
+        /// Whether this account wrote it, on any device.
+        public var isOwn: Bool { status != nil }
+
+        /// The text. For other content, an English description.
+        public var text: String {
+            switch body {
+            case .text(let text): text
+            case .file(let file): file.name
+            case .deleted: "this message was deleted"
+            case .waiting: "waiting for this message"
+            case .unreadable: "could not be read: ask \(author) to send it again"
+            case .expired: "a message expired before it arrived"
+            case .missing(let count): count == 1 ? "a message is missing" : "\(count) messages are missing"
+            case .lifetimeChanged(0): "new messages no longer disappear"
+            case .lifetimeChanged(let seconds): "new messages disappear after \(seconds) s"
+            case .erased: "\(author) erased the conversation"
+            case .groupChanged(let change): change.description
+            case .unknown: "made by a newer app"
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+import RoostConnection
+import RoostCore
+import RoostSession
+
+/// The nodes that a client knows, and its connection to one of them.
+struct Network {
+    private struct Stored: Codable {
+        let given: [String]
+        let listed: [String]
+    }
+
+    private static let settingName = "nodes"
+    private static let listedMax = 16
+
+    private let given: [NodeAddress]
+    /// Never empty. The first one is tried first.
+    private(set) var nodes: [NodeAddress]
+    /// Connects and reads; `nil` if the client has stopped.
+    var task: Task<Void, Never>?
+    var link: Link?
+    /// How the last connection ended.
+    var closeCode: CloseCode?
+    var catchingUp: Task<Void, Never>?
+    var watched: [Address] = []
+
+    init(given: [NodeAddress]) {
+        self.given = given
+        nodes = given
+    }
+
+    /// With the stored list, the client can start while the given node is down. If the app names other nodes now, the
+    /// old addresses may belong to strangers.
+    mutating func restore(from history: History) throws {
+        guard let stored = try history.value(Stored.self, named: Network.settingName),
+            stored.given == given.map(\.description)
+        else { return }
+        use(stored.listed)
+    }
+
+    mutating func learn(_ listed: [String], in history: History) throws {
+        let listed = Array(listed.prefix(Network.listedMax))
+        use(listed)
+        try history.setValue(Stored(given: given.map(\.description), listed: listed), named: Network.settingName)
+    }
+
+    private mutating func use(_ listed: [String]) {
+        let current = nodes[0]
+        nodes = [current] + given.filter { $0 != current }
+        nodes.learn(listed)
+    }
+
+    /// Chooses at random, so that the clients of a dead node spread over all others.
+    mutating func chooseAnotherNode() {
+        if nodes.count > 1 { nodes.swapAt(0, Int.random(in: 1..<nodes.count)) }
+    }
+}

@@ -1,0 +1,62 @@
+import Foundation
+import NIOHTTP1
+import RoostConnection
+import RoostCore
+import RoostDevice
+import RoostEncryption
+
+/// The machine's HTTP requests.
+extension RoostClient {
+    /// The fields of all resources for keys. `Data` is written in base64.
+    private struct Fields: Codable {
+        var entries: [Data]?
+        var entry: Data?
+        var password: String?
+        var prekey: Data?
+        var device: String?
+        var keys: Data?
+        var request: Data?
+        var answer: Data?
+    }
+
+    func start(_ request: KeyRequest) {
+        guard let link = network.link else { return }
+        Task {
+            let answer: EncryptedSession.Answer
+            do throws(Failure) {
+                answer = try await self.answer(to: request.kind)
+            } catch {
+                switch error {
+                case .refused(let code, let text): answer = .refused(code: code, text: text)
+                case .wrongCredentials: answer = .refused(code: "WRONG_CREDENTIALS", text: error.description)
+                default: answer = .unavailable
+                }
+            }
+            // With another link, the machine may be another one too.
+            if network.link === link { backgroundStep { _ in machine?.answered(request, with: answer, now: now) } }
+        }
+    }
+
+    private func answer(to question: EncryptedSession.Request) async throws(Failure) -> EncryptedSession.Answer {
+        let password = deviceChanges.password
+        switch question {
+        case .fetchKeys(let user, let from):
+            return .keys(try await request(.GET, "/v1/users/\(user)/keys?from=\(from)", as: KeysAnswer.self))
+        case .fetchLink:
+            let link = try await request(.GET, "/v1/me/link", as: Fields.self)
+            guard let device = link.device.flatMap({ DeviceID($0) }), let keys = link.keys, let tag = link.request
+            else { return .unavailable }
+            return .link(device: device, keys: Array(keys), request: Array(tag), answer: link.answer.map { Array($0) })
+        case .appendEntries(let entries, let index):
+            try await request(.PUT, "/v1/me/keys/\(index)", Fields(entries: entries.map { Data($0) }, password: password))
+        case .beginIdentity(let entry):
+            try await request(.POST, "/v1/me/identity", Fields(entry: Data(entry), password: password))
+        case .uploadPrekey(_, let prekey): try await request(.PUT, "/v1/me/prekey", Fields(prekey: Data(prekey)))
+        case .requestLink(let keys, let tag):
+            try await request(.PUT, "/v1/me/link", Fields(keys: Data(keys), request: Data(tag)))
+        case .answerLink(let device, let tag):
+            try await request(.PUT, "/v1/me/link", Fields(device: String(device), answer: Data(tag)))
+        }
+        return .done
+    }
+}

@@ -1,0 +1,89 @@
+import Foundation
+import RoostCore
+import RoostDevice
+import RoostEncryption
+
+extension RoostClient {
+    func apply(_ change: HistoryChange, in step: Step) throws {
+        let history = step.history
+        guard let user = machine?.encryption.user else { return }
+        switch change {
+        case .encrypted(let draft, let hash, let key, let number): try history.encrypted(draft, hash: hash, key, number)
+        case .sent(let draft, let hash, let time): try history.sent(draft, hash: hash, at: time)
+        case .refused(let draft, _, let text): try history.refused(draft, reason: text)
+        case .echo(let hash, let place):
+            try history.echoed(hash, Arrival(place, reader: user))
+            // A group's message is read when all members have seen it, including its author.
+            if place.to.isGroup { try markRead(place.to.text, upTo: 0, in: step) }
+        case .receipt(let receipt): try history.receive(receipt)
+        case .groupReceipt(let group, let progress): try history.receive(progress, in: group.text)
+        case .show(let message, _) where message.content.isControl:
+            if message.place.to == Address(user) { try filesReceived(message.content, from: message.place.from, in: step) }
+        case .show(let message, _):
+            try history.receive(message.content, hash: message.id, Arrival(message.place, reader: user))
+        case .waiting(let place, let hash): try history.receive(entry: .waiting, hash: hash, Arrival(place, reader: user))
+        case .lost(let place, let hash): try history.receive(entry: .unreadable, hash: hash, Arrival(place, reader: user))
+        case .missed(let conversation, let count): try history.receiveGap(of: count, in: conversation.text)
+        case .groupEvent(let delivery, let body, let time): try apply(groupEvent: body, delivery, at: time, in: step)
+        case .readElsewhere(let delivery): try history.readElsewhere(Arrival.Position(delivery))
+        case .notice(let notice): try apply(notice, in: step)
+        }
+    }
+
+    private func apply(groupEvent json: [UInt8], _ delivery: Incoming.Delivery, at time: UInt64, in step: Step) throws {
+        let group = delivery.from.text
+        let change: GroupChange?
+        do {
+            change = try JSONDecoder().decode(GroupChange.self, from: Data(json))
+        } catch {
+            change = nil
+        }
+        let author = change.flatMap { UserName($0.by) }?.text ?? group
+        try step.history.receive(
+            entry: change.map(Message.Body.groupChanged) ?? .unknown,
+            Arrival(conversation: group, author: author, time: time, position: Arrival.Position(delivery)))
+        if case .online = connection, try step.history.conversation(group).title == group {
+            step.afterCommit { self.catchUp() }
+        }
+    }
+
+    private func apply(_ notice: EncryptedSession.Notice, in step: Step) throws {
+        let tell = step.history.tell
+        switch notice {
+        case .chainsDiffer(let user): try tell(.devicesDiffer(user: user.text))
+        case .newIdentity(let user, let mustAgree): try tell(.newIdentity(user: user.text, needsTrust: mustAgree))
+        case .hasNoKeys(let user): try tell(.hasNoKeys(user: user.text))
+        case .strangers(let group, let users): try tell(.strangers(group: group.text, users: users.map(\.text)))
+        case .membersUnconfirmed(let group): try tell(.membersUnconfirmed(group: group.text))
+        case .membersDiffer(let group, let user): try tell(.membersDiffer(group: group.text, user: user.text))
+        case .deviceAdded(let device): try tell(.deviceAdded(device))
+        case .restoredFromBackup: try tell(.databaseRestored)
+        case .chainNotRestored(let reason): try tell(.devicesNotRestored(reason: reason))
+        case .mustBeLinked: deviceChanges.needsLink = true
+        case .linkOffered: deviceChanges.link = .offered
+        case .linkExpired: deviceChanges.link = .failed("no device has taken the code in time: start linking again")
+        case .linkForged:
+            deviceChanges.link = .failed(Notice.linkForged.description)
+            try tell(.linkForged)
+        case .listed: step.afterCommit { self.catchUp() }
+        case .changeEnded(let failure):
+            step.afterCommit { self.deviceChanges.outcome = failure.map { .failure(Failure($0)) } ?? .success(()) }
+        case .removed: step.afterCommit { self.loseLogin(reason: "it was removed from the account", keepsKeys: false) }
+        }
+    }
+}
+
+extension Arrival {
+    fileprivate init(_ place: Incoming.Place, reader: UserName) {
+        let origin = Position(sender: place.from.text, key: place.key, number: place.number)
+        self.init(
+            conversation: place.conversation(of: reader).text, author: place.from.text, time: place.sentAt,
+            position: Position(place.delivery), origin: place.from == reader ? origin : nil)
+    }
+}
+
+extension Arrival.Position {
+    fileprivate init(_ delivery: Incoming.Delivery) {
+        self.init(sender: delivery.from.text, key: delivery.key, number: delivery.number)
+    }
+}
