@@ -1,4 +1,5 @@
-import Foundation
+// The interface has URL and Date, so one import is enough for an app.
+@_exported import Foundation
 import RoostConnection
 import RoostCore
 import RoostDevice

@@ -23,6 +23,7 @@ struct RoostBench: AsyncParsableCommand {
             storm   A node dies, and all of its clients reconnect to the others at once.
             scale   The load of `pairs` on clusters of several sizes, which are started for it and deleted afterwards.
             idle    Many idle authenticated sockets: the memory that the node needs for each.
+            client  The client library: bytes, CPU and latency that encryption adds, and opening a long history.
 
             peer    The load of `pairs` on another kind of server, or on a running relay: ./bench/compare starts these and
                     compares them.
@@ -39,7 +40,7 @@ struct RoostBench: AsyncParsableCommand {
         subcommands: [
             PairsCommand.self, FloorCommand.self, GroupCommand.self, OfflineCommand.self, SweepCommand.self,
             MixedCommand.self, ChaosCommand.self, RebalanceCommand.self, HostileCommand.self, StormCommand.self,
-            IdleCommand.self,
+            IdleCommand.self, ClientCommand.self,
             ScaleCommand.self, PeerCommand.self, PeerIdleCommand.self, ComparisonCommand.self, TableCommand.self,
             RelayCommand.self, StormSocketsCommand.self, AttackerPoolCommand.self,
         ])

@@ -25,11 +25,10 @@ extension RoostClient {
     public func groups() async throws(Failure) -> [GroupSummary] {
         struct List: Decodable { let groups: [GroupSummary] }
         let groups = try await request(.GET, "/v1/groups", as: List.self).groups
-        let addresses = try groups.map(\.id).map(RoostClient.groupAddress)
+        _ = try groups.map(\.id).map(RoostClient.groupAddress)
         _ = try credentials()
         try step { step in
             for group in groups { try step.history.setTitle(group.name, of: group.id) }
-            machine?.follow(addresses)
         }
         return groups
     }

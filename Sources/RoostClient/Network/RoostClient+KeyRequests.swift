@@ -42,6 +42,8 @@ extension RoostClient {
         switch question {
         case .fetchKeys(let user, let from):
             return .keys(try await request(.GET, "/v1/users/\(user)/keys?from=\(from)", as: KeysAnswer.self))
+        case .fetchGroup(let group): return .members(try await request(.GET, "/v1/groups/\(group)", as: MembersAnswer.self))
+        case .fetchGroups: return .groups(try await groups().compactMap { Address($0.id) })
         case .fetchLink:
             let link = try await request(.GET, "/v1/me/link", as: Fields.self)
             guard let device = link.device.flatMap({ DeviceID($0) }), let keys = link.keys, let tag = link.request

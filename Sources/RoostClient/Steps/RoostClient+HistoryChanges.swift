@@ -65,7 +65,7 @@ extension RoostClient {
         case .linkForged:
             deviceChanges.link = .failed(Notice.linkForged.description)
             try tell(.linkForged)
-        case .listed: step.afterCommit { self.catchUp() }
+        case .listed: break
         case .changeEnded(let failure):
             step.afterCommit { self.deviceChanges.outcome = failure.map { .failure(Failure($0)) } ?? .success(()) }
         case .removed: step.afterCommit { self.loseLogin(reason: "it was removed from the account", keepsKeys: false) }
