@@ -193,7 +193,8 @@ let package = Package(
         .executableTarget(
             name: "roost-bench",
             dependencies: [
-                "RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", "RoostDevice", arguments,
+                "RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", "RoostClient",
+                "RoostEncryption", "RoostDevice", arguments,
                 histogram, nioCore, nioPosix, nioHTTP1, nioWebSocket,
             ],
             path: "bench/Sources", swiftSettings: strict),
@@ -260,7 +261,7 @@ let package = Package(
             "ClusterTests",
             [
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostNemesis",
-                "RoostHostile", "RoostDevice", "RoostStorage", nioCore, nioPosix, nioHTTP1,
+                "RoostHostile", "RoostClient", "RoostDevice", "RoostStorage", nioCore, nioPosix, nioHTTP1,
             ]),
         tests("RoostFuzzingTests", ["RoostCore", "RoostFuzzing"], exclude: ["Corpus"]),
         tests("RoostNemesisTests", ["RoostCore", "RoostNemesis"]),

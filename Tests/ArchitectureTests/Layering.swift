@@ -92,7 +92,8 @@ enum Layering {
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostEncryption", "RoostDevice",
                 "RoostConnection",
             ],
-            products: ["GRDB", "NIOCore", "NIOPosix", "NIOHTTP1"], system: ["Foundation", "Synchronization", "Dispatch"]),
+            products: ["GRDB", "NIOCore", "NIOPosix", "NIOHTTP1"],
+            system: ["Foundation", "Synchronization", "Dispatch"]),
 
         Layer(name: "RoostOperator", level: 4, needs: [], system: platform),
 
@@ -108,7 +109,10 @@ enum Layering {
             system: platform),
         Layer(
             name: "roost-bench", level: 5,
-            needs: ["RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", "RoostDevice"],
+            needs: [
+                "RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", "RoostClient",
+                "RoostEncryption", "RoostDevice",
+            ],
             products: [
                 "ArgumentParser", "Histogram", "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket",
             ],

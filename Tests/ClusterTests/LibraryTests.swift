@@ -54,7 +54,9 @@ extension ClusterProcessTests {
                     if text == "ylophone" { try await bob.erase("alice") }
                     try await wait(for: "“\(text)” to leave the disks") {
                         try await Task.sleep(for: .milliseconds(200))
-                        return try ["alice", "bob"].allSatisfy { try !apps.files(at: apps.directory($0), contain: text) }
+                        return try ["alice", "bob"].allSatisfy {
+                            try !apps.files(at: apps.directory($0), contain: text)
+                        }
                     }
                 }
             }

@@ -48,7 +48,9 @@ struct DirectoryTests {
         let client = try await open()
         await #expect(throws: RoostClient.Failure.notLoggedIn) { try await client.send("hi", to: "bob") }
         let loops = [1, 2].map { _ in Task { for await _ in client.events {} } }
-        await #expect(throws: RoostClient.Failure.unreachable(reason: "cannot reach http://127.0.0.1:1: Connection refused")) {
+        await #expect(
+            throws: RoostClient.Failure.unreachable(reason: "cannot reach http://127.0.0.1:1: Connection refused")
+        ) {
             try await client.logIn(name: "alice", password: "correct horse")
         }
         loops[0].cancel()

@@ -75,7 +75,8 @@ struct OutboxTests {
         let bob = try #require(Address("bob"))
         func receipt(_ delivered: UInt64, _ read: UInt64) throws {
             try history.run {
-                try $0.receive(StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: delivered, readUpTo: read))
+                try $0.receive(
+                    StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: delivered, readUpTo: read))
             }
         }
         for text in ["1", "2", "3"] { try history.write(text) }
@@ -90,7 +91,9 @@ struct OutboxTests {
 
     @Test func `in a group a tick needs all members`() throws {
         try history.receive(.text("from my tablet"), from: "alice", in: TestHistory.group)
-        try history.run { try $0.receive(GroupProgress(delivered: [1, 1, 1], read: [1, 1, 0]), in: TestHistory.group) }
+        try history.run {
+            try $0.receive(GroupProgress(delivered: [1, 1, 1], read: [1, 1, 0]), in: TestHistory.group)
+        }
         #expect(try history.messages().map(\.status) == [.delivered])
     }
 }

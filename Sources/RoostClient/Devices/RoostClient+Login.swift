@@ -119,9 +119,9 @@ extension RoostClient {
         login.token = nil
         backgroundStep { step in
             if !keepsKeys {
-machine = nil
-try step.history.forgetDevice()
-}
+                machine = nil
+                try step.history.forgetDevice()
+            }
             try change(to: Login(owner: login.owner, device: keepsKeys ? login.device : nil), in: step)
             try step.history.tell(.loggedOut(reason: reason))
         }

@@ -91,7 +91,9 @@ extension History {
     package func echoed(_ hash: MessageID, _ arrival: Arrival) throws {
         let stream = try advance(arrival.position, in: arrival.conversation).stream
         let sql = "SELECT id FROM message WHERE hash = ?1 AND isLocal UNION SELECT message FROM outbox WHERE hash = ?1"
-        guard Address(arrival.conversation)?.isGroup == true, let id = try numbers(sql, [hash.data]).first else { return }
+        guard Address(arrival.conversation)?.isGroup == true, let id = try numbers(sql, [hash.data]).first else {
+            return
+        }
         try run(
             "UPDATE message SET stream = ?1, number = ?2, origin = ?3, originNumber = ?2 WHERE id = ?4",
             [stream, Int64(remote: arrival.position.number), History.groupOrigin, id])

@@ -18,7 +18,8 @@ extension History {
         func ofAll(_ steps: [GroupProgress.Step]) -> StreamNumber {
             steps.filter { $0.members >= progress.members }.map(\.upTo).max() ?? 0
         }
-        try raise([group, History.groupOrigin], deliveredUpTo: ofAll(progress.delivered), readUpTo: ofAll(progress.read))
+        try raise(
+            [group, History.groupOrigin], deliveredUpTo: ofAll(progress.delivered), readUpTo: ofAll(progress.read))
     }
 
     private func raise(_ stream: StatementArguments, deliveredUpTo: StreamNumber, readUpTo: StreamNumber) throws {

@@ -96,7 +96,8 @@ extension History {
         guard try unsentCount < History.outboxMax else { throw Failure.outboxFull }
     }
 
-    private func enqueue(_ content: Content, in conversation: String, message: Message.ID?, target: Message.ID?) throws {
+    private func enqueue(_ content: Content, in conversation: String, message: Message.ID?, target: Message.ID?) throws
+    {
         try run(
             """
             INSERT INTO outbox (conversation, content, message, target, targetHash)

@@ -17,7 +17,9 @@ extension RoostClient {
 
     /// The latest messages of a conversation, or of all if it is `nil`, oldest first. For the page before, pass the id
     /// of the first one as `before`.
-    public func messages(in conversation: String?, before: Message.ID? = nil, limit: Int = 50) throws(Failure) -> [Message] {
+    public func messages(in conversation: String?, before: Message.ID? = nil, limit: Int = 50) throws(Failure)
+        -> [Message]
+    {
         try read { try $0.messages(in: conversation, before: before, limit: limit) }
     }
 

@@ -49,7 +49,9 @@ extension RoostClient {
             let fields = try JSONSerialization.jsonObject(with: Data(body)) as? [String: Any]
             return try (fields?["first"] as? [[String: Any]] ?? []).compactMap { frame in
                 let json = Array(try JSONSerialization.data(withJSONObject: frame))
-                guard case .message(let message) = try ClientFrameCodec.decodeServerFrame(json.span, .json) else { return nil }
+                guard case .message(let message) = try ClientFrameCodec.decodeServerFrame(json, .json) else {
+                    return nil
+                }
                 return message
             }
         } catch {

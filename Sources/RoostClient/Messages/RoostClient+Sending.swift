@@ -9,7 +9,8 @@ extension RoostClient {
     /// Returns when the message is safe on this device. It leaves as soon as it can, also after a restart.
     /// ``Event/tick(_:)`` reports its progress.
     @discardableResult
-    public func send(_ text: String, to conversation: String, replyingTo: Message.ID? = nil) throws(Failure) -> Message {
+    public func send(_ text: String, to conversation: String, replyingTo: Message.ID? = nil) throws(Failure) -> Message
+    {
         guard !text.isEmpty else { throw .invalid(reason: "the message is empty") }
         return try write(to: conversation, replyingTo: replyingTo) { history in
             try history.setDraft("", in: conversation)
@@ -97,7 +98,8 @@ extension RoostClient {
 
     /// Puts content into the outbox. Returns its entry in the history, if it has one.
     @discardableResult
-    func post(_ content: Content, to address: Address, replyingTo: Message.ID? = nil, in step: Step) throws -> Message? {
+    func post(_ content: Content, to address: Address, replyingTo: Message.ID? = nil, in step: Step) throws -> Message?
+    {
         _ = try credentials()
         return try step.history.write(content, to: address.text, replyingTo: replyingTo)
     }

@@ -42,7 +42,8 @@ extension RoostClient {
         switch question {
         case .fetchKeys(let user, let from):
             return .keys(try await request(.GET, "/v1/users/\(user)/keys?from=\(from)", as: KeysAnswer.self))
-        case .fetchGroup(let group): return .members(try await request(.GET, "/v1/groups/\(group)", as: MembersAnswer.self))
+        case .fetchGroup(let group):
+            return .members(try await request(.GET, "/v1/groups/\(group)", as: MembersAnswer.self))
         case .fetchGroups: return .groups(try await groups().compactMap { Address($0.id) })
         case .fetchLink:
             let link = try await request(.GET, "/v1/me/link", as: Fields.self)
@@ -50,7 +51,8 @@ extension RoostClient {
             else { return .unavailable }
             return .link(device: device, keys: Array(keys), request: Array(tag), answer: link.answer.map { Array($0) })
         case .appendEntries(let entries, let index):
-            try await request(.PUT, "/v1/me/keys/\(index)", Fields(entries: entries.map { Data($0) }, password: password))
+            try await request(
+                .PUT, "/v1/me/keys/\(index)", Fields(entries: entries.map { Data($0) }, password: password))
         case .beginIdentity(let entry):
             try await request(.POST, "/v1/me/identity", Fields(entry: Data(entry), password: password))
         case .uploadPrekey(_, let prekey): try await request(.PUT, "/v1/me/prekey", Fields(prekey: Data(prekey)))

@@ -18,11 +18,15 @@ extension RoostClient {
         case .receipt(let receipt): try history.receive(receipt)
         case .groupReceipt(let group, let progress): try history.receive(progress, in: group.text)
         case .show(let message, _) where message.content.isControl:
-            if message.place.to == Address(user) { try filesReceived(message.content, from: message.place.from, in: step) }
+            if message.place.to == Address(user) {
+                try filesReceived(message.content, from: message.place.from, in: step)
+            }
         case .show(let message, _):
             try history.receive(message.content, hash: message.id, Arrival(message.place, reader: user))
-        case .waiting(let place, let hash): try history.receive(entry: .waiting, hash: hash, Arrival(place, reader: user))
-        case .lost(let place, let hash): try history.receive(entry: .unreadable, hash: hash, Arrival(place, reader: user))
+        case .waiting(let place, let hash):
+            try history.receive(entry: .waiting, hash: hash, Arrival(place, reader: user))
+        case .lost(let place, let hash):
+            try history.receive(entry: .unreadable, hash: hash, Arrival(place, reader: user))
         case .missed(let conversation, let count): try history.receiveGap(of: count, in: conversation.text)
         case .groupEvent(let delivery, let body, let time): try apply(groupEvent: body, delivery, at: time, in: step)
         case .readElsewhere(let delivery): try history.readElsewhere(Arrival.Position(delivery))

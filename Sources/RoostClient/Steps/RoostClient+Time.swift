@@ -50,7 +50,9 @@ extension RoostClient {
                 return try step.history.needsScrub
             }
             let begin = now.instant
-            guard begin.since(timer.scrubbedAt) >= (needsScrub ? timer.scrubPause : StepTimer.scrubPeriod) else { return }
+            guard begin.since(timer.scrubbedAt) >= (needsScrub ? timer.scrubPause : StepTimer.scrubPeriod) else {
+                return
+            }
             timer.scrubbedAt = begin
             try store?.scrub()
             timer.scrubPause = now.instant.since(begin) * 10

@@ -27,7 +27,7 @@ extension Store {
                 guard let json = try Data.fetchOne(db, sql: sql, arguments: [History.ownerName]) else { throw invalid }
                 let user = try JSONDecoder().decode(String.self, from: json)
                 guard owner == nil || owner == user else { throw RoostClient.Failure.otherAccount(user: user) }
-                guard try Table("message").isEmpty(db) else {
+                guard try Table("message").all().isEmpty(db) else {
                     throw RoostClient.Failure.invalid(reason: "this device has messages: import before you log in")
                 }
                 try Store.copyHistory(from: "backup", to: "main", db)

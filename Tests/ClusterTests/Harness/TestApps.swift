@@ -76,7 +76,9 @@ final class TestApps {
 extension RoostClient {
     /// Waits for a message in the history.
     @discardableResult
-    func has(_ text: String, line: Int = #line, where condition: @Sendable (Message) -> Bool = { _ in true }) async throws -> Message {
+    func has(_ text: String, line: Int = #line, where condition: @Sendable (Message) -> Bool = { _ in true })
+        async throws -> Message
+    {
         let end = ContinuousClock.now + .seconds(40)
         while true {
             let all = try messages(in: nil, limit: 100)
@@ -96,6 +98,8 @@ extension RoostClient {
     }
 
     func texts(in conversation: String) throws -> [String] {
-        try messages(in: conversation, limit: 1000).compactMap { if case .groupChanged = $0.body { nil } else { $0.text } }
+        try messages(in: conversation, limit: 1000).compactMap {
+            if case .groupChanged = $0.body { nil } else { $0.text }
+        }
     }
 }

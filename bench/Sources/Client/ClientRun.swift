@@ -44,7 +44,9 @@ struct ClientRun {
         socket.send(.hello(.init(client: "roost-bench")))
         try await next(on: socket) { $0 == .drained ? () : nil }
         try await send(from: alice)
-        let bytes = try await next(on: socket) { if case .message(let got) = $0 { got.content.body.count } else { nil } }
+        let bytes = try await next(on: socket) {
+            if case .message(let got) = $0 { got.content.body.count } else { nil }
+        }
         await alice.close()
 
         try fill(with: history)
@@ -87,7 +89,8 @@ struct ClientRun {
         func transmit() async throws {
             number += 1
             let content = MessageContent(MessageHeader(), body: Array(ClientRun.text.utf8))
-            socket.send(.send(.init(id: number, to: writer, stream: 1, number: number, content: content, isRetry: false)))
+            socket.send(
+                .send(.init(id: number, to: writer, stream: 1, number: number, content: content, isRetry: false)))
             try await next(on: socket) { if case .sent = $0 { () } else { nil } }
         }
         let store = try Store(directory: directory.appending(path: "plain"))
@@ -118,7 +121,8 @@ struct ClientRun {
             try store.transaction(user: writer, now: 0) { history in
                 for number in batch {
                     let author = "friend-\(number % UInt64(ClientRun.conversations))"
-                    let position = Arrival.Position(sender: author, key: StreamKey(device: 1, stream: 1), number: number + 1)
+                    let position = Arrival.Position(
+                        sender: author, key: StreamKey(device: 1, stream: 1), number: number + 1)
                     try history.receive(
                         .text("\(number) \(ClientRun.text)"), hash: hash(number),
                         Arrival(conversation: author, author: author, time: number, position: position))
