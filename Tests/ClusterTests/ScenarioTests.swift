@@ -71,7 +71,8 @@ extension ClusterProcessTests {
                 // The new phone may get the latest earlier messages, which the owners have not deleted yet. No later
                 // message may be missing.
                 let before = await new.received.dropLast()
-                try #require(Array(before) == Array((1...20).map(String.init).suffix(before.count)))
+                let expected: [String] = Array((1...20).map(String.init).suffix(before.count))
+                try #require(Array(before) == expected)
                 try #require(await tablet.received == (1...20).map(String.init) + ["new phone?"])
                 try await cluster.empty()
             }
