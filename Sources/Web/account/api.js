@@ -1,5 +1,8 @@
 // The HTTP resources of the node that serves this page.
 
+/** Messages wait for some answers, so a dead connection must not hold them up for minutes. */
+const answerWithinMs = 30_000;
+
 /** The node has refused a request, or did not answer. */
 export class Refusal extends Error {
     /**
@@ -16,10 +19,12 @@ export class Refusal extends Error {
 
 export class Api {
     #token;
+    #origin;
 
-    /** @param {string} [token] */
-    constructor(token) {
+    /** @param {string} [token] @param {string} [origin] Of the node, where there is no page. */
+    constructor(token, origin = "") {
         this.#token = token;
+        this.#origin = origin;
     }
 
     /**
@@ -29,7 +34,8 @@ export class Api {
      * @returns {Promise<any>}
      */
     async request(method, path, body) {
-        const response = await this.send(method, path, { body: body && JSON.stringify(body) });
+        const signal = /** @type {any} */ (AbortSignal).timeout(answerWithinMs);
+        const response = await this.send(method, path, { body: body && JSON.stringify(body), signal });
         // A proxy in between may answer with something else.
         const answer = response.status === 204 ? {} : await response.json().catch(() => ({}));
         if (response.ok) return answer;
@@ -49,11 +55,11 @@ export class Api {
         /** @type {Record<string, string>} */
         const authorization = this.#token ? { Authorization: `Bearer ${this.#token}` } : {};
         try {
-            return await fetch(`/v1/${path}`, {
+            return await fetch(`${this.#origin}/v1/${path}`, {
                 method, body, signal, headers: { ...authorization, ...headers }, cache: "no-store",
             });
         } catch (error) {
-            if (signal?.aborted) throw error;
+            if (signal?.aborted && signal.reason?.name !== "TimeoutError") throw error;
             throw new Refusal("OFFLINE", "the server cannot be reached");
         }
     }

@@ -135,3 +135,17 @@ export function writerKeys(chain, device) {
     if (!keys) throw new Refused("device", `device ${device} of ${chain.user} is not in the chain`);
     return keys;
 }
+
+/** @param {DeviceKeys} a @param {DeviceKeys} b */
+export const isSameDevice = (a, b) => isSame(a.sign, b.sign) && isSame(a.agree, b.agree);
+
+/**
+ * The hash of the entry that has added a device.
+ *
+ * @param {Chain} chain
+ * @param {bigint} device
+ */
+export function headAfterAdding({ entries, heads }, device) {
+    const index = entries.findIndex((entry) => isSame(entry.subarray(32, 41), join(u8(adds), u64(device))));
+    return index < 0 ? undefined : heads[index + 1];
+}

@@ -111,6 +111,17 @@ const controls = ["answer", "group keys", "file request", "file answer", "resend
 /** @param {string} type */
 export const isControl = (type) => controls.includes(type);
 
+/** The longest content that fits into a body beside eleven slots. */
+export const contentBytesMax = 50 * 1024;
+
+/**
+ * After how many seconds a message disappears: 0 for never, undefined if its type has no lifetime.
+ *
+ * @param {Content} content
+ * @returns {number | undefined}
+ */
+export const lifetimeOf = ({ type, lifetimeS = 0 }) => (type === "text" || type === "file" ? lifetimeS : undefined);
+
 /** @param {unknown} value @param {Record<string, Check>} fields */
 function check(value, fields) {
     require(typeof value === "object" && value !== null);
@@ -134,7 +145,7 @@ function check(value, fields) {
 export function readContent(content) {
     try {
         const parsed = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(content));
-        const type = Object.hasOwn(types, parsed?.type) ? parsed.type : "";
+        const type = Object.hasOwn(types, parsed?.type) ? `${parsed.type}` : "";
         return { type, ...check(parsed, types[type]) };
     } catch {
         return { type: "unknown" };
@@ -166,7 +177,7 @@ export function writeContent(content) {
  */
 export function openContent(bytes, lifetimeS) {
     const content = readContent(bytes);
-    if ((content.type === "text" || content.type === "file") && (content.lifetimeS ?? 0) !== lifetimeS) {
+    if ((lifetimeOf(content) ?? lifetimeS) !== lifetimeS) {
         throw new Refused("tampered", "the frame has another lifetime than the message");
     }
     return content;

@@ -1,12 +1,11 @@
 import { formats, openKey, sealKey } from "./body.js";
 import { join, Reader, toHex, u32, u8 } from "./bytes.js";
-import { head } from "./chain.js";
 import { openContent } from "./content.js";
-import { checkPayloadLength, messageId, openPayload, sealPayload, viewOf } from "./payload.js";
+import { checkPayloadLength, messageId, openPayload, sealPayload } from "./payload.js";
 import { checkSignature, sha256, sign } from "./primitives.js";
 import { chainMax, chainStep } from "./ratchet.js";
 import { Refused } from "./refused.js";
-import { compareMembers } from "./views.js";
+import { compareMembers, viewOfMembers } from "./views.js";
 
 /** @typedef {import("./chain.js").Chain} Chain */
 /** @typedef {import("./members.js").Members} Members */
@@ -27,8 +26,7 @@ export async function sealGroupMessage({ own, chain, members, senderKey, content
     if (!members.agreed) throw new Refused("members", "nobody who is trusted has confirmed the member list yet");
     const { n } = senderKey.key;
     if (n >= chainMax) throw new Refused("session", "this sender key is used up: make a new one");
-    const listHash = /** @type {Uint8Array} */ (members.hashes.get(members.version));
-    const view = await viewOf(chain.entries.length, head(chain), members.version, listHash);
+    const view = await viewOfMembers(chain, members);
     const payloadKey = random.bytes(32);
     const address = { from: own.user, device: own.device, to: members.group };
     const payload = await sealPayload(payloadKey, address, view, content);

@@ -14,6 +14,7 @@ import { Refused } from "./refused.js";
  * @property {Map<number, Uint8Array>} hashes The hash of each version that this client has seen.
  * @property {boolean} agreed Until this is true, say nothing in the group.
  * @property {string[]} trusted People whose view of the list counts while it is not agreed.
+ * @property {Map<string, number>} [leftAt] The version at which a person last left. Older invitations do not count.
  */
 
 /**
@@ -46,10 +47,24 @@ export const membersHash = (group, version, openLink, members) =>
 export const signMembers = async (own, group, version, openLink, members) =>
     sign(own.signingKey, "Roost 1 members", await membersHash(group, version, openLink, members));
 
-/** @param {Signer} signer @param {Uint8Array} hash */
-async function isSigned({ chain, device, signature }, hash) {
+/** @param {string} group @param {number} version @param {string} user */
+const invitation = (group, version, user) => join(text(group), u32(version), text(user));
+
+/**
+ * Lets a person in who must be asked first, whenever they accept.
+ *
+ * @param {import("./device.js").OwnDevice} own
+ * @param {string} group
+ * @param {number} version
+ * @param {string} user
+ */
+export const signInvitation = (own, group, version, user) =>
+    sign(own.signingKey, "Roost 1 invitation", invitation(group, version, user));
+
+/** @param {Signer} signer @param {Uint8Array} data */
+async function isSigned({ chain, device, signature }, data, label = "Roost 1 members") {
     try {
-        await checkSignature(writerKeys(chain, device).sign, signature, "Roost 1 members", hash);
+        await checkSignature(writerKeys(chain, device).sign, signature, label, data);
         return true;
     } catch (error) {
         if (error instanceof Refused) return false;
@@ -90,24 +105,32 @@ export async function enterGroup({ user, group, version, openLink, members, sign
  * @param {string[]} [event.removed]
  * @param {boolean} [event.openLink] Undefined: unchanged.
  * @param {Signer} [event.signer]
+ * @param {number} [event.invitedAt] The signature is that of an invitation with this version.
  */
-export async function changeMembers(members, { version, added = [], removed = [], openLink, signer }) {
+export async function changeMembers(members, { version, added = [], removed = [], openLink, signer, invitedAt }) {
     const { group } = members;
     if (version !== members.version + 1) throw new Refused("members", `version ${members.version + 1} is missing`);
     let isOpen = openLink ?? members.openLink;
     let after = sorted([...members.members, ...added]).filter((name) => !removed.includes(name));
     const letsIn = isOpen || after.some((name) => !members.members.includes(name));
     if (letsIn && !members.openLink) {
-        const hash = await membersHash(group, version, isOpen, after);
-        if (!signer || !members.members.includes(signer.chain.user) || !(await isSigned(signer, hash))) {
+        // The signature covers only 32 bits of the version, so the upper bound matters.
+        const isInvited = !!invitedAt && !isOpen && added.length === 1 && Number.isInteger(invitedAt)
+            && invitedAt <= version && invitedAt > (members.leftAt?.get(added[0]) ?? 0);
+        const isValid = signer && members.members.includes(signer.chain.user) && (await (isInvited
+            ? isSigned(signer, invitation(group, invitedAt, added[0]), "Roost 1 invitation")
+            : isSigned(signer, await membersHash(group, version, isOpen, after))));
+        if (!isValid) {
             after = after.filter((name) => members.members.includes(name));
             isOpen = false;
         }
     }
     const hashes = new Map(members.hashes).set(version, await membersHash(group, version, isOpen, after));
     hashes.delete(version - versionsMax);
+    const leftAt = new Map(members.leftAt);
+    for (const name of removed) if (members.members.includes(name)) leftAt.set(name, version);
     return {
-        members: { ...members, version, openLink: isOpen, members: after, hashes },
+        members: { ...members, version, openLink: isOpen, members: after, hashes, leftAt },
         strangers: added.filter((name) => !after.includes(name)),
     };
 }

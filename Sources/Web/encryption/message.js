@@ -9,7 +9,7 @@ import { readPrekey, withSession } from "./prekey.js";
 import { keyFor, nextToSend, readHeader } from "./ratchet.js";
 import { Refused } from "./refused.js";
 import { findSession, nextRead, sessionToSend, withChanged, withUsed } from "./sessions.js";
-import { compareChains, viewOfChains } from "./views.js";
+import { compareChains, compareMembers, viewOfChains, viewOfMembers } from "./views.js";
 
 // Messages to a person: layers 1 to 6 put together. Both functions change nothing that they are given. They return the
 // changed contacts and prekeys; save these in the same transaction as the message.
@@ -49,28 +49,36 @@ const isOwn = (own, user, device) => own.user === user && own.device === device;
  * @param {Uint8Array} message.content From `writeContent`.
  * @param {number} message.nowMs
  * @param {import("./randomness.js").Randomness} message.random
- * @param {bigint[]} [message.only] Write only to these devices of the person.
+ * @param {Reader[]} [message.only] Write only to these devices.
+ * @param {import("./members.js").Members} [message.members] If `to` is a group: its list.
  * @param {boolean} [message.renew] Begin new sessions, each week, with an empty message.
  */
-export async function sealMessage({ own, to, contacts, prekeys, content, nowMs, random, only, renew = false }) {
-    const [mine, theirs] = [contactOf(contacts, own.user), contactOf(contacts, to)];
+export async function sealMessage({ own, to, contacts, prekeys, content, nowMs, random, only, members, renew }) {
+    const { chain } = contactOf(contacts, own.user);
+    const view = await (members ? viewOfMembers(chain, members) : viewOfChains(chain, contactOf(contacts, to).chain));
     const key = random.bytes(32);
     const address = { from: own.user, device: own.device, to };
-    const payload = await sealPayload(key, address, await viewOfChains(mine.chain, theirs.chain), content);
+    const payload = await sealPayload(key, address, view, content);
     /** @type {Map<string, Contact>} */
     const changed = new Map();
     /** @type {Uint8Array[]} */
     const slots = [];
     /** @type {Reader[]} */
     const readers = [];
-    for (const reader of readersOf(own, to, contacts, only)) {
+    for (const reader of only ?? readersOf(own, to, contacts)) {
         const contact = changed.get(reader.user) ?? contactOf(contacts, reader.user);
         let sessions = contact.sessions.get(reader.device) ?? [];
         let session = renew ? undefined : sessionToSend(sessions, nowMs);
         if (!session) {
             const published = prekeys?.get(reader.user)?.get(reader.device);
             if (!published) continue;
-            session = await begin(own, reader, writerKeys(contact.chain, reader.device), published, nowMs, random);
+            try {
+                session = await begin(own, reader, writerKeys(contact.chain, reader.device), published, nowMs, random);
+            } catch (error) {
+                // A member with an unusable prekey must not keep a sender key from the others.
+                if (members && error instanceof Refused) continue;
+                throw error;
+            }
             sessions = withUsed(sessions, session, nowMs);
         }
         const { ratchet, header, key: messageKey } = await nextToSend(session.ratchet, random);
@@ -79,8 +87,8 @@ export async function sealMessage({ own, to, contacts, prekeys, content, nowMs, 
         sessions = withChanged(sessions, { ...session, ratchet });
         changed.set(reader.user, withSessions(contact, reader.device, sessions));
     }
-    if (!readers.some(({ user }) => user === to)) throw new Refused("prekey", `no device of ${to} has a prekey yet`);
-    return { body: joinBody(slots, payload), id: await messageId(payload), contacts: changed, readers };
+    if (!readers.some(({ user }) => members || user === to)) throw new Refused("prekey", `${to} has no prekey yet`);
+    return { body: joinBody(slots, payload), id: await messageId(payload), contacts: changed, readers, view };
 }
 
 /** @param {ReadonlyMap<string, Contact>} contacts @param {string} user */
@@ -90,12 +98,11 @@ function contactOf(contacts, user) {
     return contact;
 }
 
-/** @param {OwnDevice} own @param {string} to @param {ReadonlyMap<string, Contact>} contacts @param {bigint[]} [only] */
-function readersOf(own, to, contacts, only) {
-    const users = only ? [to] : [...new Set([to, own.user])].sort();
-    return users.flatMap((user) =>
+/** @param {OwnDevice} own @param {string} to @param {ReadonlyMap<string, Contact>} contacts */
+function readersOf(own, to, contacts) {
+    return [...new Set([to, own.user])].sort().flatMap((user) =>
         [...contactOf(contacts, user).chain.devices.keys()]
-            .filter((device) => !isOwn(own, user, device) && (!only || only.includes(device)))
+            .filter((device) => !isOwn(own, user, device))
             .sort((a, b) => (a < b ? -1 : 1))
             .map((device) => ({ user, device })),
     );
@@ -133,8 +140,9 @@ async function begin(own, { user, device }, keys, published, nowMs, random) {
  * @param {OwnPrekey[]} message.prekeys Of this device.
  * @param {number} message.nowMs
  * @param {number} [message.lifetimeS] From the frame.
+ * @param {import("./members.js").Members} [message.members] If `to` is a group: its list.
  */
-export async function openMessage({ own, from, device, to, body, contacts, prekeys, nowMs, lifetimeS = 0 }) {
+export async function openMessage({ own, from, device, to, body, contacts, prekeys, nowMs, lifetimeS = 0, members }) {
     const { slots, payload } = readBody(body);
     const slot = slots.get(own.device);
     if (!slot) throw new Refused("no slot", "the message was not encrypted for this device");
@@ -156,7 +164,9 @@ export async function openMessage({ own, from, device, to, body, contacts, preke
         id: await messageId(payload),
         content: read,
         view,
-        agreement: await compareChains(view, contact.chain, contactOf(contacts, to).chain),
+        agreement: await (members
+            ? compareMembers(view, contact.chain, members)
+            : compareChains(view, contact.chain, contactOf(contacts, to).chain)),
         answer: isBehind || (hasNotAnswered && (!!slot.opening || readHeader(slot.header).n >= answerAfter)),
         contacts: new Map([[from, withSessions(contact, device, withUsed(sessions, used, nowMs))]]),
         prekeys: known ? prekeys : withSession(prekeys, readOpening(openingOf(slot)).prekey, session.id),

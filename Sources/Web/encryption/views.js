@@ -25,6 +25,10 @@ import { viewOf } from "./payload.js";
 export const viewOfChains = (sender, reader) =>
     viewOf(sender.entries.length, head(sender), reader.entries.length, head(reader));
 
+/** @param {Chain} sender @param {import("./members.js").Members} members */
+export const viewOfMembers = (sender, { version, hashes }) =>
+    viewOf(sender.entries.length, head(sender), version, /** @type {Uint8Array} */ (hashes.get(version)));
+
 /**
  * @param {View} view From a payload.
  * @param {Chain} sender

@@ -23,10 +23,10 @@ export const toBase64Url = (bytes) => toBase64(bytes).replace(/=+$/, "").replace
  * @param {object} options
  * @param {(part: number) => void} options.progress Gets the uploaded part, from 0 to 1.
  * @param {AbortSignal} options.signal
+ * @param {Uint8Array} [options.key] Only to upload the same bytes again.
  * @returns {Promise<{ id: Uint8Array, key: Uint8Array, size: number }>}
  */
-export async function uploadFile(api, file, { progress, signal }) {
-    const key = systemRandomness.bytes(32);
+export async function uploadFile(api, file, { progress, signal, key = systemRandomness.bytes(32) }) {
     const source = blobSource(file);
     const id = await fileId(sealFile(key, source));
     const length = storedLength(file.size);

@@ -1,10 +1,4 @@
-import { join, utf8 } from "../encryption/bytes.js";
-import { readContent, writeContent } from "../encryption/content.js";
-
-// The only place where the body of a message is sealed and opened. Both wait, as encryption will.
-
-/** Whether only the people in a conversation can read it. The page tells them if not. */
-export const isEncrypted = false;
+import { fromBase64 } from "../encryption/bytes.js";
 
 /**
  * A file, as its readers need it to load and open it. Name and type come from the sender and may be anything.
@@ -21,36 +15,37 @@ export const isEncrypted = false;
  */
 
 /**
- * A text, and perhaps a payload. Clients that do not know the payload show the text.
+ * A message that a screen wants to send.
  *
- * @typedef {object} Body
- * @property {string} text
- * @property {NamedFile} [file]
- * @property {boolean} [isUnknown] A newer client has written it.
+ * @typedef {object} Draft
+ * @property {string} to
+ * @property {{ text: string, file?: NamedFile }} body A file is sent without the text.
+ * @property {string} [kind] `EDIT`, `DELETION`, `REACTION`, `LIFETIME_CHANGE` or `ERASURE`. The nodes do not see it.
+ * @property {string} [about] The `message` of an entry.
+ * @property {number} [lifetimeS]
+ * @property {boolean} [forwarded]
+ * @property {Blob} [source] The file itself, to upload it again when it has expired.
  */
 
 /**
- * @param {Body} body
- * @returns {Promise<Uint8Array>}
+ * Other clients refuse JSON with half of a surrogate pair, which cutting a text can leave.
+ *
+ * @param {string} text
  */
-export async function sealBody({ text, file }) {
-    // A zero byte ends the text.
-    const plain = utf8(text.replaceAll("\0", ""));
-    if (!file) return plain;
-    return join(plain, Uint8Array.of(0, 1), writeContent({ type: "file", ...file, size: BigInt(file.size) }));
-}
+const wellFormed = (text) => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
-/**
- * @param {Uint8Array} bytes
- * @returns {Promise<Body>}
- */
-export async function openBody(bytes) {
-    const end = bytes.indexOf(0);
-    const text = new TextDecoder().decode(end < 0 ? bytes : bytes.subarray(0, end));
-    if (end < 0) return { text };
-    const content = bytes[end + 1] === 1 ? readContent(bytes.subarray(end + 2)) : { type: "unknown" };
-    if (content.type !== "file") return { text, isUnknown: true };
-    const { id, key, size, name, mediaType, preview, durationMs, waveform } = content;
-    const voice = durationMs === undefined ? {} : { durationMs, ...(waveform ? { waveform } : {}) };
-    return { text, file: { id, key, size: Number(size), name, mediaType, preview, ...voice } };
+/** @param {Draft} draft @returns {import("../encryption/content.js").Content} */
+export function contentOf({ body: { file, ...body }, kind, about: named, lifetimeS = 0, forwarded }) {
+    const text = wellFormed(body.text);
+    const about = named ? fromBase64(named) : undefined;
+    switch (kind) {
+        case "EDIT": return { type: "edit", about, text };
+        case "DELETION": return { type: "deletion", about };
+        case "REACTION": return { type: "reaction", about, text };
+        case "LIFETIME_CHANGE": return { type: "lifetime", lifetimeS };
+        case "ERASURE": return { type: "erasure" };
+    }
+    const marks = { about, lifetimeS: lifetimeS || undefined, forwarded: forwarded || undefined };
+    if (!file) return { type: "text", text, ...marks };
+    return { type: "file", ...file, size: BigInt(file.size), name: file.name && wellFormed(file.name), ...marks };
 }

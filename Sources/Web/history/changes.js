@@ -1,10 +1,30 @@
+import { toBase64 } from "../encryption/bytes.js";
+import { mayChange } from "../encryption/content.js";
 import { ticks } from "../session/outbound-stream.js";
 import { changed, entryOf } from "./entry.js";
-import { result } from "./transaction.js";
+import { result, walk } from "./transaction.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
 /** @typedef {import("./entry.js").Message} Message */
 /** @typedef {import("./entry.js").Address} Address */
+/** @typedef {import("./entry.js").Place} Place */
+
+/**
+ * What a step of the device does to the history. A message has `arrived` before it is decrypted; one of this device has
+ * `returned` from a group; a `receipt` and a `read` concern other devices of the account; a task is `done`.
+ *
+ * @typedef {{ type: "message", message: Message } | { type: "arrived", place: Place, lostFrom: number } |
+ *     { type: "returned", place: Place } | { type: "progress", id: number, fields: Partial<Entry> } |
+ *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
+ *     { type: "receipt", receipt: any } | { type: "read", read: any } | { type: "done", key: number }} Update
+ */
+
+/**
+ * Work for the tab with the keys: to send a message, to forget its copies of messages, or to answer a file request.
+ *
+ * @typedef {{ to: string, content: Message["content"] } | { forget: string[] } |
+ *     { file: Uint8Array, from: string }} Task
+ */
 
 /**
  * A conversation in the list.
@@ -24,7 +44,7 @@ import { result } from "./transaction.js";
 /**
  * What a transaction has changed, for the screen.
  *
- * @typedef {{ entries: Entry[], gone: number[], chats: Chat[] }} Changed
+ * @typedef {{ entries: Entry[], gone: number[], chats: Chat[], hasTasks?: boolean }} Changed
  */
 
 /** @param {string} name @returns {Chat} */
@@ -41,6 +61,11 @@ export class Changes {
     #entries;
     #chatStore;
     #undo;
+    #tasks;
+    #sources;
+    #hasTasks = false;
+    /** @type {string[]} */
+    #forgotten = [];
     #user;
 
     /** @param {IDBTransaction} transaction @param {string} user */
@@ -48,33 +73,78 @@ export class Changes {
         this.#entries = transaction.objectStore("entries");
         this.#chatStore = transaction.objectStore("chats");
         this.#undo = transaction.objectStore("undo");
+        this.#tasks = transaction.objectStore("tasks");
+        this.#sources = transaction.objectStore("sources");
         this.#user = user;
     }
 
-    /** @param {Message} message */
-    async add(message) {
-        const chat = await this.chat(message.chat);
-        if (message.received) await this.#follow(chat, message, message.received);
-        const { kind, author, atMs, id, lifetimeS } = message;
-        const note = (/** @type {any} */ event) => this.#append({
-            chat: chat.name, author, atMs, type: "event", text: "", event, ...(id === undefined ? {} : { id }),
-        });
-        switch (kind) {
-            case "": return this.#addText(chat, message);
-            case "EDIT":
-            case "DELETION":
-            case "REACTION": return this.#change(message);
-            case "LIFETIME_CHANGE":
-                chat.lifetimeS = lifetimeS;
-                return note({ event: "lifetime", lifetimeS });
-            case "ERASURE":
-                await this.erase(chat.name);
-                return note({ event: "erased" });
-            case "CONTROL": return;
-            case "EXPIRED": return note({ event: "expired" });
-            case "GROUP_EVENT": return note(readEvent(message.body.text));
-            default: return this.#append({ chat: chat.name, author, atMs, type: "unknown", text: "" });
+    /** @param {Update} update */
+    async apply(update) {
+        switch (update.type) {
+            case "message": return this.#add(update.message);
+            case "arrived": return this.#follow(update.place, update.lostFrom);
+            case "returned": return this.#returned(update.place);
+            case "progress": return this.progress(update.id, update.fields);
+            case "sent": return this.#sent(update.id, update.sentAtMs);
+            case "refused": return this.refuse(update.id, update.code);
+            case "receipt": return this.#followElsewhere(update.receipt);
+            case "read": return this.#seeElsewhere(update.read);
+            case "done": return result(this.#tasks.delete(update.key));
         }
+    }
+
+    /** @param {Message} message */
+    async #add(message) {
+        const { chat: name, author, atMs, id, content } = message;
+        const known = (await this.#named(message.message, name)).find((entry) => entry.author === author);
+        if (known && known.type !== "waiting") return undefined;
+        if (["text", "file", "unknown", "waiting", "lost"].includes(content.type)) return this.#addText(message, known);
+        if (known) await this.remove(known);
+        const note = (/** @type {any} */ event) => this.#append({
+            chat: name, author, atMs, type: "event", text: "", event, id, message: message.message,
+        });
+        switch (content.type) {
+            case "edit":
+            case "deletion":
+            case "reaction": return this.#change(message);
+            case "lifetime":
+                (await this.chat(name)).lifetimeS = content.lifetimeS;
+                return note({ event: "lifetime", lifetimeS: content.lifetimeS });
+            case "erasure":
+                if (name.startsWith("~")) return undefined;
+                await this.erase(name);
+                return note({ event: "erased" });
+            case "event": return note(content.event);
+            case "file request":
+                // A request of this account to somebody else is not for its devices.
+                if (name === author) this.#addTask({ file: content.id, from: author });
+                return undefined;
+            case "file answer":
+                for (const entry of await result(this.#entries.index("file").getAll(content.id))) {
+                    if (entry.author !== author || entry.fileState !== "asked") continue;
+                    await this.put({ ...entry, fileState: content.gone ? "gone" : "back" });
+                }
+        }
+        return undefined;
+    }
+
+    /**
+     * Asks the author of a file to upload it again, once.
+     *
+     * @param {Uint8Array} id
+     */
+    async askForFile(id) {
+        for (const entry of await result(this.#entries.index("file").getAll(id))) {
+            if (entry.fileState) continue;
+            await this.put({ ...entry, fileState: "asked" });
+            this.#addTask({ to: entry.author, content: { type: "file request", id } });
+        }
+    }
+
+    /** @param {Task} task */
+    #addTask(task) {
+        this.#tasks.add(task);
+        this.#hasTasks = true;
     }
 
     /**
@@ -98,7 +168,19 @@ export class Changes {
         const entry = await this.#byId(id);
         if (entry) await this.put(begun({ ...entry, ...progress }, (progress.tick ?? 0) >= ticks.sent));
         // A change that is `sent` can no longer be refused.
-        else if ((progress.tick ?? 0) >= ticks.sent) await result(this.#undo.delete(id));
+        else if (progress.tick === ticks.sent) await result(this.#undo.delete(id));
+    }
+
+    /** @param {number} id @param {number} [sentAtMs] */
+    async #sent(id, sentAtMs) {
+        const undo = await result(this.#undo.get(id));
+        const at = (/** @type {number} */ time) => ({ from: this.#user, sentAtMs: time });
+        // Readers ignore an edit or a deletion that is too late, so this device must not show it either.
+        if (undo && sentAtMs && undo.type !== "reaction" && !mayChange(undo.type, at(sentAtMs), at(undo.before.atMs))) {
+            return this.refuse(id, "TOO_LATE");
+        }
+        if (undo) await result(this.#undo.delete(id));
+        return sentAtMs ? this.progress(id, { atMs: sentAtMs }) : undefined;
     }
 
     /**
@@ -111,10 +193,11 @@ export class Changes {
         const entry = await this.#byId(id);
         // Its number goes to the next message.
         if (entry) return this.put({ ...entry, refused: code, origin: undefined });
-        const before = await result(this.#undo.get(id));
+        const before = (await result(this.#undo.get(id)))?.before;
         if (!before) return;
         await result(this.#undo.delete(id));
-        await this.put(before);
+        // The entry may have disappeared meanwhile.
+        if (await result(this.#entries.count(before.key))) await this.put(before);
         const event = { event: "unchanged", code };
         await this.#append({ chat: before.chat, author: this.#user, atMs: Date.now(), type: "event", text: "", event });
     }
@@ -150,11 +233,11 @@ export class Changes {
      *
      * @param {Entry} entry
      */
-    async remove({ key, chat: name }) {
-        await result(this.#entries.delete(key));
-        this.#gone.add(key);
-        this.#changed.delete(key);
+    async remove(entry) {
+        const { key, chat: name } = entry;
+        this.#delete(entry);
         const chat = await this.chat(name);
+        chat.unread = await result(this.#entries.index("unread").count(name));
         if (chat.last?.key !== key) return;
         const before = IDBKeyRange.bound([name, 0], [name, key], false, true);
         const cursor = await result(this.#entries.index("chat").openCursor(before, "prev"));
@@ -164,28 +247,45 @@ export class Changes {
     /** @param {string} name */
     async erase(name) {
         const all = IDBKeyRange.bound([name, 0], [name, Infinity]);
-        for (const key of await result(this.#entries.index("chat").getAllKeys(all))) {
-            this.#gone.add(Number(key));
-            this.#changed.delete(Number(key));
-            await result(this.#entries.delete(key));
-        }
+        for (const entry of await result(this.#entries.index("chat").getAll(all))) this.#delete(entry);
         Object.assign(await this.chat(name), { last: null, unread: 0 });
+    }
+
+    /** @param {Entry} entry */
+    #delete(entry) {
+        this.#entries.delete(entry.key);
+        this.#gone.add(entry.key);
+        this.#changed.delete(entry.key);
+        this.#forget(entry);
+    }
+
+    /**
+     * Deletes what is kept of a message outside its entry.
+     *
+     * @param {Entry} entry
+     */
+    #forget({ message, author, type, file, id }) {
+        if (message && (author === this.#user || type === "waiting")) this.#forgotten.push(message);
+        if (file && id !== undefined) this.#sources.delete(file.id);
     }
 
     /** Writes the conversations, and returns what is new on the screen. */
     async end() {
         for (const chat of this.#chats.values()) await result(this.#chatStore.put(chat));
-        return { entries: [...this.#changed.values()], gone: [...this.#gone], chats: [...this.#chats.values()] };
+        if (this.#forgotten.length > 0) this.#addTask({ forget: this.#forgotten });
+        const [entries, chats] = [[...this.#changed.values()], [...this.#chats.values()]];
+        return { entries, gone: [...this.#gone], chats, hasTasks: this.#hasTasks };
     }
 
     /**
      * Follows a stream, and tells of messages that will never arrive.
      *
-     * @param {Chat} chat
-     * @param {Message} message
-     * @param {Address} received
+     * @param {Place} place
+     * @param {number} lostFrom
      */
-    async #follow(chat, { lostFrom = 0, atMs }, received) {
+    async #follow({ chat: name, received, atMs }, lostFrom) {
+        if (!received) return;
+        const chat = await this.chat(name);
         const before = chat.stored[streamOf(received)] ?? 0;
         raise(chat.stored, received);
         const count = lostFrom > 0 ? received[2] - Math.max(lostFrom, before + 1) : 0;
@@ -194,14 +294,51 @@ export class Changes {
         await this.#append({ chat: chat.name, author: "", atMs, type: "event", text: "", event });
     }
 
-    /** @param {Chat} chat @param {Message} message */
-    async #addText(chat, message) {
-        const known = message.origin && (await this.#byOrigin(message.origin));
-        if (known?.chat === chat.name) {
-            // A group sends everybody's messages back to their authors. The group's number is needed for its receipts.
-            return this.put({ ...known, received: message.received, atMs: message.atMs });
-        }
+    /**
+     * The group's number of a message is needed for its receipts.
+     *
+     * @param {Place} place
+     */
+    async #returned({ chat, origin, received, atMs }) {
+        const entry = origin && (await result(this.#entries.index("origin").get(origin)));
+        if (entry?.chat === chat) await this.put({ ...entry, received, atMs });
+    }
+
+    /** @param {any} receipt */
+    async #followElsewhere({ reader, device, stream, deliveredUpTo = 0, readUpTo = 0 }) {
+        const range = IDBKeyRange.bound([device, stream, 0], [device, stream, Math.max(deliveredUpTo, readUpTo)]);
+        /** @type {Entry[]} */
+        const behind = [];
+        const tickOf = (/** @type {any} */ { origin }) => (origin[2] <= readUpTo ? ticks.read : ticks.delivered);
+        await walk(this.#entries.index("origin").openCursor(range, "prev"), (entry) => {
+            if (entry.chat !== reader) return true;
+            if (entry.tick < tickOf(entry)) behind.push(entry);
+            return entry.tick < (readUpTo > 0 ? ticks.read : ticks.delivered);
+        });
+        for (const entry of behind) await this.put({ ...entry, tick: tickOf(entry) });
+    }
+
+    /**
+     * The person has seen a stream on another device, perhaps before its messages came here.
+     *
+     * @param {{ from: string, device: string, stream: string, upTo: number }} read
+     */
+    async #seeElsewhere({ from, device, stream, upTo }) {
+        raise((await this.chat(from)).seen, [device, stream, upTo]);
+        await this.see(from, ({ received: at }) => at?.[0] === device && at[1] === stream && at[2] <= upTo);
+    }
+
+    /** @param {Message} message @param {Entry} [waiting] The line that has kept its place. */
+    async #addText(message, waiting) {
+        const chat = await this.chat(message.chat);
         const { unread, ...entry } = entryOf(message, this.#user, Date.now());
+        if (waiting) {
+            // Nobody has seen the text yet.
+            const isNew = unread && entry.type === "text" && !waiting.unread;
+            if (isNew) chat.unread++;
+            const { text } = waiting.isEdited ? waiting : entry;
+            return this.put({ ...waiting, ...entry, text, ...(isNew ? { unread } : {}) });
+        }
         const { received } = message;
         const isSeen = received !== undefined && received[2] <= (chat.seen[streamOf(received)] ?? 0);
         if (unread && !isSeen) chat.unread++;
@@ -210,10 +347,13 @@ export class Changes {
 
     /** @param {Message} message */
     async #change(message) {
-        const entry = message.about && (await this.#byOrigin(message.about.origin));
+        const { type, about } = message.content;
+        const named = await this.#named(toBase64(about), message.chat);
+        const entry = named.find(({ type }) => type === "text") ?? named[0];
         const next = entry && changed(entry, message);
         if (!entry || !next) return;
-        if (message.id !== undefined) await result(this.#undo.put(entry, message.id));
+        if (message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));
+        if (type === "deletion") this.#forget(entry);
         if (entry.unread && !next.unread) (await this.chat(entry.chat)).unread--;
         await this.put(next);
     }
@@ -226,9 +366,16 @@ export class Changes {
         (await this.chat(entry.chat)).last = whole;
     }
 
-    /** @param {Address} origin @returns {Promise<Entry | undefined>} */
-    #byOrigin(origin) {
-        return result(this.#entries.index("origin").get(origin));
+    /**
+     * Anybody can copy a payload and so its id, but only its author's copy opens.
+     *
+     * @param {string | undefined} message
+     * @param {string} chat
+     * @returns {Promise<Entry[]>}
+     */
+    async #named(message, chat) {
+        const entries = message ? await result(this.#entries.index("message").getAll(message)) : [];
+        return entries.filter((entry) => entry.chat === chat);
     }
 
     /** @param {number} id @returns {Promise<Entry | undefined>} */
@@ -252,17 +399,6 @@ const begun = (entry, hasBegun) => hasBegun && entry.lifetimeS && !entry.endsAtM
 export const streamOf = ([device, stream]) => `${device} ${stream}`;
 
 /** @param {Record<string, number>} numbers @param {Address} address */
-export function raise(numbers, address) {
+function raise(numbers, address) {
     numbers[streamOf(address)] = Math.max(numbers[streamOf(address)] ?? 0, address[2]);
-}
-
-/** @param {string} json */
-function readEvent(json) {
-    try {
-        const event = JSON.parse(json);
-        if (typeof event?.event === "string") return event;
-    } catch {
-        // A newer node may write events differently.
-    }
-    return { event: "unknown" };
 }

@@ -1,28 +1,17 @@
-import { openBody } from "./body.js";
-import { Changes, raise } from "./changes.js";
-import { plainText, readMessage } from "./entry.js";
+import { Changes } from "./changes.js";
+import { plainText } from "./entry.js";
+import { openDatabase } from "./schema.js";
 import { completed, result, walk } from "./transaction.js";
 
-// The browser's database: the records of the session, the conversations, and messages on their way into the outbox.
+// The browser's database: the records of the device with its keys, the conversations, and tasks for the leading tab.
 
 /** @typedef {import("./changes.js").Changed} Changed */
 /** @typedef {import("./changes.js").Chat} Chat */
 /** @typedef {import("./entry.js").Entry} Entry */
 
-/**
- * A message that a tab wants to send.
- *
- * @typedef {object} Draft
- * @property {string} to
- * @property {import("./body.js").Body} body
- * @property {string} [kind]
- * @property {object} [about]
- * @property {number} [lifetimeS]
- * @property {boolean} [forwarded]
- */
-
-const stores = ["records", "entries", "chats", "undo", "drafts", "known"];
-const draftPrefix = "draft ";
+const stores = ["records", "entries", "chats", "undo", "tasks", "sources"];
+/** The sent files that are kept to upload them again. The oldest ones go first. */
+const sourceBytesMax = 256 * 1024 * 1024;
 
 /** One database for each account. */
 export class Database {
@@ -41,17 +30,7 @@ export class Database {
 
     /** @param {{ user: string, device: string }} account */
     static async open(account) {
-        const request = indexedDB.open(nameOf(account.user), 1);
-        request.onupgradeneeded = () => {
-            const { result: database } = request;
-            for (const name of ["records", "undo", "known"]) database.createObjectStore(name);
-            database.createObjectStore("drafts", { autoIncrement: true });
-            database.createObjectStore("chats", { keyPath: "name" });
-            const entries = database.createObjectStore("entries", { keyPath: "key", autoIncrement: true });
-            entries.createIndex("chat", ["chat", "key"]);
-            for (const name of ["origin", "id", "unread", "endsAtMs"]) entries.createIndex(name, name);
-        };
-        return new Database(await result(request), account);
+        return new Database(await openDatabase(nameOf(account.user)), account);
     }
 
     /**
@@ -75,80 +54,70 @@ export class Database {
     }
 
     /**
-     * Saves records and messages in one transaction. Null deletes a record or a draft.
+     * Saves a step of the device in one transaction. Null deletes a record.
      *
      * @param {Map<string, any>} records
-     * @param {any[]} shown
+     * @param {import("./changes.js").Update[]} updates
      */
-    async save(records, shown) {
-        const nowMs = Date.now();
-        const messages = await Promise.all(shown.map(async (message) => {
-            const origin = message.from ? undefined : this.#originOf(records.get(`message ${message.id}`));
-            const body = await openBody(message.body ?? new Uint8Array());
-            return readMessage(message, body, { user: this.#user, nowMs, origin });
-        }));
+    save(records, updates) {
         return this.#change(async (changes, transaction) => {
+            for (const update of updates) await changes.apply(update);
             for (const [key, record] of records) {
-                if (key.startsWith(draftPrefix)) {
-                    transaction.objectStore("drafts").delete(Number(key.slice(draftPrefix.length)));
-                } else if (record) transaction.objectStore("records").put(record, key);
+                if (record) transaction.objectStore("records").put(record, key);
                 else transaction.objectStore("records").delete(key);
-            }
-            for (const message of messages) await changes.add(message);
-            const isNew = new Set(messages.map(({ id }) => id));
-            for (const [key, record] of records) {
                 // Until it is `sent`, a message can move to another number.
-                const canMove = key.startsWith("message ") && record?.content && !isNew.has(record.id);
-                if (canMove) await changes.progress(record.id, { origin: this.#originOf(record) });
+                if (key.startsWith("message ") && record?.content) {
+                    await changes.progress(record.id, { origin: [this.#device, record.stream, record.n] });
+                }
             }
-        }, "strict");
+        }, records.size > 0 ? "strict" : "relaxed");
+    }
+
+    /** @returns {Promise<import("../device/trust.js").Trust | undefined>} */
+    async trust() {
+        const records = this.#store("records");
+        const [own, trust] = await Promise.all([result(records.get("own")), result(records.get("trust"))]);
+        return `${own?.device}` === this.#device ? trust : undefined;
+    }
+
+    // Files
+
+    /** @param {Uint8Array} file @returns {Promise<Entry[]>} */
+    entriesWith(file) {
+        return result(this.#store("entries").index("file").getAll(file));
+    }
+
+    /** @param {Uint8Array} file */
+    askForFile(file) {
+        return this.#change((changes) => changes.askForFile(file));
+    }
+
+    /** @param {Uint8Array} file @returns {Promise<Blob | undefined>} */
+    async source(file) {
+        return (await result(this.#store("sources").get(file)))?.blob;
     }
 
     /**
-     * The progress of a message of this device.
+     * Keeps a sent file if there is room. Without it the answer to a request is that the file is gone.
      *
-     * @param {{ id: number, tick: number, sentAtMs?: number }} progress
+     * @param {Uint8Array} file
+     * @param {Blob} source
      */
-    tick({ id, tick, sentAtMs }) {
-        return this.#change((changes) => changes.progress(id, { tick, ...(sentAtMs ? { atMs: sentAtMs } : {}) }));
-    }
-
-    /** @param {{ id: number, code: string }} refusal */
-    refuse({ id, code }) {
-        return this.#change((changes) => changes.refuse(id, code));
-    }
-
-    /**
-     * The progress of messages that another device of the account has sent.
-     *
-     * @param {any} receipt
-     */
-    followElsewhere({ device, stream, deliveredUpTo = 0, readUpTo = 0 }) {
-        const range = IDBKeyRange.bound([device, stream, 0], [device, stream, Math.max(deliveredUpTo, readUpTo)]);
-        return this.#change(async (changes, transaction) => {
-            /** @type {Entry[]} */
-            const behind = [];
-            const tickOf = (/** @type {any} */ { origin }) => (origin[2] <= readUpTo ? 4 : 3);
-            await walk(transaction.objectStore("entries").index("origin").openCursor(range, "prev"), (entry) => {
-                if (entry.tick >= tickOf(entry)) return false;
-                return behind.push(entry) > 0;
-            });
-            for (const entry of behind) await changes.put({ ...entry, tick: tickOf(entry) });
-        });
-    }
-
-    /**
-     * The person has seen a stream on another device, perhaps before its messages came here.
-     *
-     * @param {{ from: string, device: string, stream: string, upTo: number }} read
-     */
-    seeElsewhere({ from, device, stream, upTo }) {
-        return this.#change(async (changes) => {
-            raise((await changes.chat(from)).seen, [device, stream, upTo]);
-            const isSeen = (/** @type {Entry} */ { received }) =>
-                received?.[0] === device && received[1] === stream && received[2] <= upTo;
-            await changes.see(from, isSeen);
-        });
+    async keepSource(file, source) {
+        try {
+            // A copy: the file on the disk may change.
+            const blob = await new Response(source.stream()).blob();
+            const transaction = this.#database.transaction("sources", "readwrite");
+            const store = transaction.objectStore("sources");
+            store.put({ file, blob, atMs: Date.now() }, file);
+            let bytes = 0;
+            for (const kept of (await result(store.getAll())).sort((a, b) => b.atMs - a.atMs)) {
+                if ((bytes += kept.blob.size) > sourceBytesMax) store.delete(kept.file);
+            }
+            await completed(transaction);
+        } catch (error) {
+            console.info("A sent file is not kept.", error);
+        }
     }
 
     // For the screen
@@ -217,7 +186,7 @@ export class Database {
      * @param {number} nowMs
      */
     async removeEnded(nowMs) {
-        const index = this.#database.transaction("entries").objectStore("entries").index("endsAtMs");
+        const index = this.#store("entries").index("endsAtMs");
         const ended = await result(index.getAll(IDBKeyRange.upperBound(nowMs)));
         if (ended.length === 0) return { entries: [], gone: [], chats: [] };
         return this.#change(async (changes) => {
@@ -238,7 +207,7 @@ export class Database {
      * @param {number} [before]
      */
     async entries(name, count = 50, before = Infinity) {
-        const index = this.#database.transaction("entries").objectStore("entries").index("chat");
+        const index = this.#store("entries").index("chat");
         /** @type {Entry[]} */
         const found = [];
         await walk(index.openCursor(IDBKeyRange.bound([name, 0], [name, before], false, true), "prev"), (entry) => {
@@ -248,13 +217,13 @@ export class Database {
     }
 
     /**
-     * The message with this address.
+     * The message with this id. Replies from version 1 of the database have its address instead.
      *
-     * @param {import("./entry.js").Address} origin
+     * @param {string | import("./entry.js").Address} message
      * @returns {Promise<Entry | undefined>}
      */
-    entry(origin) {
-        return result(this.#database.transaction("entries").objectStore("entries").index("origin").get(origin));
+    entry(message) {
+        return result(this.#store("entries").index(Array.isArray(message) ? "origin" : "message").get(message));
     }
 
     /**
@@ -267,7 +236,7 @@ export class Database {
         const wanted = foldCase(text);
         /** @type {Entry[]} */
         const found = [];
-        await walk(this.#database.transaction("entries").objectStore("entries").openCursor(null, "prev"), (entry) => {
+        await walk(this.#store("entries").openCursor(null, "prev"), (entry) => {
             if (foldCase(plainText(entry)).includes(wanted)) found.push(entry);
             return found.length < count;
         });
@@ -290,40 +259,37 @@ export class Database {
         await completed(transaction);
     }
 
-    /**
-     * Keeps a message until the tab with the connection takes it.
-     *
-     * @param {Draft} draft
-     */
-    async addDraft(draft) {
-        const transaction = this.#database.transaction("drafts", "readwrite", { durability: "strict" });
-        transaction.objectStore("drafts").add(draft);
+    /** @param {import("./changes.js").Task} task */
+    async addTask(task) {
+        const transaction = this.#database.transaction("tasks", "readwrite", { durability: "strict" });
+        transaction.objectStore("tasks").add(task);
         await completed(transaction);
     }
 
     /**
-     * The messages that wait, oldest first, by the names under which `save` deletes them.
+     * The tasks after a key, oldest first.
      *
-     * @returns {Promise<Map<string, Draft>>}
+     * @param {number} after
+     * @returns {Promise<Map<number, import("./changes.js").Task>>}
      */
-    async drafts() {
-        return new Map([...(await this.#readAll("drafts"))].map(([key, draft]) => [`${draftPrefix}${key}`, draft]));
+    tasks(after) {
+        return this.#readAll("tasks", IDBKeyRange.lowerBound(after, true));
     }
 
     close() {
         this.#database.close();
     }
 
-    /** @param {string} name @returns {Promise<Map<string, any>>} */
-    async #readAll(name) {
-        const store = this.#database.transaction(name).objectStore(name);
-        const [keys, values] = await Promise.all([result(store.getAllKeys()), result(store.getAll())]);
-        return new Map(keys.map((key, i) => [String(key), values[i]]));
+    /** @param {string} name */
+    #store(name) {
+        return this.#database.transaction(name).objectStore(name);
     }
 
-    /** @param {{ stream: string, n: number } | undefined} record @returns {import("./entry.js").Address | undefined} */
-    #originOf(record) {
-        return record && [this.#device, record.stream, record.n];
+    /** @param {string} name @param {IDBKeyRange} [range] @returns {Promise<Map<any, any>>} */
+    async #readAll(name, range) {
+        const store = this.#store(name);
+        const [keys, values] = await Promise.all([result(store.getAllKeys(range)), result(store.getAll(range))]);
+        return new Map(keys.map((key, i) => [key, values[i]]));
     }
 
     /**

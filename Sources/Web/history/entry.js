@@ -1,29 +1,31 @@
+import { toBase64 } from "../encryption/bytes.js";
+import { mayChange } from "../encryption/content.js";
 import { ticks } from "../session/outbound-stream.js";
 
 // What a conversation consists of, and how messages change it. Nothing here touches the database.
 
 /**
- * Names a message on all devices: by the device that sent it, the stream, and the number.
+ * Names a message for the nodes: by the device that sent it, the stream, and the number.
  *
  * @typedef {[device: string, stream: string, n: number]} Address
  */
 
 /**
- * A message of any kind, with an open body.
+ * Where a message belongs.
  *
- * @typedef {object} Message
+ * @typedef {object} Place
  * @property {string} chat The other person, or the group.
  * @property {string} author
- * @property {string} kind As in the protocol; empty for an ordinary message.
- * @property {import("./body.js").Body} body
  * @property {number} atMs
  * @property {Address} [origin]
- * @property {Address} [received] Where it arrived. Missing for messages of this account.
- * @property {number} [lostFrom] Messages from this number to the one before `received` are lost.
- * @property {{ origin: Address, sentAtMs: number }} [about]
- * @property {number} lifetimeS
- * @property {boolean} isForwarded
- * @property {number} [id] In the outbox of this device.
+ * @property {Address} [received] Where it arrived. Missing for copies from other devices of this account.
+ * @property {number} [id] Of a message of this device.
+ */
+
+/**
+ * A decrypted message with its id. Besides the types of payloads, `content` can be `waiting`, `lost` or an `event`.
+ *
+ * @typedef {Place & { content: import("../encryption/content.js").Content, message?: string }} Message
  */
 
 /**
@@ -33,7 +35,7 @@ import { ticks } from "../session/outbound-stream.js";
  * @property {number} key The order in which this device got everything.
  * @property {string} chat
  * @property {string} author
- * @property {"text" | "gone" | "unknown" | "event"} type
+ * @property {"text" | "gone" | "unknown" | "event" | "waiting" | "lost"} type
  * @property {string} text
  * @property {number} atMs
  * @property {import("./body.js").NamedFile} [file]
@@ -41,7 +43,9 @@ import { ticks } from "../session/outbound-stream.js";
  * @property {Address} [origin]
  * @property {Address} [received]
  * @property {string} [unread] The conversation, until the person has seen the entry.
- * @property {Address} [answers] The message that it answers.
+ * @property {string} [message] The id that replies, edits and reactions name. It can change until the message is sent.
+ * @property {string} [answers] The message that it answers.
+ * @property {"asked" | "back" | "gone"} [fileState] The file has expired, and its author was asked for it.
  * @property {Record<string, string>} [reactions] By person.
  * @property {boolean} [isEdited]
  * @property {boolean} [isForwarded]
@@ -53,35 +57,20 @@ import { ticks } from "../session/outbound-stream.js";
  */
 
 /**
- * Two clocks may differ by this much. A change that names another time is about another message.
+ * @param {any} frame A frame's `message`.
+ * @param {string} user
+ * @param {number} nowMs
+ * @returns {Place}
  */
-const clockDifferenceMaxMs = 60_000;
-const reactionLengthMax = 32;
-
-/**
- * Reads what the session shows.
- *
- * @param {any} shown A frame's `message`, or a message of this device.
- * @param {import("./body.js").Body} body
- * @param {{ user: string, nowMs: number, origin?: Address }} own `origin` is that of a message of this device.
- * @returns {Message}
- */
-export function readMessage(shown, body, { user, nowMs, origin }) {
-    const { id, from, to, device, stream, n, kind = "", about, lifetimeS = 0, forwarded, lostFrom } = shown;
-    const common = {
-        kind, body, lifetimeS, isForwarded: forwarded === true,
-        ...(about ? { about: { origin: addressOf(about), sentAtMs: about.sentAtMs ?? 0 } } : {}),
-    };
-    if (!from) return { ...common, chat: to, author: user, atMs: nowMs, origin, id };
-    const author = shown.origin?.author ?? from;
+export function placeOf(frame, user, nowMs) {
+    const { from, origin, kind, sentAtMs = nowMs } = frame;
     return {
-        ...common,
-        chat: from === user ? (shown.origin?.to ?? user) : from,
-        author,
-        atMs: shown.sentAtMs ?? nowMs,
-        // Events of a group have no address: nothing can be about them.
-        ...(kind === "GROUP_EVENT" ? {} : { origin: addressOf(shown.origin ?? shown) }),
-        ...(from === user ? {} : { received: [device, stream, n], lostFrom }),
+        chat: from === user ? (origin?.to ?? user) : from,
+        // Otherwise the server could put one person's message into the conversation with another.
+        author: from.startsWith("~") ? (origin?.author ?? from) : from,
+        atMs: sentAtMs,
+        ...(kind === "GROUP_EVENT" ? {} : { origin: addressOf(origin ?? frame) }),
+        ...(from === user ? {} : { received: addressOf(frame) }),
     };
 }
 
@@ -96,24 +85,20 @@ const addressOf = ({ device, stream, n }) => [device, stream, n];
  * @param {number} nowMs
  * @returns {Omit<Entry, "key">}
  */
-export function entryOf(message, user, nowMs) {
-    const { chat, author, body, atMs, origin, received, about, lifetimeS, isForwarded, id } = message;
-    const isOwn = author === user;
-    const isSent = isOwn && id === undefined;
+export function entryOf({ content, ...place }, user, nowMs) {
+    const { type, text = "", about, lifetimeS, forwarded, ...file } = content;
+    const isOwn = place.author === user;
+    const isSent = isOwn && place.id === undefined;
     return {
-        chat, author, atMs,
-        type: body.isUnknown && !body.text ? "unknown" : "text",
-        text: body.text,
-        ...(body.file ? { file: body.file } : {}),
-        ...(origin ? { origin } : {}),
-        ...(received ? { received } : {}),
-        ...(about ? { answers: about.origin } : {}),
-        ...(isForwarded ? { isForwarded } : {}),
+        ...place, text,
+        type: type === "file" ? "text" : /** @type {Entry["type"]} */ (type),
+        ...(type === "file" ? { file: /** @type {any} */ ({ ...file, size: Number(file.size) }) } : {}),
+        ...(about ? { answers: toBase64(about) } : {}),
+        ...(forwarded ? { isForwarded: true } : {}),
         // The time of a message begins when its reader sees it, and for its author when it is sent.
         ...(lifetimeS ? { lifetimeS } : {}),
         ...(lifetimeS && isSent ? { endsAtMs: nowMs + lifetimeS * 1000 } : {}),
-        ...(isOwn ? { tick: isSent ? ticks.sent : ticks.waiting } : { unread: chat }),
-        ...(id === undefined ? {} : { id }),
+        ...(isOwn ? { tick: isSent ? ticks.sent : ticks.waiting } : { unread: place.chat }),
     };
 }
 
@@ -124,19 +109,19 @@ export function entryOf(message, user, nowMs) {
  * @param {Message} change
  * @returns {Entry | undefined}
  */
-export function changed(entry, { chat, author, kind, body, about }) {
+export function changed(entry, { chat, author, content, ...change }) {
     if (entry.chat !== chat || entry.type === "event" || entry.type === "gone") return undefined;
-    if (kind === "REACTION") {
-        if (body.text.length > reactionLengthMax) return undefined;
+    if (content.type === "reaction") {
         const { [author]: _, ...others } = entry.reactions ?? {};
-        return { ...entry, reactions: body.text ? { ...others, [author]: body.text } : others };
+        return { ...entry, reactions: content.text ? { ...others, [author]: content.text } : others };
     }
-    const isSameTime = Math.abs((about?.sentAtMs ?? 0) - entry.atMs) <= clockDifferenceMaxMs;
-    if (entry.author !== author || !isSameTime) return undefined;
-    if (kind === "EDIT") return { ...entry, text: body.text, isEdited: true };
-    const { key, atMs, origin, received, id, tick } = entry;
+    const { key, atMs, origin, received, id, tick, message } = entry;
+    // A change of this device gets its time when it is sent, and is taken back if that is too late.
+    const sentAtMs = change.id === undefined ? change.atMs : atMs;
+    if (!mayChange(content.type, { from: author, sentAtMs }, { from: entry.author, sentAtMs: atMs })) return undefined;
+    if (content.type === "edit") return { ...entry, text: content.text, isEdited: true };
     // Nothing of the message stays on the disk.
-    return { key, chat, author, type: "gone", text: "", atMs, origin, received, id, tick };
+    return { key, chat, author, type: "gone", text: "", atMs, origin, received, id, tick, message };
 }
 
 /**

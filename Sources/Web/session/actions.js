@@ -4,8 +4,11 @@
  * - `save`: write these records, and everything that was shown since the last `save`, in one transaction; null deletes
  *   a record. Go on only when it is on disk: an acknowledgement promises that, and no number may be used twice.
  * - `write`: send this frame.
- * - `show`: keep and show this message. It comes once. A message of this device has `id` and `to`, but no `from`.
- * - `tick`: a message of this device has made progress. `sentAtMs` is the time that its readers see.
+ * - `show`: decrypt and keep this message. It comes once.
+ * - `tick`: a message of this device has made progress.
+ * - `sent`: it is on the disks of the nodes. `sentAtMs` is the time that its readers see.
+ * - `stale`: these messages have left the outbox. Encrypt them again.
+ * - `trust`: what the screens show about keys has changed.
  * - `refused`: a message of this device will never be sent.
  * - `told`: a frame for the person or the screen, such as `presence`, `typing`, `request`, or an `error`.
  * - `online`, `drained`: the connection is authenticated; its backlog is complete.
@@ -14,7 +17,9 @@
  * - `stop`: do not reconnect.
  *
  * @typedef {{ type: "save", records: Map<string, object | null> } | { type: "write", frame: Frame } |
- *     { type: "show", message: any } | { type: "tick", id: number, tick: number, sentAtMs?: number } |
+ *     { type: "show", message: any } | { type: "tick", id: number, tick: number } |
+ *     { type: "sent", id: number, sentAtMs?: number } | { type: "stale", to: string, ids: number[], other: number } |
+ *     { type: "trust", trust: import("../device/trust.js").Trust } |
  *     { type: "refused", id: number, code: string, text: string } | { type: "told", frame: Frame } |
  *     { type: "online", welcome: any } | { type: "drained" } | { type: "abort" } |
  *     { type: "reconnect", afterMs: number } | { type: "stop", code: number, text: string }} Action

@@ -184,17 +184,20 @@ export class ClientSession {
     /**
      * Queues a message, and sends it as soon as possible. `id` names it in later actions.
      *
+     * @param {number} id
      * @param {string} to
      * @param {import("./outbound-stream.js").Content} content
      * @param {number} nowMs
-     * @param {string} [draft] A record that the message replaces.
-     * @returns {{ id: number, actions: Action[] }}
+     * @returns {Action[]}
      */
-    compose(to, content, nowMs, draft) {
-        const id = this.#outbox.append(to, content);
-        if (draft) this.#changes.note(draft, null);
-        const shown = /** @type {Action} */ ({ type: "show", message: { id, to, ...content } });
-        return { id, actions: [shown, this.#changes.save(), ...this.#pump(nowMs)] };
+    post(id, to, content, nowMs) {
+        this.#outbox.append(id, to, content);
+        return [this.#changes.save(), ...this.#pump(nowMs)];
+    }
+
+    /** Saves what could wait, such as ticks. */
+    save() {
+        return this.#changes.save();
     }
 
     /**
@@ -230,11 +233,6 @@ export class ClientSession {
         if (!this.isOnline || isRecent) return [];
         this.#typed = { to, atMs: nowMs };
         return [write({ typing: { to } })];
-    }
-
-    /** The person logs out, or another tab takes over. The shell closes the connection. */
-    stop() {
-        this.#link = "stopped";
     }
 
     /** @param {number} nowMs */

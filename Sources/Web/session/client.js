@@ -1,14 +1,12 @@
-import { sealBody } from "../history/body.js";
+import { Api, Refusal } from "../account/api.js";
+import { Commands } from "../account/commands.js";
+import { noTrust } from "../device/trust.js";
+import { contentBytesMax, writeContent } from "../encryption/content.js";
+import { loadFile } from "../files/requests.js";
+import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
-import { ClientSession } from "./client-session.js";
-import { Connection } from "./connection.js";
+import { lead } from "./leader.js";
 import { joinTabs } from "./tabs.js";
-
-/** A random number from 0 to less than 1. */
-const random = () => crypto.getRandomValues(new Uint32Array(1))[0] / 2 ** 32;
-
-/** How often to look for messages whose time is over. */
-const endingPauseMs = 2000;
 
 /** @typedef {Awaited<ReturnType<typeof openClient>>} Client */
 
@@ -30,25 +28,71 @@ const endingPauseMs = 2000;
  * @param {string} options.node Such as `wss://chat.example.org`. A page may connect only to the address it came from.
  * @param {(event: Event) => void} options.tell Gets what concerns the person, in every tab.
  * @param {typeof WebSocket} [options.socket]
+ * @param {Api} [options.api]
  */
-export async function openClient({ user, device, token, node, tell, socket }) {
+export async function openClient({ user, device, token, node, tell, socket, api = new Api(token) }) {
     const database = await Database.open({ user, device });
+    /** @type {import("../device/trust.js").Trust | undefined} */
+    let told;
+    /** Events wait until the caller has the client. */
+    let early = /** @type {Event[] | undefined} */ ([]);
     const tabs = joinTabs({
         name: `roost ${user}`,
-        tell,
-        lead: (share) => lead({ database, token, node, share, socket }),
+        tell(event) {
+            if (event.type === "trust") told = event.trust;
+            if (early) early.push(event);
+            else tell(event);
+        },
+        lead: (share) => lead({ account: { user, device, token }, database, api, node, share, socket }),
+    });
+    const saved = (await database.trust()) ?? noTrust();
+    setTimeout(() => {
+        const events = early ?? [];
+        early = undefined;
+        for (const event of events) tell(event);
     });
     /** @param {Promise<import("../history/changes.js").Changed>} change */
-    const share = async (change) => tabs.share({ type: "changed", ...(await change) });
+    const share = async (change) => {
+        const changed = await change;
+        tabs.share({ type: "changed", ...changed });
+        if (changed.hasTasks) tabs.send({ tasks: true });
+    };
+    const names = Object.getOwnPropertyNames(Commands.prototype).filter((name) => name !== "constructor");
+    const calls = names.map((name) => [name, (/** @type {any[]} */ ...values) => tabs.call(name, values)]);
+    const commands = /** @type {Record<keyof Commands, (...values: any[]) => Promise<any>>} */ (
+        Object.fromEntries(calls));
     return {
+        ...commands,
+        get trust() {
+            return told ?? saved;
+        },
+        /** The time of the nodes, as far as it is known. Compare the times of entries with this. */
+        now: () => Date.now() + (told ?? saved).clockMs,
         /**
          * Resolves when the message is safe on this device.
          *
-         * @param {import("../history/database.js").Draft} draft
+         * @param {import("../history/body.js").Draft} draft
          */
         async send(draft) {
-            await database.addDraft(draft);
-            tabs.send({ drafts: true });
+            const { to, body, source } = draft;
+            const content = contentOf(draft);
+            if (body.text.length > contentBytesMax || writeContent(content).length > contentBytesMax) {
+                throw new Refusal("BODY_TOO_LARGE", "the message is too long: send it as a file");
+            }
+            if (body.file && source) await database.keepSource(body.file.id, source);
+            await database.addTask({ to, content });
+            tabs.send({ tasks: true, hurry: true });
+        },
+        /** @param {import("../history/body.js").NamedFile} file */
+        loadFile: (file) => loadFile(api, database, file, share),
+        /** Asks the server what was read on other devices meanwhile. */
+        async compareUnread() {
+            const chats = await database.chats();
+            const { conversations = [] } = await api.get("unread");
+            for (const { name, unread, last } of chats) {
+                const count = conversations.find((/** @type {any} */ chat) => chat.with === name)?.unread ?? 0;
+                if (unread > count) await share(database.leaveUnread(name, count, last?.key ?? 0));
+            }
         },
         /**
          * The person has seen a conversation up to this entry.
@@ -77,13 +121,11 @@ export async function openClient({ user, device, token, node, tell, socket }) {
         keep: (...options) => /** @type {any} */ (share(database.keep(...options))),
         /** @type {Database["remove"]} */
         remove: (...options) => /** @type {any} */ (share(database.remove(...options))),
-        /** @type {Database["leaveUnread"]} */
-        leaveUnread: (...options) => /** @type {any} */ (share(database.leaveUnread(...options))),
         chats: () => database.chats(),
         /** @type {Database["entries"]} */
         entries: (...options) => database.entries(...options),
         /** @type {Database["entry"]} */
-        entry: (origin) => database.entry(origin),
+        entry: (message) => database.entry(message),
         /** @type {Database["search"]} */
         search: (...options) => database.search(...options),
         known: () => database.known(),
@@ -92,102 +134,6 @@ export async function openClient({ user, device, token, node, tell, socket }) {
         close() {
             tabs.close();
             database.close();
-        },
-    };
-}
-
-/**
- * Connects, for all tabs.
- *
- * @param {object} options
- * @param {Database} options.database
- * @param {string} options.token
- * @param {string} options.node
- * @param {(event: Event) => void} options.share
- * @param {typeof WebSocket} [options.socket]
- * @returns {Promise<import("./tabs.js").Leader>}
- */
-async function lead({ database, token, node, share, socket }) {
-    let isOnline = false;
-    /** @param {import("../history/changes.js").Changed} changed */
-    const report = (changed) => {
-        const count = changed.entries.length + changed.gone.length + changed.chats.length;
-        if (count > 0) share({ type: "changed", ...changed });
-    };
-    /** @param {import("./actions.js").Action} action */
-    const follow = async (action) => {
-        switch (action.type) {
-            // The transaction that has saved the message reports it.
-            case "show": return;
-            case "tick": return report(await database.tick(action));
-            case "refused":
-                report(await database.refuse(action));
-                break;
-            case "told":
-                if (action.frame.receipt) return report(await database.followElsewhere(action.frame.receipt));
-                if (action.frame.read) return report(await database.seeElsewhere(action.frame.read));
-                break;
-            case "online": isOnline = true; break;
-            case "reconnect":
-            case "stop": isOnline = false; break;
-        }
-        share(action);
-    };
-    const session = new ClientSession({ records: await database.load(), random, token });
-    const connection = new Connection({
-        session,
-        store: {
-            load: () => database.load(),
-            save: async (records, shown) => report(await database.save(records, shown)),
-        },
-        nodes: [node],
-        learnsNodes: false,
-        tell: follow,
-        socket,
-    });
-
-    /** Drafts that are on their way into the outbox. */
-    let taken = new Set();
-    let taking = Promise.resolve();
-    const takeDrafts = async () => {
-        const drafts = await database.drafts();
-        taken = new Set([...taken].filter((key) => drafts.has(key)));
-        for (const [key, { to, body, ...header }] of drafts) {
-            if (taken.has(key)) continue;
-            taken.add(key);
-            const content = { ...header, body: await sealBody(body) };
-            connection.do((s, nowMs) => s.compose(to, content, nowMs, key).actions);
-        }
-    };
-    /** @param {{ chat: string, upTo: number }} seen */
-    const see = async ({ chat, upTo }) => {
-        const { changed, streams } = await database.see(chat, upTo);
-        report(changed);
-        for (const [device, stream, n] of streams) connection.do((s) => s.markRead({ from: chat, device, stream }, n));
-    };
-    /** @param {unknown} error */
-    const fail = (error) => console.warn("The database of this browser has refused a change.", error);
-
-    connection.open();
-    await takeDrafts();
-    const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
-    return {
-        take(command) {
-            // One after the other: messages go out in the order in which they were written.
-            if (command.drafts) {
-                taking = taking.then(takeDrafts).catch(fail);
-                // The person waits for it.
-                connection.hurry();
-            }
-            if (command.see) see(command.see).catch(fail);
-            if (command.watch) connection.do((s) => s.watch(command.watch));
-            if (command.typing) connection.do((s, nowMs) => s.type(command.typing, nowMs));
-            if (command.greet) share({ type: "status", isOnline });
-            if (command.hurry) connection.hurry();
-        },
-        close() {
-            clearInterval(ending);
-            connection.close();
         },
     };
 }

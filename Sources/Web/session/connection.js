@@ -1,85 +1,58 @@
+import { Refusal } from "../account/api.js";
 import { readFrame, writeFrame } from "./frames.js";
 
-// The shell around a session: socket, timer and store.
-
 /** @typedef {import("./actions.js").Action} Action */
-/** @typedef {import("./client-session.js").ClientSession} ClientSession */
+/** @typedef {import("../device/device.js").Device} Device */
+/** @typedef {import("../device/state.js").State} State */
 
-/**
- * Where state and messages are kept.
- *
- * @typedef {object} Store
- * @property {() => Promise<Map<string, any>>} load All records.
- * @property {(records: Map<string, object | null>, shown: any[]) => Promise<void>} save Writes everything in one
- *     transaction, and resolves when it is on disk.
- */
+/** How long a person waits for the nodes. */
+const waitMaxMs = 20_000;
 
-/** Carries out the actions of a session, in order. */
+/** The shell around a device: socket, requests, timer and store. */
 export class Connection {
-    /**
-     * Each with the socket of its event: what was meant for a lost connection must not reach the next one.
-     *
-     * @type {{ action: Action, socket: WebSocket | null }[]}
-     */
-    #queue = [];
-    #isRunning = false;
-    /**
-     * Messages to save with the next records.
-     *
-     * @type {any[]}
-     */
-    #shown = [];
+    /** @type {((device: Device) => unknown)[]} */
+    #events = [];
+    /** Called after each step. */
+    #watchers = /** @type {Set<() => void>} */ (new Set());
+    /** @type {Promise<void> | undefined} */
+    #running;
+    #isClosed = false;
     /** @type {WebSocket | null} */
     #socket = null;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #alarm;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #retry;
-    /** The address of the current attempt. */
-    #node = "";
-    #first;
-    #learnsNodes;
-    #nodes;
-    #session;
-    #store;
-    #tell;
-    #WebSocket;
+    #options;
 
     /**
      * @param {object} options
-     * @param {ClientSession} options.session
-     * @param {Store} options.store
-     * @param {string[]} options.nodes Such as `wss://chat.example.org`.
-     * @param {boolean} [options.learnsNodes] Whether to connect to further addresses, which the nodes tell.
-     * @param {(action: Action) => void | Promise<void>} options.tell Gets every action that concerns the person. The
-     *     next action waits for it.
+     * @param {Device} options.device
+     * @param {(records: Map<string, object | null>, updates: State["updates"]) => Promise<void>} options.save Writes
+     *     everything in one transaction, and resolves when it is on disk.
+     * @param {import("../account/api.js").Api} options.api
+     * @param {string} options.node Such as `wss://chat.example.org`.
+     * @param {(action: Action) => void} options.tell Gets every action that concerns the person.
      * @param {typeof WebSocket} [options.socket]
+     * @param {() => number} [options.now]
      */
-    constructor({ session, store, nodes, learnsNodes = true, tell, socket = WebSocket }) {
-        this.#session = session;
-        this.#store = store;
-        this.#first = this.#nodes = nodes;
-        this.#learnsNodes = learnsNodes;
-        this.#tell = tell;
-        this.#WebSocket = socket;
+    constructor({ device, save, api, node, tell, socket = WebSocket, now = Date.now }) {
+        this.#options = { device, save, api, node, tell, socket, now };
     }
 
     /** Connects, and again whenever the connection is lost. */
     open() {
         this.#retry = undefined;
-        const others = this.#nodes.filter((node) => node !== this.#node);
-        const choice = others.length > 0 ? others : this.#nodes;
-        this.#node = choice[Math.floor(Math.random() * choice.length)];
-        const socket = new this.#WebSocket(`${this.#node}/v1/connect`, "roost.v1.json");
+        const socket = new this.#options.socket(`${this.#options.node}/v1/connect`, "roost.v1.json");
         this.#socket = socket;
         // A replaced socket may still report events.
         const isCurrent = () => this.#socket === socket;
-        socket.onopen = () => isCurrent() && this.do((session, nowMs) => session.connected(nowMs));
+        socket.onopen = () => isCurrent() && this.tell((session, nowMs) => session.connected(nowMs));
         socket.onmessage = ({ data }) => isCurrent() && this.#receive(data);
         socket.onclose = ({ code, reason }) => {
             if (!isCurrent()) return;
             this.#socket = null;
-            this.do((session) => session.disconnected(code, reason));
+            this.tell((session) => session.disconnected(code, reason));
         };
     }
 
@@ -90,31 +63,71 @@ export class Connection {
         this.open();
     }
 
-    /** Ends the connection for good. */
-    close() {
-        this.#session.stop();
+    /** Ends the connection for good. Resolves when nothing more is written to the store. */
+    async close() {
+        this.#isClosed = true;
         clearTimeout(this.#alarm);
         clearTimeout(this.#retry);
         this.#retry = undefined;
         const socket = this.#socket;
         this.#socket = null;
         socket?.close(1000);
+        await this.#running;
     }
 
     /**
-     * Tells the session of an event, and carries out what follows.
+     * Gives the device an event in its next step.
      *
-     * @param {(session: ClientSession, nowMs: number) => Action[]} event
+     * @param {(device: Device) => unknown} event
      */
     do(event) {
-        this.#add(event(this.#session, Date.now()));
-        void this.#run();
+        if (this.#isClosed) return;
+        this.#events.push(event);
+        this.#running ??= Promise.resolve().then(() => this.#run());
     }
 
-    /** @param {Action[]} actions */
-    #add(actions) {
-        for (const action of actions) this.#queue.push({ action, socket: this.#socket });
-        return actions.length > 0;
+    /** @param {Parameters<Device["tell"]>[0]} event An event of the session. */
+    tell(event) {
+        this.do((device) => device.tell(event));
+    }
+
+    /**
+     * Resolves with the result of an event when its step is saved.
+     *
+     * @template T
+     * @param {(device: Device) => T | Promise<T>} event
+     * @returns {Promise<T>}
+     */
+    async ask(event) {
+        /** @type {[T] | undefined} */
+        let result;
+        this.do(async (device) => (result = [await event(device)]));
+        return (await this.until(() => result))[0];
+    }
+
+    /**
+     * Waits for a step after which there is a value.
+     *
+     * @template T
+     * @param {(state: State) => T | undefined} find
+     * @returns {Promise<T>}
+     */
+    until(find) {
+        return new Promise((resolve, reject) => {
+            const timer = setTimeout(() => {
+                this.#watchers.delete(watcher);
+                reject(new Refusal("OFFLINE", "the server cannot be reached"));
+            }, waitMaxMs);
+            const watcher = () => {
+                const found = find(this.#options.device.state);
+                if (!found) return;
+                clearTimeout(timer);
+                this.#watchers.delete(watcher);
+                resolve(found);
+            };
+            this.#watchers.add(watcher);
+            this.do(() => {});
+        });
     }
 
     /** @param {string} data */
@@ -128,72 +141,55 @@ export class Connection {
             console.warn("A frame from the node is not readable.", error);
             return;
         }
-        this.do((session, nowMs) => session.received(frame, nowMs));
+        this.tell((session, nowMs) => session.received(frame, nowMs));
     }
 
     async #run() {
-        if (this.#isRunning) return;
-        this.#isRunning = true;
+        const { device, save, tell, now } = this.#options;
         try {
-            // Frames that arrive during a save are acknowledged together.
-            for (;;) {
-                const next = this.#queue.shift();
-                if (next) await this.#carryOut(next);
-                else if (!this.#add(this.#session.readCycleEnded())) break;
+            // The events that arrive during a step share the next transaction.
+            while (this.#events.length > 0) {
+                device.begin(now());
+                for (const event of this.#events.splice(0)) await event(device);
+                const { records, updates, actions } = await device.end();
+                if (!this.#isClosed && records.size + updates.length > 0) await save(records, updates);
+                if (this.#isClosed) return;
+                for (const action of actions) this.#carryOut(action);
+                for (const watcher of this.#watchers) watcher();
             }
+            clearTimeout(this.#alarm);
+            const waitMs = device.nextDeadlineMs - now();
+            if (waitMs === Infinity || this.#isClosed) return;
+            this.#alarm = setTimeout(() => this.do(() => device.wake()), waitMs);
         } catch (error) {
-            // Without its store the client must not go on: it would acknowledge messages that it does not have.
-            this.close();
-            void this.#tell({ type: "stop", code: 0, text: `The messages could not be saved: ${error}` });
+            // The memory is now ahead of the store. To go on could use a key twice, or acknowledge a lost message.
+            if (!this.#isClosed) tell({ type: "stop", code: 0, text: `The messages could not be saved: ${error}` });
+            void this.close();
+        } finally {
+            this.#running = undefined;
         }
-        this.#isRunning = false;
-        this.#setAlarm();
     }
 
-    /** @param {{ action: Action, socket: WebSocket | null }} next */
-    async #carryOut({ action, socket }) {
+    /** @param {State["actions"][0]} action */
+    #carryOut(action) {
+        const socket = this.#socket;
         switch (action.type) {
-            case "save": {
-                const shown = this.#shown;
-                this.#shown = [];
-                await this.#store.save(action.records, shown);
-                for (const message of shown) await this.#tell({ type: "show", message });
-                return;
-            }
-            case "show": return void this.#shown.push(action.message);
-            case "write":
-                if (socket && socket === this.#socket && socket.readyState === 1) socket.send(writeFrame(action.frame));
-                return;
+            // A frame cannot reach a later connection: that is opened only after `reconnect`.
+            case "write": return socket?.readyState === 1 && socket.send(writeFrame(action.frame));
+            case "request":
+                return this.#options.api.request(action.method, action.path, action.body)
+                    .then((answer) => ({ answer }), (error) => ({ code: error.code ?? "OFFLINE" }))
+                    .then((outcome) => this.do(() => action.take(outcome)));
             case "abort":
                 // A dead connection may take minutes to close.
                 this.#socket = null;
                 socket?.close();
-                return this.do((session) => session.disconnected(1006, "the node was silent"));
+                return socket && this.tell((session) => session.disconnected(1006, "the node was silent"));
             case "reconnect":
                 this.#retry = setTimeout(() => this.open(), action.afterMs);
-                return this.#tell(action);
-            case "online":
-                if (this.#learnsNodes) this.#learn(action.welcome.nodes ?? []);
-                return this.#tell(action);
-            default: return this.#tell(action);
+                break;
+            case "stop": void this.close();
         }
-    }
-
-    /**
-     * Adds the addresses of all nodes, so that the next connection can go to another one.
-     *
-     * @param {string[]} addresses
-     */
-    #learn(addresses) {
-        const { protocol } = new URL(this.#node);
-        this.#nodes = [...new Set([...this.#first, ...addresses.map((address) => `${protocol}//${address}`)])];
-    }
-
-    #setAlarm() {
-        clearTimeout(this.#alarm);
-        const deadline = this.#session.nextDeadlineMs;
-        if (deadline === Infinity) return;
-        const wait = Math.max(0, deadline - Date.now());
-        this.#alarm = setTimeout(() => this.do((session, nowMs) => session.wake(nowMs)), wait);
+        return this.#options.tell(action);
     }
 }

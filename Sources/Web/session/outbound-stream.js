@@ -6,7 +6,7 @@ export const ticks = Object.freeze({ waiting: 0, accepted: 1, sent: 2, delivered
 /**
  * What to send, as in the protocol's `send`.
  *
- * @typedef {{ body: Uint8Array, kind?: string, about?: object, forwarded?: boolean, lifetimeS?: number }} Content
+ * @typedef {{ body: Uint8Array, kind?: string, lifetimeS?: number, seen?: { own: number, other: number } }} Content
  */
 
 /**
@@ -48,6 +48,8 @@ export class OutboundStream {
      * @type {Set<number>}
      */
     written = new Set();
+    /** Of these, the ones that were written more than once. */
+    retried = /** @type {Set<number>} */ (new Set());
 
     /**
      * @param {StreamRecord} record
@@ -92,6 +94,7 @@ export class OutboundStream {
         this.cursor = message.n + 1;
         const isRetry = this.written.has(message.id);
         this.written.add(message.id);
+        if (isRetry) this.retried.add(message.id);
         return { message, isRetry };
     }
 
@@ -158,6 +161,25 @@ export class OutboundStream {
         return unsent.find((message) => message.n === n);
     }
 
+    /**
+     * Removes the messages from a number on, which the node has not taken. Returns their ids. If a retry is on its way,
+     * they stay: the node may take it, and then a new body would be the second one under the number.
+     *
+     * @param {number} n
+     */
+    takeBack(n) {
+        const taken = this.unsent.filter((message) => message.n >= n);
+        if (taken[0]?.n !== n || this.retried.has(taken[0].id)) return [];
+        this.messages.length -= taken.length;
+        this.record.next = n;
+        this.cursor = Math.min(this.cursor, n);
+        for (const message of taken) {
+            this.written.delete(message.id);
+            this.changed(message, true);
+        }
+        return taken.map(({ id }) => id);
+    }
+
     /** Drops messages that can get no more receipts, and the oldest if there are too many. */
     #forgetDone() {
         const sent = this.messages.length - this.unsent.length;
@@ -165,6 +187,7 @@ export class OutboundStream {
         const done = Math.min(sent, open < 0 ? sent : open);
         for (const message of this.messages.splice(0, Math.max(done, sent - trackedMax))) {
             this.written.delete(message.id);
+            this.retried.delete(message.id);
             this.changed(message, true);
         }
     }

@@ -11,7 +11,7 @@ const inFlightBytesMax = 512 * 1024;
 /** Errors after which the same message may succeed later. */
 const passing = ["UNAVAILABLE", "DISK_FULL", "MAILBOX_FULL", "TOO_MANY_UNSENT", "OVERLOADED", "RATE_LIMITED"];
 /** Errors after which this message can never succeed, but the next one can. */
-const single = ["BODY_TOO_LARGE", "NOT_YOURS", "TOO_LATE"];
+const single = ["BODY_TOO_LARGE"];
 /** Errors after which no message to this recipient can succeed. */
 const final = ["UNKNOWN_USER", "BAD_USER_NAME", "NOT_A_MEMBER"];
 
@@ -19,7 +19,7 @@ const final = ["UNKNOWN_USER", "BAD_USER_NAME", "NOT_A_MEMBER"];
 export class Outbox {
     /** @type {OutboundStream[]} By age: new messages take the latest one of their recipient. */
     #streams = [];
-    #counters = { message: 1, stream: 1 };
+    #counters = { stream: 1 };
     #changes;
     #random;
 
@@ -53,17 +53,16 @@ export class Outbox {
     }
 
     /**
-     * Queues a message and returns its id.
+     * Queues a message.
      *
+     * @param {number} id
      * @param {string} to
      * @param {Content} content
      */
-    append(to, content) {
-        const id = this.#counters.message++;
+    append(id, to, content) {
         const stream = this.#latest(to) ?? this.#begin(to);
         stream.append(id, content);
         this.#note(stream);
-        return id;
     }
 
     /**
@@ -122,7 +121,10 @@ export class Outbox {
     sent({ to, stream, upTo = 0, sentAtMs }) {
         const found = this.#find(to, stream);
         if (found) found.failures = 0;
-        return this.#raise(found, ticks.sent, upTo, sentAtMs);
+        /** @type {Action[]} */
+        const covered = (found?.unsent ?? []).filter(({ n }) => n <= upTo)
+            .map(({ id }) => ({ type: "sent", id, sentAtMs }));
+        return [...covered, ...this.#raise(found, ticks.sent, upTo)];
     }
 
     /**
@@ -158,12 +160,17 @@ export class Outbox {
             return this.#moveUnsent(found);
         }
         // The error of an earlier message has given the reason.
-        if (code === "SEQ_GAP" || code === "GIVEN_UP") {
+        if (code === "GIVEN_UP") return [];
+        const ids = code === "STALE_KEYS" ? found.takeBack(n) : [];
+        if (ids.length > 0) {
+            this.#note(found);
+            return [{ type: "stale", to, ids, other: error.seen?.other ?? 0 }];
+        }
+        if (code === "SEQ_GAP" || code === "STALE_KEYS") {
             this.#delay(found, nowMs, 0);
             return [];
         }
         if (single.includes(code)) return this.#refuse(found, error);
-        if (!passing.includes(code)) return [tell({ error })];
         return this.#delay(found, nowMs, retryAfterMs) ? [tell({ error })] : [];
     }
 
@@ -211,15 +218,14 @@ export class Outbox {
      * @param {OutboundStream | undefined} stream
      * @param {number} tick
      * @param {number} upTo
-     * @param {number} [sentAtMs]
      * @returns {Action[]}
      */
-    #raise(stream, tick, upTo, sentAtMs) {
+    #raise(stream, tick, upTo) {
         if (!stream || upTo === 0) return [];
         const raised = stream.raise(tick, upTo);
         this.#note(stream);
         this.#dropIfSpent(stream);
-        return raised.map(({ id }) => ({ type: "tick", id, tick, ...(sentAtMs ? { sentAtMs } : {}) }));
+        return raised.map(({ id }) => ({ type: "tick", id, tick }));
     }
 
     /**

@@ -1,12 +1,18 @@
+import { Refusal } from "../account/api.js";
+
 /**
  * The tab that leads the others.
  *
- * @typedef {{ take: (command: any) => void, close: () => void }} Leader
+ * @typedef {object} Leader
+ * @property {(command: any) => void} take
+ * @property {(name: string, values: any[]) => Promise<unknown>} call
+ * @property {() => Promise<void>} close
  */
 
 /**
  * Makes the tabs of an account work as one. One of them leads and has the connection; when it closes, another one takes
- * over. Commands reach the leader, and its events reach all tabs. A command can be lost while no tab leads.
+ * over. Commands reach the leader, and its events reach all tabs. A command can be lost while no tab leads; a call
+ * waits for a leader.
  *
  * @param {object} options
  * @param {string} options.name
@@ -20,20 +26,40 @@ export function joinTabs({ name, lead, tell }) {
     let leader = null;
     let release = () => {};
     let isClosed = false;
+    const tab = crypto.randomUUID();
+    /** The calls of this tab without an answer, and the leader that each has gone to. */
+    const calls = /** @type {Map<string, { call: object, to?: string, end: (answer: any) => void }>} */ (new Map());
 
-    channel.onmessage = ({ data }) => {
-        if ("event" in data) tell(data.event);
-        else leader?.take(data.command);
-    };
-    const share = (/** @type {any} */ event) => {
+    /** @param {any} message To all tabs, this one included. */
+    const post = (message) => {
         if (isClosed) return;
-        tell(event);
-        channel.postMessage({ event });
+        channel.postMessage(message);
+        take(message);
     };
+    /** @param {any} message */
+    const take = ({ event, command, whoLeads, leads, call, answer }) => {
+        if (event) tell(event);
+        if (command) leader?.take(command);
+        if (whoLeads && leader) post({ leads: tab });
+        if (answer) calls.get(answer.id)?.end(answer);
+        if (call?.to === tab) {
+            leader?.call(call.name, call.values)
+                .then((value) => ({ value }), ({ code = "INTERNAL_ERROR", message }) => ({ code, message }))
+                .then((outcome) => post({ answer: { id: call.id, ...outcome } }));
+        }
+        for (const open of leads ? calls.values() : []) {
+            // A call is never repeated: it may have had its effect.
+            if (!open.to) post({ call: { ...open.call, to: (open.to = leads) } });
+            else if (open.to !== leads) open.end({ code: "UNAVAILABLE", message: "another tab was closed: try again" });
+        }
+    };
+    channel.onmessage = ({ data }) => take(data);
+    const share = (/** @type {any} */ event) => post({ event });
     const done = navigator.locks.request(name, { signal: waiting.signal }, async () => {
         leader = await lead(share);
+        post({ leads: tab });
         if (!isClosed) await new Promise((resolve) => (release = () => resolve(undefined)));
-        leader.close();
+        await leader.close();
     });
     // Closing a tab that never led ends its wait for the lock.
     done.catch((error) => {
@@ -46,10 +72,18 @@ export function joinTabs({ name, lead, tell }) {
          */
         share,
         /** @param {any} command */
-        send(command) {
-            if (leader) leader.take(command);
-            else channel.postMessage({ command });
-        },
+        send: (command) => (leader ? leader.take(command) : post({ command })),
+        /** @param {string} name @param {any[]} values @returns {Promise<any>} */
+        call: (name, values) => new Promise((resolve, reject) => {
+            const id = crypto.randomUUID();
+            const end = (/** @type {any} */ { value, code, message }) => {
+                calls.delete(id);
+                if (code) reject(new Refusal(code, message));
+                else resolve(value);
+            };
+            calls.set(id, { call: { id, name, values }, end });
+            post({ whoLeads: true });
+        }),
         close() {
             isClosed = true;
             release();

@@ -1,0 +1,297 @@
+import { agreeToGroup, fetchGroup, groupOf } from "../device/groups.js";
+import { agreeToPerson, fetchKeys } from "../device/keys.js";
+import { firstEntry } from "../device/own-keys.js";
+import { preview } from "../device/receiving.js";
+import { copyLifetimeMs } from "../device/repair.js";
+import { groupKeysForNewDevice } from "../device/sender-keys.js";
+import { write } from "../device/sending.js";
+import { isGroup, minute } from "../device/state.js";
+import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
+import { headAfterAdding, isSameDevice, makeEntry } from "../encryption/chain.js";
+import { createLinkCode, linkAnswer, linkRequest, readLinkCode } from "../encryption/linking.js";
+import { signInvitation, signMembers } from "../encryption/members.js";
+import { safetyNumber } from "../encryption/safety-number.js";
+import { entryOf } from "../history/entry.js";
+import { readFrame } from "../session/frames.js";
+import { Refusal } from "./api.js";
+
+/** @typedef {import("../device/state.js").State} State */
+
+/** How often a change is signed, if others change the same chain or group meanwhile. */
+const triesMax = 5;
+const addedMax = 32;
+const linkLifetimeMs = 10 * minute;
+
+/** @param {unknown} error @param {number} attempt */
+function passOnUnlessChanged(error, attempt) {
+    if (!(error instanceof Refusal && error.code === "CHANGED_MEANWHILE" && attempt < triesMax)) throw error;
+}
+
+/**
+ * What a person does with keys and waits for. It runs in the tab that has the connection. After an interruption the
+ * person can do the same again.
+ */
+export class Commands {
+    #connection;
+    #api;
+
+    /** @param {import("../session/connection.js").Connection} connection @param {import("./api.js").Api} api */
+    constructor(connection, api) {
+        this.#connection = connection;
+        this.#api = api;
+    }
+
+    /** Resolves when the backlog is decrypted and saved. */
+    async catchUp() {
+        await this.#connection.until(({ link }) => link.drainedAtMs);
+    }
+
+    /** Returns the code that this new device shows. It is the same one as long as that is valid. */
+    async startLinking() {
+        const { own, linking: { code, endsAtMs } } = await this.#do((state) => {
+            let { linking } = state.self;
+            const isForged = state.self.standing === "forged";
+            if (!linking || isForged || state.nowMs >= linking.endsAtMs) {
+                linking = { code: createLinkCode(state.random), endsAtMs: state.nowMs + linkLifetimeMs };
+            }
+            state.changeSelf(isForged ? { linking, standing: "unlinked" } : { linking });
+            return { own: state.own, linking };
+        });
+        const request = toBase64(await linkRequest(code, own.user, own.device, own.keys));
+        await this.#api.put("me/link", { keys: toBase64(join(own.keys.sign, own.keys.agree)), request });
+        return { code, endsAtMs };
+    }
+
+    /**
+     * Adds the device that shows this code. Warn the person first: it will read all messages.
+     *
+     * @param {string} typed
+     */
+    async addDevice(typed) {
+        let code;
+        try {
+            code = readLinkCode(typed);
+        } catch {
+            throw new Refusal("BAD_CODE", "a code has 20 characters: letters, and the digits 2 to 7");
+        }
+        const link = await this.#api.get("me/link");
+        const [device, bytes] = [BigInt(link.device), fromBase64(link.keys, 64)];
+        const keys = { sign: bytes.slice(0, 32), agree: bytes.slice(32) };
+        const { user } = await this.#own();
+        if (!isSame(fromBase64(link.request), await linkRequest(code, user, device, keys))) {
+            throw new Refusal("WRONG_CODE", "the new device shows another code: compare it again");
+        }
+        const groupKeys = await this.#do(groupKeysForNewDevice);
+        const head = headAfterAdding(await this.#changeChain(device, keys), device);
+        await this.#do((state) => {
+            state.changeSelf({ newDevices: state.self.newDevices.filter((other) => other !== link.device) });
+            for (const content of groupKeys) write(state, user, content, { only: [{ user, device }] });
+            // The view in this message shows the new device to the others.
+            write(state, user, { type: "answer" }, { only: state.readers(user) });
+        });
+        const answer = toBase64(await linkAnswer(code, /** @type {Uint8Array} */ (head)));
+        await this.#api.put("me/link", { device: link.device, answer });
+    }
+
+    /** @param {string} id @param {string} password */
+    async removeDevice(id, password) {
+        const chain = await this.#changeChain(BigInt(id), undefined, password);
+        if (!chain.removed.has(BigInt(id))) return void (await this.#api.delete(`devices/${id}`));
+        return this.#do((state) => {
+            const recent = state.people.entries
+                .filter(([, { writtenAtMs = 0 }]) => state.nowMs < writtenAtMs + copyLifetimeMs).map(([user]) => user);
+            for (const user of new Set([state.user, ...recent])) {
+                write(state, user, { type: "answer" }, { only: state.readers(user) });
+            }
+        });
+    }
+
+    /**
+     * Begins a new chain on a device that cannot be linked. This removes all other devices.
+     *
+     * @param {string} password
+     */
+    async newIdentity(password) {
+        if (await this.#do((state) => state.isListed)) throw new Refusal("BAD_KEYS", "this device is already linked");
+        await this.#api.post("me/identity", { password, entry: toBase64(await this.#do(firstEntry)) });
+        await this.#chain((await this.#own()).user);
+    }
+
+    /** The last device stays in the chain, so the next login needs a new identity. */
+    async logOut() {
+        const own = await this.#own();
+        const chain = await this.#chain(own.user);
+        if (chain.devices.size > 1 && chain.devices.has(own.device)) await this.#append(chain, own.device);
+        else await this.#api.delete("sessions");
+    }
+
+    /** The person has looked at the new devices of the account. */
+    knowDevices() {
+        return this.#do((state) => state.changeSelf({ newDevices: [] }));
+    }
+
+    /** @param {string} user */
+    async safetyNumber(user) {
+        // Two people can compare their numbers without a network.
+        const isFetched = await this.#do(({ link, contacts }) => link.isOnline || !contacts.get(user));
+        const other = await (isFetched ? this.#chain(user) : this.#do((state) => state.chain(user)));
+        const own = await this.#do((state) => state.chain(state.user));
+        if (!own.heads[1] || !other.heads[1]) throw new Refusal("NO_KEYS", `${user} has no keys yet`);
+        return safetyNumber(own.heads[1], other.heads[1]);
+    }
+
+    /** @param {string} user */
+    verify(user, isVerified = true) {
+        return this.#do((state) => state.people.change(user, { isVerified }));
+    }
+
+    /**
+     * The person wants to write in a conversation in spite of a warning.
+     *
+     * @param {string} chat
+     */
+    agree(chat) {
+        return this.#do((state) => (isGroup(chat) ? agreeToGroup : agreeToPerson)(state, chat));
+    }
+
+    /** @param {string} name A person or a group. */
+    async acceptRequest(name) {
+        if (!isGroup(name)) await this.#do((state) => state.people.change(name, { isAccepted: true }));
+        return this.#api.put(`requests/${name}`);
+    }
+
+    /** @param {string} from @returns {Promise<import("../history/entry.js").Entry[]>} */
+    async previewRequest(from) {
+        const [{ first }] = await Promise.all([this.#api.get(`requests/${from}`), this.#chain(from)]);
+        const frames = first.map((/** @type {object} */ frame) => readFrame(JSON.stringify(frame)).message);
+        return this.#do(async (state) => (await preview(state, from, frames))
+            .filter(({ content }) => ["text", "file", "waiting", "unknown"].includes(content.type))
+            .map((message, key) => ({ ...entryOf(message, state.user, state.nowMs), key })));
+    }
+
+    /** @param {string} name @param {string[]} members */
+    async createGroup(name, members) {
+        const created = await this.#api.post("groups", { name, members: [] });
+        try {
+            return { ...created, ...(await this.addMembers(created.group, members)) };
+        } catch (error) {
+            // The person corrects the names and tries again: no empty group must be left.
+            const isMistyped = error instanceof Refusal && ["UNKNOWN_USER", "BAD_USER_NAME"].includes(error.code);
+            if (isMistyped) await this.#api.post(`groups/${created.group}/dissolve`);
+            throw error;
+        }
+    }
+
+    /** @param {string} group @param {string[]} names @returns {Promise<any>} The group, with everybody `invited`. */
+    async addMembers(group, names) {
+        const rest = new Set(names);
+        const invited = [];
+        let answer;
+        while (rest.size > 0) {
+            const added = [...rest].slice(0, addedMax);
+            answer = await this.#changeGroup(group, "members", added);
+            // If some were invited, nobody was added.
+            const invitedNow = new Set(answer.invited);
+            const asked = added.filter((user) => invitedNow.has(user));
+            invited.push(...asked);
+            for (const user of asked.length > 0 ? asked : added) rest.delete(user);
+        }
+        return { ...answer, invited };
+    }
+
+    /** @param {string} group @returns {Promise<{ secret: string }>} */
+    openLink(group) {
+        return this.#changeGroup(group, "link", []);
+    }
+
+    /** @param {string} group @param {string} secret */
+    async joinGroup(group, secret) {
+        const answer = await this.#api.post(`groups/${group}/join`, { secret });
+        // The person has chosen to come back, so there is nothing to ask.
+        await this.#list(group, Number(answer.version)).then(() => this.agree(group), () => {});
+        return answer;
+    }
+
+    /** @template T @param {(state: State) => T | Promise<T>} act */
+    #do(act) {
+        return this.#connection.ask(({ state }) => act(state));
+    }
+
+    #own() {
+        return this.#do(({ own }) => own);
+    }
+
+    /**
+     * The chain of an account after a new request.
+     *
+     * @param {string} user
+     */
+    async #chain(user) {
+        await this.#connection.until(({ link }) => link.isOnline);
+        await this.#do((state) => fetchKeys(state, user));
+        await this.#connection.until(({ link }) => !link.fetching.has(user));
+        return this.#do((state) => state.chain(user));
+    }
+
+    /**
+     * Adds a device if there are keys, else removes it. Returns the chain with the change.
+     *
+     * @param {bigint} device
+     * @param {import("../encryption/device.js").DeviceKeys} [keys]
+     * @param {string} [password]
+     */
+    async #changeChain(device, keys, password) {
+        for (let attempt = 0; attempt <= triesMax; attempt++) {
+            const chain = await this.#chain((await this.#own()).user);
+            const listed = chain.devices.get(device);
+            if (keys ? listed && isSameDevice(listed, keys) : !listed) return chain;
+            await this.#append(chain, device, keys, password).catch((error) => passOnUnlessChanged(error, attempt));
+        }
+        throw new Refusal("UNAVAILABLE", "the server does not show the change: try again");
+    }
+
+    /**
+     * @param {import("../encryption/chain.js").Chain} chain
+     * @param {bigint} device
+     * @param {import("../encryption/device.js").DeviceKeys} [keys]
+     * @param {string} [password]
+     */
+    async #append(chain, device, keys, password) {
+        const entry = await makeEntry(chain, await this.#own(), device, keys);
+        await this.#api.put(`me/keys/${chain.entries.length}`, { entries: [toBase64(entry)], password });
+    }
+
+    /**
+     * Waits until the member list has at least this version.
+     *
+     * @param {string} group
+     * @param {number} version
+     */
+    async #list(group, version) {
+        await this.catchUp();
+        await this.#do((state) => groupOf(state, group) ?? fetchGroup(state, group));
+        return this.#connection.until((state) => {
+            const members = groupOf(state, group)?.members;
+            return members && members.version >= version ? members : undefined;
+        });
+    }
+
+    /** @param {string} group @param {"members" | "link"} resource @param {string[]} added */
+    async #changeGroup(group, resource, added) {
+        const own = await this.#own();
+        for (let attempt = 0, version = 0; ; attempt++) {
+            const { members, openLink, agreed, ...list } = await this.#list(group, version);
+            if (!agreed) throw new Refusal("MEMBERS_UNCONFIRMED", "look at the members and agree to them first");
+            version = list.version + 1;
+            const isLink = resource === "link";
+            const signature = toBase64(await signMembers(own, group, version, openLink || isLink, [...members, ...added]));
+            const invitations = await Promise.all(added.map((user) => signInvitation(own, group, version, user)));
+            const people = isLink ? {} : { members: added, invitations: invitations.map(toBase64) };
+            try {
+                return await this.#api.post(`groups/${group}/${resource}`, { version: `${version}`, signature, ...people });
+            } catch (error) {
+                passOnUnlessChanged(error, attempt);
+            }
+        }
+    }
+}

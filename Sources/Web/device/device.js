@@ -1,0 +1,171 @@
+import { createDevice } from "../encryption/device.js";
+import { withoutOldPrekeys } from "../encryption/prekey.js";
+import { ClientSession } from "../session/client-session.js";
+import { announceDevices, fetchGroup } from "./groups.js";
+import { fetchKeys, forgetRemovedDevices } from "./keys.js";
+import { pollLink, renewPrekey } from "./own-keys.js";
+import { receive } from "./receiving.js";
+import { forgetOldCopies, repair } from "./repair.js";
+import { sealAgain, sealDrafts, sent } from "./sending.js";
+import { day, isGroup, Link, minute, second, State } from "./state.js";
+import { trustOf } from "./trust.js";
+
+/** @typedef {import("../session/actions.js").Action} Action */
+
+/**
+ * The session with a node and the encryption as one machine, without clock, socket and database.
+ *
+ * A step is `begin`, any number of events, and `end`. WebCrypto is asynchronous, so each call must have ended before the
+ * next one begins.
+ */
+export class Device {
+    #trust = "";
+    #hasDrained = false;
+
+    /** @param {ClientSession} session @param {State} state */
+    constructor(session, state) {
+        this.session = session;
+        this.state = state;
+    }
+
+    /**
+     * @param {import("../account/account.js").Account} account
+     * @param {ReadonlyMap<string, any>} saved
+     * @param {import("../encryption/randomness.js").Randomness} random
+     */
+    static async open({ user, device, token }, saved, random) {
+        // Keys and numbers of an earlier device in this browser must never be used.
+        const isOther = saved.has("own") && saved.get("own").device !== BigInt(device);
+        const records = isOther ? new Map() : saved;
+        const own = records.get("own") ?? (await createDevice(user, BigInt(device), random));
+        const state = new State(own, records, random);
+        if (isOther) for (const key of saved.keys()) state.records.set(key, null);
+        if (!records.has("own")) state.records.set("own", own);
+        const fraction = () => random.bytes(6).reduce((sum, byte) => (sum + byte) / 256, 0);
+        return new Device(new ClientSession({ records, random: fraction, token }), state);
+    }
+
+    /** When to call `wake`. */
+    get nextDeadlineMs() {
+        const { link, drafts, unread, self, nowMs } = this.state;
+        const isWaiting = link.refetchAtMs.size + drafts.size + unread.size > 0 || !self.prekeys.at(-1)?.uploadedAtMs;
+        const nextSecondMs = nowMs - (nowMs % second) + second;
+        return Math.min(this.session.nextDeadlineMs, link.isOnline && isWaiting ? nextSecondMs : Infinity);
+    }
+
+    /** @param {number} nowMs */
+    begin(nowMs) {
+        this.state.nowMs = nowMs;
+    }
+
+    /**
+     * Tells the session of an event.
+     *
+     * @param {(session: ClientSession, nowMs: number) => Action[]} event
+     */
+    async tell(event) {
+        for (const action of event(this.session, this.state.nowMs)) await this.#follow(action);
+    }
+
+    /** Does what is due. */
+    async wake() {
+        const { state, state: { link, nowMs } } = this;
+        if (!link.isOnline) return;
+        await this.tell((session) => session.wake(nowMs));
+        for (const [name, atMs] of [...link.refetchAtMs]) {
+            if (nowMs < atMs) continue;
+            link.refetchAtMs.delete(name);
+            // A draft asks again by itself. Without one, nobody needs these keys.
+            if (!link.keyless.has(name) || state.held.size > 0) (isGroup(name) ? fetchGroup : fetchKeys)(state, name);
+        }
+        if (nowMs >= (link.drainedAtMs ?? Infinity) + day) this.#forgetOld();
+        pollLink(state);
+        repair(state);
+        await renewPrekey(state);
+    }
+
+    /**
+     * Save `records` and `updates` in one transaction, and carry out the actions when it is on disk. Otherwise a restart
+     * could use a key twice or lose a message.
+     */
+    async end() {
+        const { state, session } = this;
+        // The backlog is complete when the chains of its authors are here.
+        if (this.#hasDrained && state.link.fetching.size === 0) {
+            this.#hasDrained = false;
+            this.#forgetOld();
+            state.actions.push({ type: "drained" });
+        }
+        await announceDevices(state);
+        /** @type {Action[]} */
+        const posted = [];
+        await sealDrafts(state, ({ id, to }, content) => posted.push(...session.post(id, to, content, state.nowMs)));
+        await this.tell(() => [...posted, ...session.readCycleEnded(), session.save()]);
+        const trust = trustOf(state);
+        const text = JSON.stringify([trust, ...trust.held, ...trust.strangers]);
+        if (text !== this.#trust) {
+            this.#trust = text;
+            state.records.set("trust", trust);
+            state.actions.unshift({ type: "trust", trust });
+        }
+        const records = new Map(state.records);
+        state.records.clear();
+        return { records, updates: state.updates.splice(0), actions: state.actions.splice(0) };
+    }
+
+    /** @param {Action} action @returns {Promise<unknown>} */
+    async #follow(action) {
+        const { state } = this;
+        switch (action.type) {
+            case "save": return action.records.forEach((record, key) => state.records.set(key, record));
+            case "show": return receive(state, action.message);
+            case "stale": return sealAgain(state, action);
+            case "drained": return (this.#hasDrained = true);
+            case "tick": return state.updates.push({ type: "progress", id: action.id, fields: { tick: action.tick } });
+            case "sent":
+                sent(state, action.id);
+                if (action.sentAtMs) this.#setClock(action.sentAtMs);
+                return state.updates.push(action);
+            case "refused":
+                state.drafts.delete(action.id);
+                return state.updates.push(action);
+            case "told": {
+                const { receipt, read } = action.frame;
+                if (receipt) return state.updates.push({ type: "receipt", receipt });
+                if (read) return state.updates.push({ type: "read", read });
+                break;
+            }
+            case "online":
+                state.link.isOnline = true;
+                this.#askAgain();
+                break;
+            case "reconnect":
+            case "stop":
+                state.link = new Link();
+                this.#hasDrained = false;
+        }
+        return state.actions.push(action);
+    }
+
+    /** Repeats the questions of the last connection. Held messages ask theirs when the own chain is here. */
+    #askAgain() {
+        const { state } = this;
+        const doubted = state.people.entries.filter(([, person]) => person.mismatch || person.chainsDiffer)
+            .flatMap(([user, { mismatch }]) => [user, mismatch?.to ?? user]);
+        for (const user of new Set([state.user, ...doubted])) fetchKeys(state, user);
+    }
+
+    /** @param {number} nodesMs */
+    #setClock(nodesMs) {
+        const clockMs = nodesMs - this.state.nowMs;
+        if (Math.abs(clockMs - this.state.self.clockMs) > minute) this.state.changeSelf({ clockMs });
+    }
+
+    #forgetOld() {
+        const { state } = this;
+        state.link.drainedAtMs = state.nowMs;
+        if (state.held.size === 0) state.changeSelf({ prekeys: withoutOldPrekeys(state.self.prekeys, state.nowMs) });
+        forgetRemovedDevices(state);
+        forgetOldCopies(state);
+    }
+}

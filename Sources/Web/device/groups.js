@@ -1,0 +1,206 @@
+import { formats, readBody } from "../encryption/body.js";
+import { fromBase64 } from "../encryption/bytes.js";
+import { changeMembers, enterGroup, withConfirmed } from "../encryption/members.js";
+import { fetchLater, outdate } from "./keys.js";
+import { isKnown, openHeld } from "./receiving.js";
+import { refuseDrafts, write } from "./sending.js";
+import { codeOf, minute } from "./state.js";
+
+// The member lists of groups, as this device derives them from the events.
+
+/** @typedef {import("./state.js").State} State */
+/** @typedef {import("./state.js").Incoming} Incoming */
+/** @typedef {import("../encryption/members.js").Members} Members */
+
+/**
+ * Undefined if this account is not in the group, or this device has no list.
+ *
+ * @param {State} state
+ * @param {string} name
+ */
+export function groupOf(state, name) {
+    const group = state.groups.get(name);
+    return group?.hasLeft ? undefined : group;
+}
+
+/** @param {unknown} name */
+const isName = (name) => typeof name === "string" && /^[a-z0-9._-]{1,64}$/.test(name);
+/** @param {unknown} names */
+const areNames = (names) => Array.isArray(names) && names.every(isName);
+
+/** @param {Uint8Array} body @returns {any} */
+function readEvent(body) {
+    try {
+        const { signature, device, ...event } = JSON.parse(new TextDecoder().decode(body));
+        const signed = signature && { device: BigInt(device), signature: fromBase64(signature, 64) };
+        const hasNames = isName(event.by) && areNames(event.members ?? []) && areNames(event.list ?? []);
+        if (typeof event.event === "string" && Number.isInteger(event.version) && hasNames) return { ...event, signed };
+    } catch {
+        // A newer node may write events differently. The next event then shows that one is missing.
+    }
+    return { event: "unknown", version: 0 };
+}
+
+/** @param {any} event @returns {{ added?: string[], removed?: string[], openLink?: boolean }} */
+function changeOf({ event, by, members }) {
+    switch (event) {
+        case "added": return { added: members };
+        case "joined": return { added: [by] };
+        case "removed": return { removed: members };
+        case "left": return { removed: [by] };
+        case "linkMade": return { openLink: true };
+        case "linkRevoked": return { openLink: false };
+        default: return {};
+    }
+}
+
+/**
+ * The first list of this account, if the event has it.
+ *
+ * @param {State} state
+ * @param {any} event
+ * @returns {string[] | undefined}
+ */
+function listIn({ user }, { event, by, members, list }) {
+    if (event === "created" && by === user) return [user];
+    return event === "added" && members?.includes(user) ? list : undefined;
+}
+
+/**
+ * The group or account to fetch before an event or a message of a group can be read.
+ *
+ * @param {State} state
+ * @param {Incoming} incoming
+ */
+export function neededForGroup(state, { to, kind, body, device, place: { author } }) {
+    const group = groupOf(state, to);
+    if (kind !== "GROUP_EVENT") return group ? !isKnown(state, author, device) && isForUs(state, body) && author : to;
+    const event = readEvent(body);
+    if (group ? event.version > group.members.version + 1 : !listIn(state, event)) return to;
+    return event.signed && !isKnown(state, event.by, event.signed.device) && event.by;
+}
+
+/** @param {State} state @param {Uint8Array} body */
+function isForUs(state, body) {
+    try {
+        return body[0] === formats.group || readBody(body).slots.has(state.own.device);
+    } catch (error) {
+        return !codeOf(error);
+    }
+}
+
+/** @param {State} state @param {Incoming} incoming */
+export async function takeEvent(state, { to: name, body, place }) {
+    const event = readEvent(body);
+    const { signed, list: _, ...shown } = event;
+    const { user } = state;
+    const { version, by, invitedAt } = event;
+    state.show(place, { type: "event", event: shown });
+    const change = changeOf(event);
+    const signer = signed && { ...signed, chain: await state.chain(by) };
+    const group = groupOf(state, name);
+    const before = state.groups.get(name)?.before;
+    // A fetched list may have come before the event that lets this account in.
+    const isFirst = !group || (!group.members.agreed && !before);
+    const list = listIn(state, event);
+    if (isFirst && list) {
+        const byLink = event.event === "created" && !before;
+        const entry = { user, group: name, version, openLink: !!event.hasLink, members: list, signer, before, byLink };
+        return setList(state, await enterGroup(entry));
+    }
+    if (!group) return undefined;
+    if (isFirst && change.added?.includes(user)) {
+        return setList(state, { ...group.members, trusted: [user, by], agreed: event.event === "joined" });
+    }
+    if (version <= group.members.version) return undefined;
+    if (event.event === "dissolved" || change.removed?.includes(user)) return leave(state, name);
+    if (version > group.members.version + 1) return undefined;
+    const { members, strangers } = await changeMembers(group.members, { ...change, version, signer, invitedAt });
+    const all = [...new Set([...(group.strangers ?? []), ...strangers])];
+    const stays = (/** @type {string} */ one) => !members.members.includes(one) && !change.removed?.includes(one);
+    state.groups.change(name, { strangers: all.filter(stays) });
+    if (strangers.length > 0) state.tell(name, by, { event: "strangers", members: strangers });
+    // The view in this message confirms the list to the new member.
+    else if (invitedAt && by === user) write(state, name, { type: "answer" });
+    return setList(state, members);
+}
+
+/** @param {State} state @param {Members} members */
+function setList(state, members) {
+    const group = groupOf(state, members.group);
+    const [known, now] = [new Set(group?.members.members), new Set(members.members)];
+    for (const user of now) if (!known.has(user) && user !== state.user) outdate(state, user);
+    const ownKey = [...known].every((user) => now.has(user)) ? group?.ownKey : undefined;
+    state.groups.change(members.group, { members: withConfirmed(members, state.self.lists), ownKey, hasLeft: false });
+}
+
+/** @param {State} state @param {string} name */
+function leave(state, name) {
+    refuseDrafts(state, name, "NOT_A_MEMBER");
+    const { members, before } = state.groups.get(name) ?? {};
+    if (members) state.groups.set(name, { members, before: members.agreed ? members : before, hasLeft: true });
+}
+
+/**
+ * Takes the list as the server shows it.
+ *
+ * @param {State} state
+ * @param {string} name
+ */
+export function fetchGroup(state, name) {
+    const { user, link } = state;
+    if (!link.isOnline || link.fetching.has(name) || link.refetchAtMs.has(name)) return;
+    link.fetching.set(name, false);
+    const asked = groupOf(state, name)?.members.version;
+    state.request("GET", `groups/${encodeURIComponent(name)}`, undefined, async ({ answer, code = "" }) => {
+        link.fetching.delete(name);
+        const known = groupOf(state, name)?.members;
+        // An event has brought the list meanwhile.
+        if (known?.version !== asked) return openHeld(state, "");
+        const members = answer?.members?.map((/** @type {any} */ member) => member.user);
+        if (["UNKNOWN_GROUP", "NOT_FOUND", "BAD_REQUEST", "BAD_GROUP"].includes(code)) leave(state, name);
+        else if (!areNames(members)) return fetchLater(state, name);
+        else {
+            const before = known?.agreed ? known : state.groups.get(name)?.before;
+            const openLink = answer.hasLink === true;
+            const allowed = known?.agreed ? known.members : [user];
+            const letsNobodyIn = members.every((/** @type {string} */ member) => allowed.includes(member));
+            const byLink = (letsNobodyIn && !(openLink && before)) || (known?.agreed && known.openLink);
+            const version = Number(answer.version);
+            const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
+            setList(state, { ...list, leftAt: known?.leftAt });
+            state.groups.change(name, { before, strangers: [] });
+        }
+        return openHeld(state, name);
+    });
+}
+
+/** @param {State} state @param {string} name */
+export function agreeToGroup(state, name) {
+    const group = groupOf(state, name);
+    if (group) state.groups.change(name, { members: { ...group.members, agreed: true } });
+}
+
+/**
+ * Tells each group of this account's devices, once they can be written to.
+ *
+ * @param {State} state
+ */
+export async function announceDevices(state) {
+    const { self, link } = state;
+    if (!state.isListed || link.drainedAtMs === undefined || !self.prekeys[0]?.uploadedAtMs) return;
+    if (!self.knowsGroups && state.mayRepeat("groups", minute)) {
+        state.request("GET", "groups", undefined, ({ answer }) => {
+            if (!answer) return;
+            state.changeSelf({ knowsGroups: true });
+            for (const { group } of answer.groups ?? []) if (!groupOf(state, group)) fetchGroup(state, group);
+        });
+    }
+    const { length } = (await state.chain(state.user)).entries;
+    for (const [to, { announced, hasLeft }] of state.groups.entries) {
+        if (hasLeft || announced === length) continue;
+        state.groups.change(to, { announced: length });
+        const id = state.takeId();
+        state.drafts.set(id, { id, to, json: new Uint8Array(), isAnnouncement: true });
+    }
+}

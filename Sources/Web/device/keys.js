@@ -1,0 +1,219 @@
+import { fromBase64, toBase64 } from "../encryption/bytes.js";
+import { appendAll } from "../encryption/chain.js";
+import { withoutRemoved } from "../encryption/contact.js";
+import { readPrekey } from "../encryption/prekey.js";
+import { Refused } from "../encryption/refused.js";
+import { compareChains } from "../encryption/views.js";
+import { checkOwnChain, retire, uploadChain } from "./own-keys.js";
+import { openHeld } from "./receiving.js";
+import { refuseDrafts } from "./sending.js";
+import { hour, minute, second } from "./state.js";
+
+// The chains and prekeys of accounts.
+
+/** @typedef {import("./state.js").State} State */
+
+/** @param {State} state @param {string} user */
+export function fetchKeys(state, user) {
+    const { isOnline, fetching, refetchAtMs } = state.link;
+    if (!isOnline) return;
+    const isAsked = fetching.has(user);
+    fetching.set(user, isAsked);
+    if (isAsked) return;
+    refetchAtMs.delete(user);
+    const from = state.contacts.get(user)?.chain.entries.length ?? 0;
+    state.request("GET", `users/${encodeURIComponent(user)}/keys?from=${from}`, undefined, async ({ answer, code }) => {
+        const isOld = fetching.get(user);
+        fetching.delete(user);
+        const isFinal = answer ? await takeKeys(state, user, answer) : await lackKeys(state, user, code);
+        if (isOld) fetchKeys(state, user);
+        if (isOld || !isFinal) return;
+        if (state.people.get(user)?.isOutdated) state.people.change(user, { isOutdated: false });
+        await openHeld(state, user);
+    });
+}
+
+/**
+ * The devices of a member of a group may have changed.
+ *
+ * @param {State} state
+ * @param {string} user
+ */
+export function outdate(state, user) {
+    state.people.change(user, { isOutdated: true });
+    state.link.refetchAtMs.delete(user);
+    if (state.link.fetching.has(user) || user === state.user) fetchKeys(state, user);
+}
+
+/**
+ * Asks again, later each time.
+ *
+ * @param {State} state
+ * @param {string} name
+ */
+export function fetchLater({ link, nowMs }, name) {
+    const count = link.refetches.get(name) ?? 0;
+    link.refetches.set(name, count + 1);
+    link.refetchAtMs.set(name, nowMs + Math.min(second * 1.5 ** count, minute));
+}
+
+/** @param {State} state @param {string} user @param {string} [code] @returns {Promise<boolean>} Whether it is final. */
+async function lackKeys(state, user, code = "") {
+    const isUnknown = ["UNKNOWN_USER", "BAD_USER_NAME"].includes(code);
+    if (user === state.user && code === "NO_KEYS") return uploadChain(state, 0);
+    fetchLater(state, user);
+    if (!isUnknown && code !== "NO_KEYS") return false;
+    if (isUnknown) refuseDrafts(state, user, code);
+    state.link.keyless.add(user);
+    state.link.fetched.set(user, { atMs: state.nowMs, prekeys: new Map() });
+    return true;
+}
+
+/** @param {State} state @param {string} user @param {any} answer @returns {Promise<boolean>} Whether it is final. */
+async function takeKeys(state, user, { identity, length, from = 0, entries = [], prekeys = [] }) {
+    const contact = await state.contact(user);
+    const known = contact.chain.entries.length;
+    // A proxy may answer with something else, and the chain may have been forgotten since the request.
+    if (typeof identity !== "string" || from > known) return lackKeys(state, user);
+    if (known > 0 && identity !== toBase64(contact.chain.heads[1])) return takeIdentity(state, user);
+    if (user === state.user && length < known) return uploadChain(state, length);
+    let chain;
+    try {
+        if (length < known) throw new Refused("chain", "the server shows a shorter chain");
+        chain = await appendAll(contact.chain, [...entries].slice(known - from).map((entry) => fromBase64(entry)));
+    } catch (error) {
+        state.count(error);
+        // Groups go on with the sessions that exist.
+        state.link.fetched.set(user, { atMs: state.nowMs, prekeys: new Map() });
+        distrust(state, user);
+        return true;
+    }
+    if (chain !== contact.chain) {
+        state.contacts.set(user, { ...contact, chain });
+        const added = [...chain.devices.keys()].filter((device) => !contact.chain.devices.has(device)).map(String);
+        if (known > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
+        if (user === state.user && state.isListed) {
+            state.changeSelf({ newDevices: [...state.self.newDevices, ...added] });
+        }
+        if (chain.entries.length < length) {
+            fetchKeys(state, user);
+            return false;
+        }
+    }
+    await takePrekeys(state, chain, prekeys);
+    if (user === state.user) await checkOwnChain(state);
+    await recheckMismatches(state, user);
+    return true;
+}
+
+/** @param {State} state @param {import("../encryption/chain.js").Chain} chain @param {any[]} published */
+async function takePrekeys(state, { user, devices }, published) {
+    const prekeys = new Map();
+    for (const [device, keys] of devices) {
+        const found = published.find((prekey) => prekey.device === `${device}`);
+        if (!found) continue;
+        try {
+            const bytes = fromBase64(found.prekey);
+            await readPrekey(bytes, user, device, keys);
+            prekeys.set(device, bytes);
+        } catch (error) {
+            state.count(error);
+        }
+    }
+    state.link.fetched.set(user, { atMs: state.nowMs, prekeys });
+    state.link.keyless.delete(user);
+    if (prekeys.size === devices.size) state.link.refetches.delete(user);
+    if (state.readers(user).some((reader) => awaitsPrekey(state, reader))) fetchLater(state, user);
+}
+
+/**
+ * A new device publishes its prekey a moment after it was added.
+ *
+ * @param {State} state
+ * @param {{ user: string, device: bigint }} reader
+ */
+export const awaitsPrekey = (state, { user, device }) =>
+    state.isRecent(`added ${user} ${device}`, 10 * second) && !state.link.fetched.get(user)?.prekeys.has(device);
+
+/** @param {State} state @param {string} user */
+function distrust(state, user) {
+    state.link.refetchAtMs.set(user, state.nowMs + hour);
+    if (state.people.get(user)?.chainsDiffer) return;
+    state.people.change(user, { chainsDiffer: true });
+    state.tell(user, user, { event: "chainsDiffer" });
+}
+
+/**
+ * Decides about views that did not agree, as soon as both chains were fetched.
+ *
+ * @param {State} state
+ * @param {string} fetched
+ */
+async function recheckMismatches(state, fetched) {
+    for (const [user, { mismatch, chainsDiffer }] of state.people.entries) {
+        const users = [user, mismatch?.to ?? user];
+        if (!(mismatch || chainsDiffer) || !users.includes(fetched)) continue;
+        if (users.some((name) => state.link.fetching.has(name))) continue;
+        const [sender, reader] = [await state.chain(user), await state.chain(users[1])];
+        if (mismatch && (await compareChains(mismatch.view, sender, reader)) !== "same") distrust(state, user);
+        else state.people.change(user, { mismatch: undefined, chainsDiffer: false });
+    }
+}
+
+/** @param {State} state @param {string} user */
+function takeIdentity(state, user) {
+    const person = state.people.get(user);
+    if (user === state.user) {
+        if (state.isListed) retire(state, "the account has a new identity");
+        else forgetIdentity(state, user);
+    } else if (!person?.hasNewIdentity) {
+        state.tell(user, user, { event: "newIdentity" });
+        if (person?.isVerified) state.people.change(user, { hasNewIdentity: true });
+        else forgetIdentity(state, user);
+    }
+    return !!state.people.get(user)?.hasNewIdentity;
+}
+
+/** @param {State} state @param {string} user */
+function forgetIdentity(state, user) {
+    state.contacts.delete(user);
+    state.link.fetched.delete(user);
+    for (const [key, writer] of state.senderKeys.entries) if (writer.user === user) state.senderKeys.delete(key);
+    // The server chooses the ids of devices, so an id proves nothing across identities.
+    const isTheirs = (/** @type {string} */ reader) => reader.startsWith(`${user} `);
+    for (const { id, readers } of state.copies.all) {
+        if (readers.some(isTheirs)) state.copies.change(id, { readers: readers.filter((name) => !isTheirs(name)) });
+    }
+    for (const [name, { ownKey }] of state.groups.entries) {
+        if (ownKey?.holders.some(isTheirs)) state.groups.change(name, { ownKey: undefined });
+    }
+    const { isAccepted, writtenAtMs } = state.people.get(user) ?? {};
+    state.people.set(user, { isAccepted, writtenAtMs, isOutdated: true });
+    fetchKeys(state, user);
+}
+
+/**
+ * The person wants to write to somebody in spite of a warning.
+ *
+ * @param {State} state
+ * @param {string} user
+ */
+export function agreeToPerson(state, user) {
+    if (state.people.get(user)?.hasNewIdentity) forgetIdentity(state, user);
+    else state.people.change(user, { mismatch: undefined, chainsDiffer: false });
+}
+
+/**
+ * Everything that removed devices had sent has arrived.
+ *
+ * @param {State} state
+ */
+export function forgetRemovedDevices(state) {
+    const waiting = new Set(state.held.all.map(({ incoming }) => incoming.place.author));
+    for (const [user, contact] of state.contacts.entries) {
+        const removed = [...contact.chain.removed].filter(([, keys]) => keys);
+        if (removed.length === 0 || waiting.has(user)) continue;
+        state.contacts.set(user, withoutRemoved(contact));
+        for (const [device] of removed) state.senderKeys.delete(`${user} ${device}`);
+    }
+}

@@ -1,0 +1,108 @@
+import { fromBase64, isSame, toBase64 } from "../encryption/bytes.js";
+import { emptyChain, headAfterAdding, isSameDevice, makeEntry } from "../encryption/chain.js";
+import { linkAnswer } from "../encryption/linking.js";
+import { createPrekey, isPrekeyDue } from "../encryption/prekey.js";
+import { fetchKeys, fetchLater } from "./keys.js";
+import { second } from "./state.js";
+
+// What a device does by itself about its account's chain and its prekey.
+
+/** @typedef {import("./state.js").State} State */
+
+/** The close code of the nodes for a removed device. */
+const removedCode = 4007;
+
+/** @param {State} state */
+export const firstEntry = async ({ own }) => makeEntry(await emptyChain(own.user), own, own.device, own.keys);
+
+/**
+ * Begins the chain, or completes that of a server that was restored from a backup.
+ *
+ * @param {State} state
+ * @param {number} from The length of the server's chain.
+ */
+export async function uploadChain(state, from) {
+    const { entries } = await state.chain(state.user);
+    const missing = entries.length > 0 ? entries.slice(from, from + 64) : [await firstEntry(state)];
+    state.request("PUT", `me/keys/${from}`, { entries: missing.map(toBase64) }, ({ code }) =>
+        (code ? fetchLater : fetchKeys)(state, state.user));
+    return false;
+}
+
+/**
+ * This device can never be listed again. It logs out, so that it does not take the place of another one.
+ *
+ * @param {State} state
+ * @param {string} text
+ */
+export function retire(state, text) {
+    state.changeSelf({ standing: "starting" });
+    state.request("DELETE", "sessions", undefined, () => state.actions.push({ type: "stop", code: removedCode, text }));
+}
+
+/**
+ * Trusts a chain that this device has begun, or that a device with the code has confirmed. The server could have made
+ * any other.
+ *
+ * @param {State} state
+ */
+export async function checkOwnChain(state) {
+    const { own, self: { linking, prekeys } } = state;
+    const chain = await state.chain(own.user);
+    const listed = chain.devices.get(own.device);
+    if (chain.removed.has(own.device)) return retire(state, "this device was removed");
+    if (listed && !isSameDevice(listed, own.keys)) return retire(state, "the browser has deleted this device's keys");
+    if (!state.isListed) {
+        const head = headAfterAdding(chain, own.device);
+        const isGenuine = head && (head === chain.heads[1]
+            || (linking?.answer && isSame(linking.answer, await linkAnswer(linking.code, head))));
+        if (isGenuine) state.changeSelf({ standing: "listed", linking: undefined });
+        else state.changeSelf({ standing: head && linking?.answer ? "forged" : "unlinked" });
+    }
+    // A server that was restored from a backup may lack the prekey.
+    const last = prekeys.at(-1);
+    const published = state.link.fetched.get(own.user)?.prekeys.get(own.device) ?? new Uint8Array();
+    if (state.isListed && last?.uploadedAtMs && !isSame(published, last.published)) uploadPrekey(state, last);
+    return renewPrekey(state);
+}
+
+/**
+ * Asks whether an old device has answered the code.
+ *
+ * @param {State} state
+ */
+export function pollLink(state) {
+    const { linking } = state.self;
+    if (!linking || linking.answer || state.nowMs > linking.endsAtMs || !state.mayRepeat("link", 2 * second)) return;
+    state.request("GET", "me/link", undefined, ({ answer: link }) => {
+        if (!link?.answer || link.device !== `${state.own.device}` || state.self.linking !== linking) return;
+        state.changeSelf({ linking: { ...linking, answer: fromBase64(link.answer) } });
+        fetchKeys(state, state.user);
+    });
+}
+
+/**
+ * Makes a prekey if one is due, or uploads the last one again after an interruption.
+ *
+ * @param {State} state
+ */
+export async function renewPrekey(state) {
+    const { prekeys } = state.self;
+    if (!state.isListed || !isPrekeyDue(prekeys, state.nowMs) || !state.mayRepeat("prekey", 10 * second)) return;
+    let prekey = prekeys.at(-1);
+    if (!prekey || prekey.uploadedAtMs !== null) {
+        prekey = await createPrekey(prekeys, state.own, state.random);
+        state.changeSelf({ prekeys: [...prekeys, prekey] });
+    }
+    uploadPrekey(state, prekey);
+}
+
+/** @param {State} state @param {import("../encryption/prekey.js").OwnPrekey} prekey */
+function uploadPrekey(state, { id, published }) {
+    state.request("PUT", "me/prekey", { prekey: toBase64(published) }, ({ code }) => {
+        if (code) return;
+        const prekeys = state.self.prekeys.map((prekey) =>
+            (prekey.id === id ? { ...prekey, uploadedAtMs: prekey.uploadedAtMs ?? state.nowMs } : prekey));
+        state.changeSelf({ prekeys });
+    });
+}

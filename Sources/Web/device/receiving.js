@@ -1,0 +1,222 @@
+import { formats, readBody } from "../encryption/body.js";
+import { toBase64 } from "../encryption/bytes.js";
+import { readGroupBody } from "../encryption/group-message.js";
+import { openMessage } from "../encryption/message.js";
+import { messageId } from "../encryption/payload.js";
+import { placeOf } from "../history/entry.js";
+import { fetchGroup, neededForGroup, takeEvent } from "./groups.js";
+import { fetchKeys, outdate } from "./keys.js";
+import { keepUnread, resend, takeResent } from "./repair.js";
+import { openFromGroup, takeGroupKeys } from "./sender-keys.js";
+import { write } from "./sending.js";
+import { codeOf, hour, isGroup } from "./state.js";
+
+// From a frame to a message in the history.
+
+/** @typedef {import("./state.js").State} State */
+/** @typedef {import("./state.js").Incoming} Incoming */
+
+/** Messages that wait for a chain: in all, and of one author. A backlog keeps arriving while the chain is fetched. */
+const heldMax = 20_000;
+const heldOfAuthorMax = 5000;
+
+/** @param {State} state @param {any} frame A frame's `message`. @returns {Incoming} */
+export function incomingOf(state, frame) {
+    const place = placeOf(frame, state.user, state.nowMs);
+    const { kind = "", lifetimeS = 0, body = new Uint8Array() } = frame;
+    const to = isGroup(place.chat) || place.author === state.user ? place.chat : state.user;
+    const isEarly = !state.isListed;
+    return { place, device: BigInt((frame.origin ?? frame).device ?? 0), to, kind, lifetimeS, body, isEarly };
+}
+
+/** @param {State} state @param {any} frame */
+export async function receive(state, frame) {
+    const incoming = incomingOf(state, frame);
+    const { place, device, kind } = incoming;
+    state.updates.push({ type: "arrived", place, lostFrom: frame.lostFrom ?? 0 });
+    if (kind === "EXPIRED") return state.show(place, { type: "event", event: { event: "expired" } });
+    // Messages to groups and to oneself come back to the device that has sent them.
+    if (kind !== "GROUP_EVENT" && place.author === state.user && device === state.own.device) {
+        return void state.updates.push({ type: "returned", place });
+    }
+    const held = state.held.all.map((waiting) => waiting.incoming);
+    const isBehind = !state.isListed || held.some((other) => queueOf(other) === queueOf(incoming));
+    if (!isBehind && !asksFirst(state, incoming)) return open(state, incoming);
+    if (held.length < heldMax && held.filter((other) => other.place.author === place.author).length < heldOfAuthorMax) {
+        const id = state.takeId();
+        return state.held.set(id, { id, incoming });
+    }
+    return showInstead(state, incoming, "lost");
+}
+
+/**
+ * Messages keep their order within a group, and otherwise for each author.
+ *
+ * @param {Incoming} incoming
+ */
+export const queueOf = ({ to, place }) => (isGroup(to) ? to : place.author);
+
+/**
+ * Asks the nodes for what a message needs. False if it needs nothing more.
+ *
+ * @param {State} state
+ * @param {Incoming} incoming
+ * @param {string} [fetched] An account or group that was just fetched: asking again would not help.
+ */
+function asksFirst(state, incoming, fetched) {
+    const { to, place: { author }, device } = incoming;
+    const needed = isGroup(to) ? neededForGroup(state, incoming) : !isKnown(state, author, device) && author;
+    // A group does not wait until the person has agreed to a new identity.
+    if (needed && state.people.get(needed)?.hasNewIdentity) return !isGroup(to);
+    if (!needed || needed === fetched) return false;
+    const { fetching, refetchAtMs, keyless } = state.link;
+    const isAsked = fetching.has(needed) || (refetchAtMs.has(needed) && !keyless.has(needed));
+    if (isGroup(needed)) fetchGroup(state, needed);
+    else if (fetched === undefined || !isAsked) fetchKeys(state, needed);
+    return true;
+}
+
+/** @param {State} state @param {string} user @param {bigint} device */
+export function isKnown(state, user, device) {
+    const chain = state.contacts.get(user)?.chain;
+    return !!chain && (chain.devices.has(device) || chain.removed.has(device));
+}
+
+/**
+ * Opens the messages that have waited for an answer of the nodes.
+ *
+ * @param {State} state
+ * @param {string} fetched The account or group of the answer.
+ */
+export async function openHeld(state, fetched) {
+    if (!state.isListed) return;
+    const waiting = new Set();
+    const begun = new Set();
+    for (const { id, incoming } of state.held.all) {
+        const queue = queueOf(incoming);
+        if (waiting.has(queue)) continue;
+        // A message from a further device may be younger than the answer.
+        const writer = `${queue} ${incoming.device}`;
+        if (!begun.has(queue)) begun.add(queue).add(writer);
+        if (asksFirst(state, incoming, begun.has(writer) ? fetched : undefined)) waiting.add(queue);
+        else {
+            state.held.delete(id);
+            await open(state, incoming);
+        }
+    }
+}
+
+/** @param {State} state @param {Incoming} incoming @returns {Promise<void>} */
+export async function open(state, incoming) {
+    const { to, kind, body } = incoming;
+    if (isGroup(to) && kind === "GROUP_EVENT") return takeEvent(state, incoming);
+    if (isGroup(to) && body[0] === formats.devices) return outdate(state, incoming.place.author);
+    if (body[0] !== formats.person && body[0] !== formats.group) return showInstead(state, incoming, "unknown");
+    let opened;
+    try {
+        opened = await (isGroup(to) ? openFromGroup(state, incoming) : openFromPerson(state, incoming));
+    } catch (error) {
+        return refuse(state, incoming, error);
+    }
+    return apply(state, incoming, opened.content, toBase64(opened.id));
+}
+
+/** @param {State} state @param {Incoming} incoming @param {unknown} error */
+async function refuse(state, incoming, error) {
+    const { to, kind, body, isEarly, hasWaited } = incoming;
+    const code = codeOf(error);
+    // It was for other devices.
+    if (code === "no slot" && (kind === "CONTROL" || isEarly)) return;
+    // The sender key of a group can arrive after the message.
+    if (!isGroup(to) || !(code === "session" || isEarly)) state.count(error);
+    const isRepairable = ["no slot", "session", "prekey", "tampered"].includes(code);
+    // A sender key that begins after the message gives `duplicate`.
+    if (!isRepairable && !(hasWaited && !isEarly)) return;
+    const { payload } = (body[0] === formats.group ? readGroupBody : readBody)(body);
+    keepUnread(state, incoming, toBase64(await messageId(payload)));
+}
+
+/**
+ * Shows a line in the place of a message that the person would have seen.
+ *
+ * @param {State} state
+ * @param {Incoming} incoming
+ * @param {"waiting" | "lost" | "unknown"} type
+ * @param {string} [message]
+ */
+export function showInstead(state, { place, kind, isEarly }, type, message) {
+    if (kind !== "CONTROL" && !isEarly) state.show(place, { type }, message);
+}
+
+/** @param {State} state @param {Incoming} incoming @param {import("../encryption/members.js").Members} [members] */
+export async function openSlot(state, incoming, members) {
+    const { own, nowMs, self: { prekeys } } = state;
+    const from = incoming.place.author;
+    const contacts = await state.contactsOf(from, members ? from : incoming.to);
+    const opened = await openMessage({ ...incoming, own, from, contacts, prekeys, nowMs, members });
+    for (const [user, contact] of opened.contacts) state.contacts.set(user, contact);
+    if (opened.prekeys !== prekeys) state.changeSelf({ prekeys: opened.prekeys });
+    return opened;
+}
+
+/** @param {State} state @param {Incoming} incoming */
+async function openFromPerson(state, incoming) {
+    const { own, nowMs } = state;
+    const { place: { author: from }, to, device } = incoming;
+    const opened = await openSlot(state, incoming);
+    const { mismatch, isAccepted, answeredAtMs = {} } = state.people.get(from) ?? {};
+    if (opened.agreement === "same") {
+        if (mismatch) state.people.change(from, { mismatch: undefined, chainsDiffer: false });
+    } else if (!mismatch) {
+        state.people.change(from, { mismatch: { view: opened.view, to } });
+        // The missing entries may be new.
+        for (const user of new Set([from, to])) fetchKeys(state, user);
+    }
+    // Without these limits, silent messages could be used to observe this device.
+    const mayAnswer = (isAccepted || from === own.user) && !state.isBlocked(from)
+        && Math.abs(nowMs - (answeredAtMs[`${device}`] ?? Infinity)) >= hour;
+    if (opened.answer && mayAnswer) {
+        state.people.change(from, { answeredAtMs: { ...answeredAtMs, [`${device}`]: nowMs } });
+        write(state, from, { type: "answer" }, { only: [{ user: from, device }] });
+    }
+    return opened;
+}
+
+/**
+ * @param {State} state
+ * @param {Incoming} incoming
+ * @param {import("../encryption/content.js").Content} content
+ * @param {string} message
+ * @returns {Promise<void>}
+ */
+export async function apply(state, { place, device, kind, to }, content, message) {
+    const writer = { user: place.author, device };
+    // The history sees every type, because it may have a line that waits for the message.
+    if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
+    if (content.type === "group keys") await takeGroupKeys(state, writer, content);
+    if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
+    if (content.type === "resent") await takeResent(state, writer.user, content);
+}
+
+/**
+ * Decrypts the messages of a request and changes nothing: they arrive again when the person accepts.
+ *
+ * @param {State} state
+ * @param {string} from
+ * @param {any[]} frames
+ */
+export async function preview(state, from, frames) {
+    const { own, nowMs, self: { prekeys } } = state;
+    let contacts = await state.contactsOf(from);
+    const messages = [];
+    for (const incoming of frames.map((frame) => incomingOf(state, frame))) {
+        try {
+            const opened = await openMessage({ ...incoming, own, from, to: own.user, contacts, prekeys, nowMs });
+            contacts = new Map([...contacts, ...opened.contacts]);
+            messages.push({ ...incoming.place, content: opened.content });
+        } catch (error) {
+            if (codeOf(error) && !incoming.kind) messages.push({ ...incoming.place, content: { type: "waiting" } });
+        }
+    }
+    return messages;
+}

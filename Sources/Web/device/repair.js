@@ -1,0 +1,135 @@
+import { fromBase64, toBase64 } from "../encryption/bytes.js";
+import { contentBytesMax, openContent, readContent } from "../encryption/content.js";
+import { readerName } from "../encryption/sender-key.js";
+import { apply, queueOf, showInstead } from "./receiving.js";
+import { anyDeviceOf, shareKey } from "./sender-keys.js";
+import { write } from "./sending.js";
+import { day, hour, minute, second } from "./state.js";
+
+// Messages that cannot be read: the reader asks for them, and the sender keeps copies to answer.
+
+/** @typedef {import("./state.js").State} State */
+/** @typedef {import("./state.js").Unread} Unread */
+
+export const copyLifetimeMs = 14 * day;
+const copiesMax = 2000;
+const unreadMax = 5000;
+/** Nobody can use up the whole limit. A sender key that comes late holds up at most this many. */
+const unreadOfAuthorMax = 1000;
+const triesMax = 5;
+const idsMax = 200;
+/** In Base64, a longer message would exceed the limit of a body. */
+const resentBytesMax = contentBytesMax * 0.75 - 100;
+/** The sender may be resending already. */
+const firstTryAfterMs = 10 * second;
+
+/** @param {State} state @param {import("./state.js").Incoming} incoming @param {string} message */
+export function keepUnread(state, incoming, message) {
+    const ofAuthor = state.unread.all.filter((other) => other.incoming.place.author === incoming.place.author);
+    const hasRoom = state.unread.size < unreadMax && ofAuthor.length < unreadOfAuthorMax;
+    showInstead(state, incoming, hasRoom ? "waiting" : "lost", message);
+    if (!hasRoom) return;
+    const id = state.takeId();
+    state.unread.set(id, { id, incoming, message, tries: 0, nextTryMs: state.nowMs + firstTryAfterMs });
+}
+
+/** @param {Unread} unread */
+const writerOf = ({ incoming }) => `${queueOf(incoming)} ${incoming.device}`;
+
+/**
+ * Asks the authors of unread messages to send them again, each device at most once an hour.
+ *
+ * @param {State} state
+ */
+export function repair(state) {
+    const { nowMs, unread } = state;
+    if (nowMs < (state.link.drainedAtMs ?? Infinity) + firstTryAfterMs) return;
+    const asked = new Set(unread.all.filter(({ tries, nextTryMs }) => tries > 0 && nowMs < nextTryMs).map(writerOf));
+    for (const first of unread.all) {
+        if (nowMs < first.nextTryMs || asked.has(writerOf(first))) continue;
+        asked.add(writerOf(first));
+        const ids = [];
+        for (const waiting of unread.all.filter((other) => writerOf(other) === writerOf(first)).slice(0, idsMax)) {
+            if (waiting.tries >= triesMax) giveUp(state, waiting);
+            else {
+                unread.change(waiting.id, { tries: waiting.tries + 1, nextTryMs: nowMs + hour });
+                ids.push(fromBase64(waiting.message));
+            }
+        }
+        const { place: { author }, device } = first.incoming;
+        // If the device was removed, another one of the account may have the messages.
+        const isRemoved = state.contacts.get(author)?.chain.removed.has(device);
+        const only = isRemoved ? state.readers(author) : [{ user: author, device }];
+        if (ids.length > 0) write(state, queueOf(first.incoming), { type: "resend", ids }, { only, renew: true });
+    }
+}
+
+/** @param {State} state @param {Unread} unread */
+function giveUp(state, { id, incoming, message }) {
+    state.unread.delete(id);
+    showInstead(state, incoming, "lost", message);
+}
+
+/** @param {State} state @param {string} author @param {import("../encryption/content.js").Content} resent */
+export async function takeResent(state, author, { id, content: json }) {
+    const message = toBase64(id);
+    const waiting = state.unread.all.find((one) => one.message === message && one.incoming.place.author === author);
+    if (!waiting) return undefined;
+    if (!json) return giveUp(state, waiting);
+    let content;
+    try {
+        content = openContent(json, waiting.incoming.lifetimeS);
+    } catch (error) {
+        return state.count(error);
+    }
+    if (content.type === "resent") return giveUp(state, waiting);
+    state.unread.delete(waiting.id);
+    return apply(state, waiting.incoming, content, message);
+}
+
+/**
+ * Sends messages again to a device that could not read them, if it was meant to.
+ *
+ * @param {State} state
+ * @param {{ user: string, device: bigint }} reader
+ * @param {string} to The reader's account, or the group in which it has asked.
+ * @param {Uint8Array[]} ids
+ */
+export function resend(state, reader, to, ids) {
+    const names = [readerName(reader), anyDeviceOf(reader.user)];
+    if (!state.mayRepeat(`resend ${to} ${reader.device}`, 10 * minute)) return;
+    const unsent = state.drafts.all.flatMap(({ posted, only, json }) => (posted && !only ? { ...posted, json } : []));
+    const copies = [...state.copies.all, ...unsent];
+    for (const message of new Set(ids.map(toBase64))) {
+        const copy = copies.find((one) => one.message === message && names.some((name) => one.readers.includes(name)));
+        const answer = copy && copy.json.length <= resentBytesMax ? { content: copy.json } : { gone: true };
+        write(state, to, { type: "resent", id: fromBase64(message), ...answer }, { only: [reader] });
+    }
+    shareKey(state, to, [reader]);
+}
+
+/** @param {State} state @param {Omit<import("./state.js").Copy, "atMs">} copy */
+export function keepCopy(state, copy) {
+    state.copies.set(copy.id, { ...copy, atMs: state.nowMs });
+    if (state.copies.size > copiesMax) state.copies.delete(state.copies.all[0].id);
+}
+
+/** @param {State} state */
+export function forgetOldCopies(state) {
+    for (const { id, atMs } of state.copies.all) if (state.nowMs >= atMs + copyLifetimeMs) state.copies.delete(id);
+}
+
+/**
+ * Messages have left the history. Their texts and those of their edits must not stay here, or come back.
+ *
+ * @param {State} state
+ * @param {string[]} messages
+ */
+export function forget(state, messages) {
+    const gone = new Set(messages);
+    for (const { id, message } of state.unread.all) if (gone.has(message)) state.unread.delete(id);
+    for (const { id, message, json } of state.copies.all) {
+        const { type, about } = readContent(json);
+        if (gone.has(message) || (type === "edit" && gone.has(toBase64(about)))) state.copies.delete(id);
+    }
+}

@@ -1,0 +1,166 @@
+import { formats, slotsMax } from "../encryption/body.js";
+import { openGroupMessage, readGroupBody, sealGroupMessage } from "../encryption/group-message.js";
+import { withConfirmed } from "../encryption/members.js";
+import { Refused } from "../encryption/refused.js";
+import { believable, prepareSenderKey, readerName, senderKeyId } from "../encryption/sender-key.js";
+import { agreeToGroup, fetchGroup, groupOf } from "./groups.js";
+import { fetchKeys } from "./keys.js";
+import { open, openSlot } from "./receiving.js";
+import { hasPrekeys, hasSession, needKeys, sealSlots, write } from "./sending.js";
+import { day } from "./state.js";
+
+// Writing and reading in groups.
+
+/** @typedef {import("./state.js").State} State */
+/** @typedef {import("./state.js").Reader} Reader */
+/** @typedef {import("../encryption/content.js").Content} Content */
+
+/** Keys of one writer: in all, and in one group. */
+const keysMax = 2000;
+const keysOfGroupMax = 4;
+const listsMax = 2000;
+/** More long names would not fit into a body. */
+const keysOfMessageMax = 100;
+
+/** @template T @param {T[]} items @param {number} size */
+const inParts = (items, size) =>
+    Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
+
+/**
+ * @param {State} state
+ * @param {import("./state.js").Draft} draft
+ * @returns {Promise<import("./sending.js").Sealed | undefined>}
+ */
+export async function sealForGroup(state, draft) {
+    const { own, link, nowMs, random } = state;
+    const { to, only, version = 0 } = draft;
+    // The backlog and held events may contain a removal.
+    if (link.drainedAtMs === undefined || state.held.all.some(({ incoming }) => incoming.to === to)) return undefined;
+    const group = groupOf(state, to);
+    if (!group) return void fetchGroup(state, to);
+    const { members } = group;
+    if (members.version < version || !members.agreed || link.fetching.has(own.user)) return undefined;
+    const outdated = members.members.filter((user) => state.people.get(user)?.isOutdated);
+    for (const user of outdated) needKeys(state, user);
+    if (outdated.length > 0) return undefined;
+    const trusted = members.members.filter((user) => !state.people.get(user)?.hasNewIdentity);
+    const listed = state.readers(...trusted);
+    if (only) return sealSlots(state, draft, listed, members);
+
+    // A device can have the key from another device of its account, so every removal counts.
+    const removals = members.members.reduce((sum, user) => sum + (state.contacts.get(user)?.chain.removed.size ?? 0), 0);
+    const current = group.removals === removals ? group.ownKey : undefined;
+    const prepared = await prepareSenderKey(current ?? null, listed, nowMs, random);
+    if (!hasPrekeys(state, prepared.missing.filter((reader) => !hasSession(state, reader)))) return undefined;
+    const reachable = prepared.missing
+        .filter((reader) => hasSession(state, reader) || link.fetched.get(reader.user)?.prekeys.has(reader.device));
+    const missing = new Set(prepared.missing.map(readerName));
+    const senderKey = { ...prepared.senderKey, holders: prepared.senderKey.holders.filter((one) => !missing.has(one)) };
+    state.groups.change(to, { ownKey: senderKey, removals });
+    shareKey(state, to, reachable);
+    if (state.drafts.all.some((other) => other.to === to && other.only && !other.posted)) return undefined;
+
+    const chain = await state.chain(own.user);
+    const sealed = await sealGroupMessage({ own, chain, members, senderKey, content: draft.json, random });
+    state.groups.change(to, { ownKey: sealed.senderKey });
+    return { ...sealed, readers: trusted.map(anyDeviceOf), other: members.version };
+}
+
+/** @param {string} user */
+export const anyDeviceOf = (user) => `${user} *`;
+
+/** @param {State} state @param {string} group @param {Reader[]} readers */
+export function shareKey(state, group, readers) {
+    const ownKey = groupOf(state, group)?.ownKey;
+    if (!ownKey) return;
+    const keys = [{ ...ownKey.key, group, user: state.user, device: state.own.device }];
+    for (const only of inParts(readers, slotsMax)) write(state, group, { type: "group keys", keys }, { only });
+    const holders = [...new Set([...ownKey.holders, ...readers.map(readerName)])];
+    state.groups.change(group, { ownKey: { ...ownKey, holders } });
+}
+
+/** @param {State} state @param {import("./state.js").Incoming} incoming */
+function senderKeyOf(state, { place, device, to, body }) {
+    const { key } = readGroupBody(body);
+    return state.senderKeys.get(`${place.author} ${device}`)?.keys.find(({ group, id }) => group === to && id === key);
+}
+
+/** @param {State} state @param {import("./state.js").Incoming} incoming */
+export async function openFromGroup(state, incoming) {
+    const { to, device, body, hasWaited, place: { author: from } } = incoming;
+    const members = state.groups.get(to)?.members;
+    if (!members || !(hasWaited || members.members.includes(from))) throw new Refused("members", "not a member");
+    let opened;
+    if (body[0] === formats.person) {
+        opened = await openSlot(state, incoming, members);
+        // Otherwise a member could show a text to only some of the others.
+        if (!["group keys", "resend", "resent"].includes(opened.content.type)) opened.content = { type: "answer" };
+    } else {
+        const [senderKey, chain] = [senderKeyOf(state, incoming), await state.chain(from)];
+        const read = await openGroupMessage({ ...incoming, from, chain, members, senderKey });
+        const writer = `${from} ${device}`;
+        const keys = state.senderKeys.get(writer)?.keys
+            .map((key) => (key === senderKey ? { ...key, ...read.senderKey } : key));
+        state.senderKeys.change(writer, { keys });
+        opened = read;
+    }
+    if (opened.agreement === "same" && !members.agreed && members.trusted.includes(from)) agreeToGroup(state, to);
+    if (opened.agreement === "hidden") fetchKeys(state, from);
+    if (opened.agreement === "fork" && state.mayRepeat(`fork ${to} ${from}`, day)) {
+        state.tell(to, from, { event: "membersDiffer" });
+    }
+    return opened;
+}
+
+/**
+ * Saves sender keys, and opens the messages that have waited for them.
+ *
+ * @param {State} state
+ * @param {Reader} from
+ * @param {Content} content
+ */
+export async function takeGroupKeys(state, from, { keys: given, lists = [] }) {
+    for (const { user, device, ...key } of /** @type {any[]} */ (believable(given, from, state.user))) {
+        const id = await senderKeyId(key.public);
+        const known = state.senderKeys.get(`${user} ${device}`)?.keys ?? [];
+        const ofGroup = known.filter(({ group }) => group === key.group);
+        // An older copy would let messages be read twice.
+        if (ofGroup.some((other) => other.id === id)) continue;
+        const keys = [...known.filter((other) => other !== ofGroup.at(-keysOfGroupMax)), { ...key, id }];
+        state.senderKeys.set(`${user} ${device}`, { user, device, keys: keys.slice(-keysMax) });
+    }
+    if (from.user === state.user && lists.length > 0) {
+        state.changeSelf({ lists: [...state.self.lists, ...lists].slice(-listsMax) });
+        for (const { group: name } of lists) {
+            const group = groupOf(state, name);
+            if (group) state.groups.change(name, { members: withConfirmed(group.members, lists) });
+            else fetchGroup(state, name);
+        }
+    }
+    for (const { id, incoming } of state.unread.all) {
+        if (incoming.body[0] !== formats.group || incoming.hasWaited || !senderKeyOf(state, incoming)) continue;
+        if (!state.unread.get(id)) continue;
+        state.unread.delete(id);
+        await open(state, { ...incoming, hasWaited: true });
+    }
+}
+
+/**
+ * What a new device needs to read and write in all groups. Take it before the entry that adds the device.
+ *
+ * @param {State} state
+ * @returns {Content[]}
+ */
+export function groupKeysForNewDevice(state) {
+    const { user, device } = state.own;
+    const groups = state.groups.all.filter(({ hasLeft }) => !hasLeft);
+    const own = groups.flatMap(({ members: { group }, ownKey }) => (ownKey ? { ...ownKey.key, group, user, device } : []));
+    const others = state.senderKeys.all
+        .flatMap(({ keys, ...writer }) => keys.map(({ id: _, ...key }) => ({ ...key, ...writer })));
+    const agreed = groups.filter(({ members }) => members.agreed)
+        .map(({ members: { group, version, hashes } }) => ({ group, version, hash: hashes.get(version) }));
+    return [
+        ...inParts([...own, ...others], keysOfMessageMax).map((keys) => ({ type: "group keys", keys })),
+        ...inParts(agreed, keysOfMessageMax).map((lists) => ({ type: "group keys", keys: [], lists })),
+    ];
+}

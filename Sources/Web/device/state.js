@@ -1,0 +1,277 @@
+import { newContact } from "../encryption/contact.js";
+import { Refused } from "../encryption/refused.js";
+import { Table } from "./table.js";
+
+/** @typedef {import("../encryption/contact.js").Contact} Contact */
+/** @typedef {import("../history/entry.js").Place} Place */
+/** @typedef {{ user: string, device: bigint }} Reader */
+
+export const second = 1000;
+export const minute = 60 * second;
+export const hour = 60 * minute;
+export const day = 24 * hour;
+
+/** @param {string} name */
+export const isGroup = (name) => name.startsWith("~");
+
+/**
+ * A message of this device that is not `sent` yet. It is encrypted when there is a connection.
+ *
+ * @typedef {object} Draft
+ * @property {number} id
+ * @property {string} to
+ * @property {Uint8Array} json
+ * @property {Reader[]} [only] Only these devices get it.
+ * @property {boolean} [renew] It begins new sessions.
+ * @property {boolean} [isAnnouncement] It tells a group that the devices of this account have changed.
+ * @property {number} [version] Of the member list that this device must know first.
+ * @property {{ message: string, readers: string[] }} [posted] The encrypted message that the nodes may have.
+ */
+
+/**
+ * A sent message, for readers who could not decrypt it.
+ *
+ * @typedef {{ id: number, message: string, readers: string[], json: Uint8Array, atMs: number }} Copy
+ */
+
+/**
+ * A message as it has arrived.
+ *
+ * @typedef {object} Incoming
+ * @property {Place} place
+ * @property {bigint} device Of the author.
+ * @property {string} to
+ * @property {string} kind
+ * @property {number} lifetimeS
+ * @property {Uint8Array} body
+ * @property {boolean} isEarly It came before this device was linked, so it may not be meant for it.
+ * @property {boolean} [hasWaited] Its sender key has come after it.
+ */
+
+/**
+ * A message that could not be decrypted.
+ *
+ * @typedef {{ id: number, incoming: Incoming, message: string, tries: number, nextTryMs: number }} Unread
+ */
+
+/**
+ * Facts about a person besides the keys.
+ *
+ * @typedef {object} Person
+ * @property {boolean} [isAccepted] The user has written to this person, or accepted them.
+ * @property {boolean} [isVerified]
+ * @property {boolean} [isOutdated] The keys must be fetched before the next message to a group with this person.
+ * @property {boolean} [hasNewIdentity] The person was verified, and the user has not agreed yet.
+ * @property {{ view: import("../encryption/payload.js").View, to: string }} [mismatch] A view that differs from ours.
+ * @property {boolean} [chainsDiffer] The user was warned, and has not agreed yet.
+ * @property {Record<string, number>} [answeredAtMs] By device.
+ * @property {number} [writtenAtMs]
+ */
+
+/**
+ * @typedef {object} Group
+ * @property {import("../encryption/members.js").Members} members
+ * @property {import("../encryption/sender-key.js").OwnSenderKey} [ownKey]
+ * @property {string[]} [strangers] People whom the server has added by itself.
+ * @property {boolean} [hasLeft]
+ * @property {import("../encryption/members.js").Members} [before] An earlier agreed list. It says whom to trust.
+ * @property {number} [removals] How many devices of the members were removed before `ownKey` was made.
+ * @property {number} [announced] The length of the own chain that the group was told of.
+ */
+
+/** @typedef {import("../encryption/sender-key.js").SenderKey & { group: string, id: string }} GroupKey */
+
+/**
+ * This device's place in its account.
+ *
+ * @typedef {object} Self
+ * @property {"starting" | "unlinked" | "forged" | "listed"} standing Only a listed device reads and writes.
+ * @property {import("../encryption/prekey.js").OwnPrekey[]} prekeys
+ * @property {{ code: string, endsAtMs: number, answer?: Uint8Array }} [linking]
+ * @property {string[]} newDevices Devices of the account that the person has not looked at.
+ * @property {{ group: string, version: number, hash: Uint8Array }[]} lists Confirmed by other devices of the account.
+ * @property {boolean} [knowsGroups] It has asked which groups the account was in before.
+ * @property {number} clockMs How far the nodes' clock is ahead of this one.
+ */
+
+/**
+ * An HTTP request. The shell makes it after the transaction, and passes the outcome to `take` as an event.
+ *
+ * @typedef {{ type: "request", method: string, path: string, body?: object, take: Taker }} Request
+ * @typedef {(outcome: { answer?: any, code?: string }) => unknown} Taker
+ */
+
+/** What holds for one connection. */
+export class Link {
+    isOnline = false;
+    /** @type {number | undefined} */
+    drainedAtMs;
+    /** The accounts and groups that were requested, and whether the answer on its way may be too old. */
+    fetching = /** @type {Map<string, boolean>} */ (new Map());
+    /** The last answers, by account. */
+    fetched = /** @type {Map<string, { atMs: number, prekeys: Map<bigint, Uint8Array> }>} */ (new Map());
+    /** When to ask again, and how often that was necessary. */
+    refetchAtMs = /** @type {Map<string, number>} */ (new Map());
+    refetches = /** @type {Map<string, number>} */ (new Map());
+    /** People to whom nothing can be encrypted yet. */
+    keyless = /** @type {Set<string>} */ (new Set());
+    /** When something last happened that must not be repeated soon, or is waited for. */
+    times = /** @type {Map<string, number>} */ (new Map());
+}
+
+/** Everything that a device knows about keys and encrypted messages. The other files of this folder hold the rules. */
+export class State {
+    /** The time of the current step. */
+    nowMs = 0;
+    link = new Link();
+    /** How many messages were refused for each reason. Without faults there are none. */
+    failures = /** @type {Record<string, number>} */ ({});
+    /** The output of the current step. */
+    records = /** @type {Map<string, object | null>} */ (new Map());
+    updates = /** @type {import("../history/changes.js").Update[]} */ ([]);
+    actions = /** @type {(import("../session/actions.js").Action | Request)[]} */ ([]);
+    #nextId;
+
+    /**
+     * @param {import("../encryption/device.js").OwnDevice} own
+     * @param {ReadonlyMap<string, any>} records
+     * @param {import("../encryption/randomness.js").Randomness} random
+     */
+    constructor(own, records, random) {
+        this.own = own;
+        this.user = own.user;
+        this.random = random;
+        this.#nextId = records.get("ids")?.next ?? 1;
+        /** @type {Self} */
+        this.self = records.get("self") ?? { standing: "starting", prekeys: [], newDevices: [], lists: [], clockMs: 0 };
+        /** @type {(kind: string) => Table<any>} */
+        const table = (kind) => new Table(kind, records, this.records);
+        /** @type {Table<Contact>} */
+        this.contacts = table("contact");
+        /** @type {Table<Person>} */
+        this.people = table("person");
+        /** @type {Table<Group>} */
+        this.groups = table("group");
+        /** @type {Table<{ user: string, device: bigint, keys: GroupKey[] }>} By writer, oldest key first. */
+        this.senderKeys = table("writer");
+        /** @type {Table<Draft>} */
+        this.drafts = table("draft");
+        /** @type {Table<Copy>} */
+        this.copies = table("copy");
+        /** @type {Table<{ id: number, incoming: Incoming }>} Messages that wait for an answer of the nodes. */
+        this.held = table("held");
+        /** @type {Table<Unread>} */
+        this.unread = table("unread");
+    }
+
+    get isListed() {
+        return this.self.standing === "listed";
+    }
+
+    /** @param {Partial<Self>} fields */
+    changeSelf(fields) {
+        this.self = { ...this.self, ...fields };
+        this.records.set("self", this.self);
+    }
+
+    /** Ids begin at the time, so they differ from those in a history that an earlier device has left here. */
+    takeId() {
+        const id = Math.max(this.#nextId, this.nowMs);
+        this.#nextId = id + 1;
+        this.records.set("ids", { next: this.#nextId });
+        return id;
+    }
+
+    /** @param {string} user */
+    async contact(user) {
+        return this.contacts.get(user) ?? newContact(user);
+    }
+
+    /** @param {string} user */
+    async chain(user) {
+        return (await this.contact(user)).chain;
+    }
+
+    /** @param {...string} users Besides this account. */
+    async contactsOf(...users) {
+        /** @type {Map<string, Contact>} */
+        const contacts = new Map();
+        for (const user of [this.user, ...users]) contacts.set(user, await this.contact(user));
+        return contacts;
+    }
+
+    /**
+     * The listed devices of these accounts, without this one.
+     *
+     * @param {...string} users
+     */
+    readers(...users) {
+        return [...new Set(users)]
+            .flatMap((user) => [...(this.contacts.get(user)?.chain.devices.keys() ?? [])]
+                .map((device) => ({ user, device })))
+            .filter(({ user, device }) => user !== this.user || device !== this.own.device);
+    }
+
+    /** @param {string} user */
+    isBlocked(user) {
+        const person = this.people.get(user);
+        return !!(person?.hasNewIdentity || person?.chainsDiffer);
+    }
+
+    /** @param {string} what A key of `link.times`. @param {number} spanMs */
+    isRecent(what, spanMs) {
+        // The clock may have been set back.
+        return Math.abs(this.nowMs - (this.link.times.get(what) ?? Infinity)) < spanMs;
+    }
+
+    /**
+     * True at most once in this time.
+     *
+     * @param {string} what
+     * @param {number} pauseMs
+     */
+    mayRepeat(what, pauseMs) {
+        if (this.isRecent(what, pauseMs)) return false;
+        this.link.times.set(what, this.nowMs);
+        return true;
+    }
+
+    /** @param {string} method @param {string} path @param {object | undefined} body @param {Taker} take */
+    request(method, path, body, take) {
+        const { link } = this;
+        // A new connection asks its own questions.
+        this.actions.push({ type: "request", method, path, body, take: (given) => link === this.link && take(given) });
+    }
+
+    /** @param {Place} place @param {import("../encryption/content.js").Content} content @param {string} [message] */
+    show(place, content, message) {
+        this.updates.push({ type: "message", message: { ...place, content, message } });
+    }
+
+    /**
+     * Adds a notice to a conversation.
+     *
+     * @param {string} chat
+     * @param {string} author The person whom it concerns.
+     * @param {object} event
+     */
+    tell(chat, author, event) {
+        this.show({ chat, author, atMs: this.nowMs + this.self.clockMs }, { type: "event", event });
+    }
+
+    /** @param {unknown} error */
+    count(error) {
+        const code = codeOf(error);
+        this.failures[code] = (this.failures[code] ?? 0) + 1;
+    }
+}
+
+/**
+ * Why input was refused. Any other error is a fault of the program, and is thrown again.
+ *
+ * @param {unknown} error
+ */
+export function codeOf(error) {
+    if (error instanceof Refused) return error.code;
+    throw error;
+}

@@ -1,0 +1,36 @@
+/**
+ * What the screens show about keys. It contains no secret.
+ *
+ * @typedef {object} Trust
+ * @property {import("./state.js").Self["standing"]} standing
+ * @property {string[]} devices The ids in the account's chain.
+ * @property {string[]} newDevices Of these, the ones that the person has not looked at.
+ * @property {string[]} verified
+ * @property {Map<string, "newIdentity" | "chainsDiffer" | "membersUnconfirmed" | "noKeys">} held Why messages wait, by
+ *     conversation.
+ * @property {Map<string, string[]>} strangers People who were not added by a member, by group.
+ * @property {number} clockMs How far the nodes' clock is ahead of this one.
+ */
+
+/** @returns {Trust} */
+export const noTrust = () => ({
+    standing: "starting", devices: [], newDevices: [], verified: [], held: new Map(), strangers: new Map(), clockMs: 0,
+});
+
+/** @param {import("./state.js").State} state @returns {Trust} */
+export function trustOf({ user, self, contacts, people, groups, drafts, link }) {
+    const { verified, held, strangers } = noTrust();
+    for (const { to, only, posted } of drafts.all) if (!only && !posted && link.keyless.has(to)) held.set(to, "noKeys");
+    for (const [name, person] of people.entries) {
+        if (person.hasNewIdentity) held.set(name, "newIdentity");
+        else if (person.chainsDiffer) held.set(name, "chainsDiffer");
+        else if (person.isVerified) verified.push(name);
+    }
+    for (const [name, group] of groups.entries) {
+        if (!group.members.agreed && !group.hasLeft) held.set(name, "membersUnconfirmed");
+        if (group.strangers?.length) strangers.set(name, group.strangers);
+    }
+    const devices = [...(contacts.get(user)?.chain.devices.keys() ?? [])].map(String);
+    const newDevices = self.newDevices.filter((device) => devices.includes(device));
+    return { standing: self.standing, devices, newDevices, verified, held, strangers, clockMs: self.clockMs };
+}

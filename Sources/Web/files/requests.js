@@ -1,0 +1,63 @@
+import { Refusal } from "../account/api.js";
+import { isSame } from "../encryption/bytes.js";
+import { blobSource, fileId, sealFile } from "../encryption/file.js";
+import { downloadFile } from "./download.js";
+import { uploadFile } from "./upload.js";
+
+// Files that the nodes no longer have: see "A file that is gone" on the page of the client protocol.
+
+/** @typedef {import("../account/api.js").Api} Api */
+/** @typedef {import("../history/database.js").Database} Database */
+
+/**
+ * Loads a file. If it has expired, asks its author once and throws `FILE_ASKED`.
+ *
+ * @param {Api} api
+ * @param {Database} database
+ * @param {import("../history/body.js").NamedFile} file
+ * @param {(change: Promise<import("../history/changes.js").Changed>) => Promise<void>} share
+ */
+export async function loadFile(api, database, file, share) {
+    try {
+        return await downloadFile(api, file);
+    } catch (error) {
+        if (!(error instanceof Refusal && error.code === "MEDIA_GONE")) throw error;
+        await share(database.askForFile(file.id));
+        if (!(await database.entriesWith(file.id)).some(({ fileState }) => fileState === "asked")) throw error;
+        throw new Refusal("FILE_ASKED", "the file has expired, and its sender was asked to upload it again");
+    }
+}
+
+/**
+ * Uploads a file again if this device has sent it to the person who asks. Returns the answer, if one is due.
+ *
+ * @param {Api} api
+ * @param {Database} database
+ * @param {{ user: string }} account
+ * @param {{ file: Uint8Array, from: string }} request
+ */
+export async function answerFileRequest(api, database, { user }, { file: id, from }) {
+    for (const entry of await database.entriesWith(id)) {
+        // An id is no secret.
+        if (entry.id === undefined || !(from === user || (await hasGot(api, entry, from)))) continue;
+        const source = await database.source(id);
+        const { key } = /** @type {import("../history/body.js").NamedFile} */ (entry.file);
+        // Other bytes must never leave under the same key.
+        const isBack = source && isSame(await fileId(sealFile(key, blobSource(source))), id);
+        if (isBack) await uploadFile(api, source, { key, progress() {}, signal: new AbortController().signal });
+        return { type: "file answer", id, ...(isBack ? {} : { gone: true }) };
+    }
+    return undefined;
+}
+
+/** @param {Api} api @param {import("../history/entry.js").Entry} entry @param {string} reader */
+async function hasGot(api, { chat, received }, reader) {
+    if (!chat.startsWith("~") || !received) return chat === reader;
+    try {
+        const { readers } = await api.get(`messages/${[chat, ...received].join(":")}`);
+        return readers.some((/** @type {any} */ { user }) => user === reader);
+    } catch (error) {
+        if (error instanceof Refusal && error.code.startsWith("UNKNOWN_")) return false;
+        throw error;
+    }
+}

@@ -1,0 +1,91 @@
+import { Commands } from "../account/commands.js";
+import { Device } from "../device/device.js";
+import { forget } from "../device/repair.js";
+import { compose } from "../device/sending.js";
+import { systemRandomness } from "../encryption/randomness.js";
+import { answerFileRequest } from "../files/requests.js";
+import { Connection } from "./connection.js";
+
+/** How often to look for messages whose time is over. */
+const endingPauseMs = 2000;
+
+/**
+ * Holds the keys and the connection, for all tabs.
+ *
+ * @param {object} options
+ * @param {import("../account/account.js").Account} options.account
+ * @param {import("../history/database.js").Database} options.database
+ * @param {import("../account/api.js").Api} options.api
+ * @param {string} options.node
+ * @param {(event: import("./client.js").Event) => void} options.share
+ * @param {typeof WebSocket} [options.socket]
+ * @returns {Promise<import("./tabs.js").Leader>}
+ */
+export async function lead({ account, database, api, node, share, socket }) {
+    /** @param {unknown} error */
+    const fail = (error) => console.warn("A change of the history has failed.", error);
+    /** @param {import("../history/changes.js").Changed} changed */
+    const report = (changed) => {
+        const count = changed.entries.length + changed.gone.length + changed.chats.length;
+        if (count > 0) share({ type: "changed", ...changed });
+        if (changed.hasTasks) takeTasks();
+    };
+    const device = await Device.open(account, await database.load(), systemRandomness);
+    const connection = new Connection({
+        device, api, node, socket, tell: share,
+        save: async (records, updates) => report(await database.save(records, updates)),
+    });
+    const commands = new Commands(connection, api);
+
+    /** The key of the last task that was begun. A task stays in the database until its result is there. */
+    let taken = 0;
+    let answering = Promise.resolve();
+    const takeTasks = () => connection.do(async ({ state }) => {
+        for (const [key, task] of await database.tasks(taken)) {
+            taken = key;
+            if ("file" in task) {
+                answering = answering.then(() => answerFile(key, task)).catch(fail);
+                continue;
+            }
+            if ("forget" in task) forget(state, task.forget);
+            else compose(state, task.to, task.content);
+            state.updates.push({ type: "done", key });
+        }
+    });
+    /** @param {number} key @param {{ file: Uint8Array, from: string }} request */
+    const answerFile = async (key, request) => {
+        const answer = await answerFileRequest(api, database, account, request);
+        connection.do(({ state }) => {
+            if (answer) compose(state, request.from, answer);
+            state.updates.push({ type: "done", key });
+        });
+    };
+    /** @param {{ chat: string, upTo: number }} seen */
+    const see = async ({ chat: from, upTo }) => {
+        const { changed, streams } = await database.see(from, upTo);
+        report(changed);
+        for (const [device, stream, n] of streams) connection.tell((s) => s.markRead({ from, device, stream }, n));
+    };
+
+    takeTasks();
+    connection.open();
+    const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
+    return {
+        take(command) {
+            if (command.tasks) takeTasks();
+            if (command.see) see(command.see).catch(fail);
+            if (command.watch) connection.tell((s) => s.watch(command.watch));
+            if (command.typing) connection.tell((s, nowMs) => s.type(command.typing, nowMs));
+            if (command.greet) share({ type: "status", isOnline: device.session.isOnline });
+            if (command.hurry) connection.hurry();
+        },
+        call(name, values) {
+            connection.hurry();
+            return /** @type {any} */ (commands)[name](...values);
+        },
+        close() {
+            clearInterval(ending);
+            return connection.close();
+        },
+    };
+}
