@@ -2,7 +2,6 @@ import "./encryption/vectors.test.js";
 import "./encryption/layers.test.js";
 import "./encryption/messages.test.js";
 import "./encryption/groups.test.js";
-import "./history/body.test.js";
 import "./history/entry.test.js";
 import "./history/database.test.js";
 import "./session/session.test.js";

@@ -1,93 +1,181 @@
 // People for tests who need no browser.
 
-import { webcrypto } from "node:crypto";
+import { Api } from "../../Sources/Web/account/api.js";
+import { Commands } from "../../Sources/Web/account/commands.js";
+import { Device } from "../../Sources/Web/device/device.js";
+import { compose } from "../../Sources/Web/device/sending.js";
+import { noTrust } from "../../Sources/Web/device/trust.js";
+import { systemRandomness } from "../../Sources/Web/encryption/randomness.js";
+import { Connection } from "../../Sources/Web/session/connection.js";
+import { NodeSocket } from "./session/node-socket.js";
 
-// Node 18 has WebCrypto, but not under the name that browsers use.
-globalThis.crypto ??= /** @type {Crypto} */ (/** @type {unknown} */ (webcrypto));
+export const password = "correct horse";
 
-const { utf8 } = await import("../../Sources/Web/encryption/bytes.js");
-const { ClientSession } = await import("../../Sources/Web/session/client-session.js");
-const { Connection } = await import("../../Sources/Web/session/connection.js");
-const { NodeSocket } = await import("./session/node-socket.js");
-
-/** A person with one device, whose records are in memory. */
+/** A device whose store is in memory. Its fields let a test play a crash or a dishonest server. */
 export class Person {
-    /**
-     * The messages that have arrived.
-     *
-     * @type {string[]}
-     */
-    read = [];
-    /** The progress of the own messages, by their ids. */
-    ticks = new Map();
-    /** @type {any[]} */
-    errors = [];
+    records = /** @type {Map<string, any>} */ (new Map());
+    /** All that was saved for the history. */
+    updates = /** @type {any[]} */ ([]);
+    errors = /** @type {any[]} */ ([]);
+    /** The `send` frames. */
+    sends = /** @type {any[]} */ ([]);
+    /** Of all runs. */
+    failures = {};
+    trust = noTrust();
+    clockMs = 0;
+    kills = 0;
+    /** Asked before and after each transaction. */
+    isKilled = () => false;
+    /** @type {(frame: any) => unknown} Changes a frame from the node in place. */
+    forgeFrame = () => {};
+    /** @type {(path: string, answer: any) => unknown} */
+    forgeAnswer = () => {};
+    device = /** @type {Device} */ (/** @type {unknown} */ (null));
+    connection = /** @type {Connection} */ (/** @type {unknown} */ (null));
+    /** What was written, until a transaction has taken it. */
+    #tasks = /** @type {Map<number, { to: string, content: any }>} */ (new Map());
+    #taskCount = 0;
 
-    /** @param {string} url The address of a node. @param {string} name @param {string} token */
-    constructor(url, name, token) {
+    /** @param {string} url The address of a node. @param {import("../../Sources/Web/account/account.js").Account} account */
+    constructor(url, account) {
         this.url = url;
-        this.name = name;
-        this.token = token;
-        const records = new Map();
-        this.session = new ClientSession({ records, random: Math.random, token });
+        this.account = account;
+        this.name = account.user;
+        this.api = apiOf(url, account.token);
+        const request = this.api.request.bind(this.api);
+        this.api.request = async (method, path, body) => {
+            const answer = await request(method, path, body);
+            this.forgeAnswer(path, answer);
+            return answer;
+        };
+    }
+
+    /** @param {string} url @param {"users" | "sessions"} resource A new account, or a new device. @param {string} name */
+    static async enter(url, resource, name) {
+        return new Person(url, await apiOf(url).post(resource, { name, password, session: true }));
+    }
+
+    /** Runs from what is saved. */
+    async start() {
+        const person = this;
+        class Socket extends NodeSocket {
+            /** @param {string} text */
+            send(text) {
+                if (text.startsWith('{"send"')) person.sends.push(JSON.parse(text).send);
+                super.send(text);
+            }
+
+            /** @param {string} text */
+            deliver(text) {
+                const frame = JSON.parse(text);
+                if (frame.error) person.errors.push(frame.error);
+                person.forgeFrame(frame);
+                super.deliver(JSON.stringify(frame));
+            }
+        }
+        this.device = await Device.open(this.account, structuredClone(this.records), systemRandomness);
+        this.device.state.failures = this.failures;
         this.connection = new Connection({
-            session: this.session,
-            store: {
-                load: async () => records,
-                save: async (changed, shown) => {
-                    // A disk takes time as well.
-                    await new Promise((resolve) => setTimeout(resolve, 1));
-                    for (const [key, record] of changed) record ? records.set(key, record) : records.delete(key);
-                    const received = shown.filter(({ from }) => from);
-                    this.read.push(...received.map(({ body }) => new TextDecoder().decode(body)));
-                },
-            },
-            nodes: [url.replace(/^http/, "ws")],
-            socket: /** @type {any} */ (NodeSocket),
+            device: this.device, api: this.api, node: this.url.replace(/^http/, "ws"),
+            socket: /** @type {any} */ (Socket), now: () => Date.now() + this.clockMs,
+            save: (records, updates) => this.#save(records, updates),
             tell: (action) => {
-                if (action.type === "tick") this.ticks.set(action.id, action.tick);
-                if (action.type === "told" && action.frame.error) this.errors.push(action.frame.error);
-                if (action.type === "stop") this.errors.push({ code: "STOPPED", text: action.text });
+                if (action.type === "stop") this.errors.push({ code: `STOPPED ${action.code}`, text: action.text });
+                if (action.type === "reconnect") setTimeout(() => this.connection.hurry(), 200);
             },
         });
+        for (const [key, task] of this.#tasks) this.#take(key, task);
         this.connection.open();
+        return this;
     }
 
-    /** @param {string} url @param {string} name */
-    static async signUp(url, name) {
-        const { token } = await request(url, "POST", "users", { name, password: "correct horse", session: true });
-        return new Person(url, name, token);
+    /** @param {Map<string, any>} records @param {any[]} updates */
+    async #save(records, updates) {
+        // A disk takes time as well.
+        await new Promise((resolve) => setTimeout(resolve, 1));
+        if (this.isKilled()) return this.#kill();
+        for (const [key, record] of structuredClone(records)) {
+            if (record) this.records.set(key, record);
+            else this.records.delete(key);
+        }
+        this.trust = this.records.get("trust");
+        this.updates.push(...updates);
+        for (const { key } of updates) this.#tasks.delete(key);
+        return this.isKilled() ? this.#kill() : undefined;
     }
 
-    /** @param {string} method @param {string} path Below `/v1/`. @param {object} [body] */
-    ask = (method, path, body) => request(this.url, method, path, body, this.token);
-
-    /** @param {string} to @param {string} text */
-    say(to, text) {
-        this.connection.do((session, nowMs) => session.compose(to, { body: utf8(text) }, nowMs).actions);
+    #kill() {
+        this.kills++;
+        void this.close().then(() => this.start());
     }
 
-    close() {
-        this.connection.close();
+    get commands() {
+        return new Commands(this.connection, this.api);
+    }
+
+    /** Others can write to this device. */
+    get isReady() {
+        return !!this.records.get("self")?.prekeys[0]?.uploadedAtMs;
+    }
+
+    /** Nothing waits to be sent or asked. */
+    get isIdle() {
+        const { drafts, held, link } = this.device.state;
+        return !!link.drainedAtMs && this.#tasks.size + drafts.size + held.size + link.fetching.size === 0;
+    }
+
+    /** @param {string} type @returns {any[]} What has arrived with this type of content. */
+    got(type) {
+        return this.updates.flatMap(({ message }) => (message?.content.type === type && !message.id ? message : []));
+    }
+
+    get texts() {
+        return this.got("text").map(({ content }) => content.text);
+    }
+
+    get events() {
+        return this.got("event").map(({ content }) => content.event.event);
+    }
+
+    /** The id of the message that the person has written last. */
+    get lastMessage() {
+        const { id } = this.updates.filter(({ message }) => message?.id).at(-1).message;
+        return this.updates.filter((update) => update.id === id && update.fields?.message).at(-1).fields.message;
+    }
+
+    /** @param {string} to @param {string | object} content */
+    say(to, content) {
+        const task = { to, content: typeof content === "string" ? { type: "text", text: content } : content };
+        this.#tasks.set(++this.#taskCount, task);
+        this.#take(this.#taskCount, task);
+    }
+
+    /** @param {number} key @param {{ to: string, content: any }} task */
+    #take(key, { to, content }) {
+        this.connection.do(({ state }) => {
+            compose(state, to, content);
+            state.updates.push({ type: "done", key });
+        });
+    }
+
+    /** @param {number} ms Lets this time pass at once. */
+    skip(ms) {
+        this.clockMs += ms;
+        this.connection.tell((session, nowMs) => session.received({ pong: {} }, nowMs));
+        return this.connection.ask((device) => device.wake());
+    }
+
+    async close() {
+        await this.connection?.close();
     }
 }
 
-/**
- * @param {string} url
- * @param {string} method
- * @param {string} path
- * @param {object} [body]
- * @param {string} [token]
- * @returns {Promise<any>}
- */
-async function request(url, method, path, body, token) {
-    const answer = await fetch(`${url}/v1/${path}`, {
-        method,
-        body: body && JSON.stringify(body),
-        // The node closes idle connections, and `fetch` does not repeat a request.
-        headers: { Connection: "close", ...(token && { Authorization: `Bearer ${token}` }) },
-    });
-    const text = await answer.text();
-    if (!answer.ok) throw new Error(`${method} ${path}: ${text}`);
-    return text ? JSON.parse(text) : {};
+/** @param {string} url @param {string} [token] */
+function apiOf(url, token) {
+    const api = new Api(token, url);
+    const send = api.send.bind(api);
+    // The node closes idle connections, and Node's `fetch` does not repeat a request.
+    api.send = (method, path, options) =>
+        send(method, path, { ...options, headers: { ...options?.headers, Connection: "close" } });
+    return api;
 }

@@ -22,18 +22,6 @@ import { compareChains, compareMembers, viewOfChains, viewOfMembers } from "./vi
 
 const answerAfter = 100;
 
-/**
- * Whether a message to this contact needs prekeys from the server, because a session has to begin.
- *
- * @param {OwnDevice} own
- * @param {Contact} contact
- * @param {number} nowMs
- */
-export const needsPrekeys = (own, { chain, sessions }, nowMs) =>
-    [...chain.devices.keys()].some(
-        (device) => !isOwn(own, chain.user, device) && !sessionToSend(sessions.get(device) ?? [], nowMs),
-    );
-
 /** @param {OwnDevice} own @param {string} user @param {bigint} device */
 const isOwn = (own, user, device) => own.user === user && own.device === device;
 

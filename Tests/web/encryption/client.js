@@ -2,7 +2,8 @@ import { appendAll, makeEntry } from "../../../Sources/Web/encryption/chain.js";
 import { newContact, withoutRemoved } from "../../../Sources/Web/encryption/contact.js";
 import { writeContent } from "../../../Sources/Web/encryption/content.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
-import { needsPrekeys, openMessage, sealMessage } from "../../../Sources/Web/encryption/message.js";
+import { openMessage, sealMessage } from "../../../Sources/Web/encryption/message.js";
+import { sessionToSend } from "../../../Sources/Web/encryption/sessions.js";
 import { createPrekey, withoutOldPrekeys } from "../../../Sources/Web/encryption/prekey.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 
@@ -101,10 +102,11 @@ export class Client {
         return contact;
     }
 
-    /** @param {string} to @param {Content} content @param {{ only?: bigint[], renew?: boolean }} [options] */
+    /** @param {string} to @param {Content} content @param {{ only?: any[], renew?: boolean }} [options] */
     async send(to, content, options) {
         const contacts = [await this.contact(to), await this.contact(this.own.user)];
-        const isKeyNeeded = options?.renew || contacts.some((contact) => needsPrekeys(this.own, contact, this.nowMs));
+        const isKeyNeeded = options?.renew || contacts.some(({ chain, sessions }) => [...chain.devices.keys()].some(
+            (device) => device !== this.own.device && !sessionToSend(sessions.get(device) ?? [], this.nowMs)));
         const sealed = await sealMessage({
             own: this.own,
             to,

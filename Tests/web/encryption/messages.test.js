@@ -192,7 +192,7 @@ test("a device that was linked later is written to, and the sender is told of it
     await refusesUnchanged(tablet, before, "no slot");
     await bob.contact("bob");
     holds((await bob.read(before)).answer, "alice does not know of the tablet, so bob answers");
-    await alice.read(await bob.send("alice", { type: "answer" }, { only: [1n] }));
+    await alice.read(await bob.send("alice", { type: "answer" }, { only: [{ user: "alice", device: 1n }] }));
     const after = await alice.send("bob", say("to both"));
     same((await tablet.read(after)).content, say("to both"));
     same((await bob.read(after)).content, say("to both"));

@@ -1,7 +1,10 @@
 // Conversations in the browser's database. Node has none, so this runs only in browsers.
 
-import { utf8 } from "../../../Sources/Web/encryption/bytes.js";
+import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
+import { answerFileRequest } from "../../../Sources/Web/files/requests.js";
 import { Database } from "../../../Sources/Web/history/database.js";
+import { openDatabase } from "../../../Sources/Web/history/schema.js";
+import { completed } from "../../../Sources/Web/history/transaction.js";
 import { same, test } from "../suite.js";
 
 const account = { user: "mira", device: "7" };
@@ -17,12 +20,20 @@ async function withDatabase(act) {
     }
 }
 
-/**
- * @param {number} n
- * @param {object} [fields]
- */
-const received = (n, fields) =>
-    ({ from: "jonas", device: "9", stream: "3", n, body: utf8(`message ${n}`), sentAtMs: 1000, ...fields });
+const idOf = (/** @type {number} */ n) => new Uint8Array(16).fill(n);
+
+/** @param {number} n @param {object} [fields] Of the content. @param {any} [more] Of the place. */
+function received(n, fields, { lostFrom = 0, ...more } = {}) {
+    const place = { chat: "jonas", author: "jonas", received: ["9", "3", n], atMs: 1000, ...more };
+    const message = { ...place, message: toBase64(idOf(n)), content: { type: "text", text: `message ${n}`, ...fields } };
+    return [{ type: "arrived", place, lostFrom }, { type: "message", message }];
+}
+
+/** @param {number} id @param {object} content */
+const own = (id, content) => received(id, content, { id, author: account.user, received: undefined });
+
+/** @param {Database} database @param {any[]} updates */
+const save = (database, updates) => database.save(new Map(), updates.flat());
 
 /** @param {Database} database */
 const texts = async (database) => (await database.entries("jonas")).map(({ text, event }) => event?.event ?? text);
@@ -32,50 +43,94 @@ const unread = async (database) => (await database.chats()).map(({ unread }) => 
 
 if (typeof indexedDB !== "undefined") {
     test("unread messages are counted until they are seen, here or elsewhere", () => withDatabase(async (database) => {
-        await database.save(new Map(), [received(1), received(2), received(3)]);
+        await save(database, [received(1), received(2), received(3)]);
         same(await unread(database), [3]);
         const [first] = await database.entries("jonas");
         const { streams } = await database.see("jonas", first.key);
         same([streams, await unread(database)], [[["9", "3", 1]], [2]]);
-        await database.seeElsewhere({ from: "jonas", device: "9", stream: "3", upTo: 4 });
+        await save(database, [{ type: "read", read: { from: "jonas", device: "9", stream: "3", upTo: 4 } }]);
         // The fourth was seen elsewhere before it came here.
-        await database.save(new Map(), [received(4), received(5)]);
+        await save(database, [received(4), received(5)]);
         same(await unread(database), [1]);
-        await database.save(new Map(), [received(6, { kind: "DELETION", body: undefined,
-            about: { device: "9", stream: "3", n: 5, sentAtMs: 1000 } })]);
+        await save(database, [received(6, { type: "deletion", about: idOf(5) })]);
         same(await unread(database), [0], "after the unread message was deleted");
         const shown = (await database.entries("jonas")).length;
-        await database.save(new Map(), [received(7, { kind: "CONTROL" })]);
+        await save(database, [received(7, { type: "answer" })]);
         same([await unread(database), (await database.entries("jonas")).length], [[0], shown], "a message for clients");
     }));
 
     test("a server that counts less tells which messages were seen", () => withDatabase(async (database) => {
-        await database.save(new Map(), [received(1), received(2), received(3)]);
+        await save(database, [received(1), received(2), received(3)]);
         const [, second] = await database.entries("jonas");
         await database.leaveUnread("jonas", 1, second.key);
         same(await unread(database), [2]);
     }));
 
     test("lost messages are reported once", () => withDatabase(async (database) => {
-        await database.save(new Map(), [received(1), received(5, { lostFrom: 3 }), received(6, { lostFrom: 3 })]);
+        await save(database, [received(1), received(5, {}, { lostFrom: 3 }), received(6, {}, { lostFrom: 3 })]);
         same(await texts(database), ["message 1", "lost", "message 5", "message 6"]);
         same((await database.entries("jonas"))[1].event.count, 2);
     }));
 
-    test("a change that the server refuses is taken back", () => withDatabase(async (database) => {
-        const own = (/** @type {number} */ id, /** @type {object} */ fields) => database.save(
-            new Map([[`message ${id}`, { id, stream: "1", n: id, content: {} }]]), [{ id, to: "jonas", ...fields }]);
-        await own(1, { body: utf8("soup") });
-        await database.tick({ id: 1, tick: 2, sentAtMs: 5000 });
-        const about = { device: "7", stream: "1", n: 1, sentAtMs: 5000 };
-        await own(2, { kind: "EDIT", about, body: utf8("stew") });
+    test("an edit that was sent too late is taken back", () => withDatabase(async (database) => {
+        await save(database, [own(1, { text: "soup" }), { type: "sent", id: 1, sentAtMs: 5000 }]);
+        await save(database, [own(2, { type: "edit", about: idOf(1), text: "stew" })]);
         same(await texts(database), ["stew"]);
-        await database.refuse({ id: 2, code: "TOO_LATE" });
+        await save(database, [{ type: "sent", id: 2, sentAtMs: 905_001 }]);
         same(await texts(database), ["soup", "unchanged"]);
     }));
 
+    test("a repaired message takes the place of its line, once", () => withDatabase(async (database) => {
+        await save(database, [1, 2, 3, 4].map((n) => received(n, { type: "waiting", text: "" })));
+        await save(database, [
+            received(5, { type: "edit", about: idOf(2), text: "edited" }), received(6, { type: "deletion", about: idOf(3) }),
+            received(7), received(1), received(1, { text: "again" }), received(2), received(3),
+            received(4, { type: "reaction", about: idOf(1), text: "👍" }),
+        ]);
+        same([await texts(database), await unread(database)], [["message 1", "edited", "", "message 7"], [3]]);
+    }));
+
+    test("an erasure also reaches the sent copies, and is ignored in groups", () => withDatabase(async (database) => {
+        const inGroup = { chat: "~5f" };
+        await save(database, [received(1, {}, inGroup), received(2, { type: "erasure" }, inGroup)]);
+        await save(database, [own(3, {}), received(4, { type: "erasure" })]);
+        same([await texts(database), (await database.entries("~5f"))[0].text], [["erased"], "message 1"]);
+        same([...(await database.tasks(0)).values()], [{ forget: [toBase64(idOf(3))] }]);
+    }));
+
+    test("only readers can ask for a file, and only its author answers", () => withDatabase(async (database) => {
+        const [mine, theirs] = [1, 2].map((n) => ({ type: "file", id: new Uint8Array(32).fill(n), size: 1n }));
+        await save(database, [own(1, mine), received(2, theirs)]);
+        const ask = (/** @type {string} */ from, { id: file } = mine) =>
+            answerFileRequest(/** @type {any} */ (null), database, account, { file, from });
+        same([(await ask("jonas"))?.gone, await ask("eve"), await ask("jonas", theirs)], [true, undefined, undefined]);
+        for (let i = 0; i < 2; i++) await database.askForFile(theirs.id);
+        same((await database.tasks(0)).size, 1, "requests");
+        const answer = { type: "file answer", id: theirs.id };
+        await save(database, [received(3, { ...answer, gone: true }, { chat: "eve", author: "eve" }), received(4, answer)]);
+        same((await database.entriesWith(theirs.id))[0].fileState, "back");
+    }));
+
+    test("a database from before the encryption keeps its history and sends no plain body", async () => {
+        await Database.delete(account.user);
+        const old = await openDatabase("roost mira", 1);
+        const transaction = old.transaction(["entries", "records", "drafts"], "readwrite");
+        for (const [id, text] of ["waits", "accepted", "sent"].entries()) {
+            transaction.objectStore("entries").add({ chat: "jonas", type: "text", text, id, tick: id });
+        }
+        for (const key of ["message 1", "out jonas 5", "in jonas 9 3"]) transaction.objectStore("records").put({}, key);
+        transaction.objectStore("drafts").add({ to: "jonas", body: { text: "draft" } });
+        await completed(transaction);
+        old.close();
+        const database = await Database.open(account);
+        const tasks = [...(await database.tasks(0)).values()].map((/** @type {any} */ task) => task.content.text);
+        same([await texts(database), tasks], [["sent"], ["waits", "accepted", "draft"]]);
+        same([...(await database.load()).keys()], ["in jonas 9 3"]);
+        database.close();
+    });
+
     test("a message disappears after its time on the screen", () => withDatabase(async (database) => {
-        await database.save(new Map(), [received(1, { lifetimeS: 60 }), received(2)]);
+        await save(database, [received(1, { lifetimeS: 60 }), received(2)]);
         await database.removeEnded(Date.now() + 3600_000);
         same(await texts(database), ["message 1", "message 2"], "before it was seen");
         await database.see("jonas", Infinity);

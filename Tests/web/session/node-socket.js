@@ -25,13 +25,14 @@ export class NodeSocket {
         upgrade.on("error", () => this.#end(1006, "no connection"));
         upgrade.on("response", () => this.#end(1006, "no upgrade"));
         upgrade.on("upgrade", (/** @type {any} */ _, /** @type {any} */ stream, /** @type {Uint8Array} */ head) => {
+            if (this.readyState !== 0) return void stream.destroy();
             this.#stream = stream;
             this.readyState = 1;
             stream.on("data", (/** @type {Uint8Array} */ data) => this.#read(data));
             stream.on("error", () => this.#end(1006, "broken"));
             stream.on("close", () => this.#end(1006, "broken"));
             this.onopen?.();
-            this.#read(head);
+            return this.#read(head);
         });
         upgrade.end();
     }
@@ -39,6 +40,11 @@ export class NodeSocket {
     /** @param {string} text */
     send(text) {
         this.#write(1, new TextEncoder().encode(text));
+    }
+
+    /** @param {string} data */
+    deliver(data) {
+        this.onmessage?.({ data });
     }
 
     close(code = 1000) {
@@ -76,7 +82,7 @@ export class NodeSocket {
             const payload = frame.slice(head, head + length);
             const text = new TextDecoder().decode(payload);
             if ((frame[0] & 15) === 8) this.#end(payload[0] * 256 + payload[1], text.slice(2));
-            else this.onmessage?.({ data: text });
+            else this.deliver(text);
         }
     }
 

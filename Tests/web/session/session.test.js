@@ -21,6 +21,10 @@ function newSession(records = new Map(), seed = 1) {
     return new ClientSession({ records, random: () => roll(2 ** 32) / 2 ** 32, token });
 }
 
+let lastId = 0;
+/** @param {ClientSession} session @param {string} to @param {any} content @param {number} nowMs */
+const post = (session, to, content, nowMs) => ({ id: ++lastId, actions: session.post(lastId, to, content, nowMs) });
+
 function online(records = new Map()) {
     const session = newSession(records);
     session.connected(0);
@@ -42,33 +46,33 @@ const sends = (actions) => written(actions).flatMap(({ send }) => (send ? [`${se
 
 test("a message waits for the connection and is saved before it leaves", () => {
     const session = newSession();
-    same(kinds(session.compose("bob", body("hi"), 0).actions), ["show", "save"]);
+    same(kinds(post(session, "bob", body("hi"), 0).actions), ["save"]);
     same(written(session.connected(0))[0].hello.token, token);
     same(sends(session.received(welcome, 0)), ["1"]);
-    same(kinds(session.compose("bob", body("there"), 0).actions), ["show", "save", "write"]);
+    same(kinds(post(session, "bob", body("there"), 0).actions), ["save", "write"]);
 });
 
 test("ticks rise and never fall, and delivered does not imply sent", () => {
     const session = online();
-    const { actions } = session.compose("bob", body("a"), 0);
+    const { id, actions } = post(session, "bob", body("a"), 0);
     const { stream } = written(actions)[0].send;
     const receipt = { receipt: { reader: "bob", device: "7", stream, deliveredUpTo: 1, readUpTo: 0 } };
-    same(session.received(receipt, 0), [{ type: "tick", id: 1, tick: ticks.delivered }]);
+    same(session.received(receipt, 0), [{ type: "tick", id, tick: ticks.delivered }]);
     same(session.unsentCount, 1);
-    same(session.received({ sent: { to: "bob", stream, upTo: 1 } }, 0), []);
+    same(session.received({ sent: { to: "bob", stream, upTo: 1 } }, 0), [{ type: "sent", id }]);
     same(session.unsentCount, 0);
     receipt.receipt.readUpTo = 1;
-    same(session.received(receipt, 0), [{ type: "tick", id: 1, tick: ticks.read }]);
+    same(session.received(receipt, 0), [{ type: "tick", id, tick: ticks.read }]);
     same(session.received(receipt, 0), []);
 });
 
 test("after a reconnect everything unsent goes again as a retry, from the lowest", () => {
     const session = online();
-    const { stream } = written(session.compose("bob", body("1"), 0).actions)[0].send;
-    for (const text of ["2", "3"]) session.compose("bob", body(text), 0);
+    const { stream } = written(post(session, "bob", body("1"), 0).actions)[0].send;
+    for (const text of ["2", "3"]) post(session, "bob", body(text), 0);
     session.received({ sent: { to: "bob", stream, upTo: 1 } }, 0);
     same(kinds(session.disconnected(1006, "")), ["reconnect"]);
-    session.compose("bob", body("4"), 0);
+    post(session, "bob", body("4"), 0);
     session.connected(0);
     same(sends(session.received(welcome, 0)), ["2r", "3r", "4"]);
 });
@@ -103,8 +107,8 @@ test("reads wait for the backlog, and are repeated until a ping has followed the
 
 test("a reused number moves the unsent messages to a new stream", () => {
     const session = online();
-    const { stream } = written(session.compose("bob", body("1"), 0).actions)[0].send;
-    session.compose("bob", body("2"), 0);
+    const { stream } = written(post(session, "bob", body("1"), 0).actions)[0].send;
+    post(session, "bob", body("2"), 0);
     session.received({ sent: { to: "bob", stream, upTo: 1 } }, 0);
     const error = { code: "SEQ_REUSED", to: "bob", stream, n: 2 };
     const actions = session.received({ error }, 0);
@@ -114,7 +118,7 @@ test("a reused number moves the unsent messages to a new stream", () => {
 
 test("a passing error delays the stream, longer each time", () => {
     const session = online();
-    const { stream } = written(session.compose("bob", body("1"), 0).actions)[0].send;
+    const { stream } = written(post(session, "bob", body("1"), 0).actions)[0].send;
     const error = { code: "UNAVAILABLE", to: "bob", stream, n: 1 };
     let [now, longest] = [0, 0];
     for (let i = 0; i < 6; i++) {
@@ -129,24 +133,35 @@ test("a passing error delays the stream, longer each time", () => {
 
 test("messages to nobody are refused, and their numbers are free", () => {
     const session = online();
-    const { stream } = written(session.compose("nobody", body("1"), 0).actions)[0].send;
+    const { stream } = written(post(session, "nobody", body("1"), 0).actions)[0].send;
     const error = { code: "UNKNOWN_USER", text: "no such user", to: "nobody", stream, n: 1 };
     same(kinds(session.received({ error }, 0)), ["save", "refused"]);
-    same(sends(session.compose("nobody", body("2"), 0).actions), ["1"]);
+    same(sends(post(session, "nobody", body("2"), 0).actions), ["1"]);
 });
 
 test("a message that is refused alone leaves its number to the next one", () => {
     const session = online();
-    const { stream } = written(session.compose("bob", body("1"), 0).actions)[0].send;
-    const { id } = session.compose("bob", { ...body("2"), kind: "EDIT" }, 0);
-    session.compose("bob", body("3"), 0);
-    const error = { code: "TOO_LATE", text: "after 15 minutes", to: "bob", stream, n: 2 };
+    const { stream } = written(post(session, "bob", body("1"), 0).actions)[0].send;
+    const { id } = post(session, "bob", body("2"), 0);
+    post(session, "bob", body("3"), 0);
+    const error = { code: "BODY_TOO_LARGE", text: "too long", to: "bob", stream, n: 2 };
     const actions = session.received({ error }, 0);
     same(kinds(actions), ["save", "refused", "write", "write"]);
-    same(actions[1], { type: "refused", id, code: "TOO_LATE", text: error.text });
+    same(actions[1], { type: "refused", id, code: "BODY_TOO_LARGE", text: error.text });
     same(sends(actions), ["1r", "2"]);
     same(written(actions)[1].send.body, utf8("3"));
     same(session.unsentCount, 2);
+});
+
+test("stale messages give their numbers back, unless a retry is on its way", () => {
+    const session = online();
+    const [first, ...later] = ["1", "2", "3"].map((text) => post(session, "bob", body(text), 0));
+    const error = { code: "STALE_KEYS", to: "bob", stream: written(first.actions)[0].send.stream, n: 2 };
+    same(session.received({ error }, 0), [{ type: "stale", to: "bob", ids: later.map(({ id }) => id), other: 0 }]);
+    same(sends(session.post(later[0].id, "bob", body("again"), 0)), ["2"]);
+    session.received({ error: { ...error, code: "UNAVAILABLE", n: 1 } }, 0);
+    same(sends(session.wake(1000)), ["1r", "2r"]);
+    same([session.received({ error }, 1000), session.unsentCount], [[], 2]);
 });
 
 test("a silent connection is aborted, and a replaced one stays closed", () => {
@@ -235,7 +250,7 @@ function deliveredBy(seed) {
             [isOpen, answers] = [false, []];
             carryOut(session.disconnected(1006, ""));
         } else if (roll(3) === 0 && step < 400) {
-            carryOut(session.compose("bob", body(`${composed++}`), now).actions);
+            carryOut(post(session, "bob", body(`${composed++}`), now).actions);
         } else if (answers.length > 0) carryOut(session.received(answers.shift(), now));
         else carryOut(session.wake(now));
     }

@@ -1,0 +1,56 @@
+// Devices and the node are killed during a conversation.
+
+import { dice } from "../encryption/client.js";
+import { holds, same } from "../suite.js";
+import { link, node, rest, scenario, signUp, until } from "./world.js";
+
+const pause = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const numbers = (/** @type {number} */ length) => Array.from({ length }, (_, i) => `${i}`);
+
+scenario("devices that are killed around any transaction read everything once and in order", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const all = [alice, bob, await link(bob)];
+    const { group } = await alice.commands.createGroup("hens", [bob.name]);
+    await until("all are in the group", () => all.every(({ events }) => events.includes("added")));
+    const roll = dice(1);
+    for (const person of all) person.isKilled = () => roll(25) === 0;
+    const texts = numbers(30);
+    for (const text of texts) {
+        for (const to of [bob.name, group]) alice.say(to, text);
+        for (const to of [alice.name, group]) bob.say(to, text);
+        await until("some progress", () => alice.texts.length >= 2 * Number(text) - 2);
+    }
+    for (const person of all) person.isKilled = () => false;
+    await until("everything has arrived", () => all.every(({ texts }, i) => texts.length >= [60, 60, 120][i]));
+    await rest(...all);
+    for (const person of all) {
+        const got = person.got("text").map(({ chat, author, content }) => [`${chat} ${author}`, content.text]);
+        for (const way of new Map(/** @type {any} */ (got)).keys()) {
+            same(got.filter(([other]) => other === way).map(([, text]) => text), texts, way);
+        }
+    }
+    const kills = all.reduce((sum, person) => sum + person.kills, 0);
+    holds(kills >= 5, `${kills} kills`);
+});
+
+scenario("600 messages arrive once and in order while the node is killed 3 times", async () => {
+    const people = await signUp("alice", "bob");
+    const [alice, bob] = people;
+    const texts = numbers(300);
+    for (const [i, text] of texts.entries()) {
+        alice.say(bob.name, text);
+        bob.say(alice.name, text);
+        if (i % 100 === 50) {
+            await until("messages flow", () => bob.texts.length > i - 50);
+            await node.kill();
+            node.start();
+        }
+        await pause(5);
+    }
+    await until("everything is delivered", () => people.every(({ updates }) =>
+        updates.filter(({ fields }) => fields?.tick === 3).length >= texts.length));
+    await until("everything has arrived", () => people.every((person) => person.texts.length >= texts.length));
+    for (const person of people) same(person.texts, texts);
+    // The receipts are confirmed a second later. A correct client gets no error about its frames.
+    await pause(1500);
+});

@@ -1,0 +1,79 @@
+// Signed member lists and sender keys.
+
+import { fromBase64 } from "../../../Sources/Web/encryption/bytes.js";
+import { readGroupBody } from "../../../Sources/Web/encryption/group-message.js";
+import { password } from "../person.js";
+import { holds, same } from "../suite.js";
+import { damage, enter, fails, forgeOnce, link, rest, scenario, signUp, tell, unique, until } from "./world.js";
+
+/** @typedef {import("../person.js").Person} Person */
+
+/** @param {Person} admin @param {...Person} others @returns {Promise<string>} */
+const create = async (admin, ...others) =>
+    (await admin.commands.createGroup("hens", others.map(({ name }) => name))).group;
+
+/** @param {Person} reader @param {Person} writer @returns {boolean} Whether it has the key of the last message. */
+function hasKey(reader, writer) {
+    const { key } = readGroupBody(fromBase64(writer.sends.filter(({ kind }) => !kind).at(-1).body));
+    return reader.device.state.senderKeys.all.some(({ keys }) => keys.some(({ id }) => id === key));
+}
+
+scenario("people enter a group in three ways, and a removed member lacks the next key", async () => {
+    const [alice, bob, carol, dave] = await signUp("alice", "bob", "carol", "dave");
+    await carol.api.patch("me", { privacy: { groups: "nobody", firstMessages: "nobody" } });
+    const group = await create(alice, bob, carol);
+    await tell(alice, group, "added", bob);
+    await carol.commands.acceptRequest(group);
+    await tell(carol, group, "invited", alice, bob);
+    await dave.commands.joinGroup(group, (await alice.commands.openLink(group)).secret);
+    await tell(dave, group, "joined", alice, bob, carol);
+    await tell(alice, group, "welcome", bob, carol, dave);
+    holds(hasKey(bob, alice), "a member has the key");
+    await alice.api.delete(`groups/${group}/members/${bob.name}`);
+    await tell(alice, group, "without bob", carol, dave);
+    holds(!hasKey(bob, alice), "the key is new");
+    bob.say(group, "still here?");
+    await until("bob is refused", () => bob.updates.some(({ code }) => code === "NOT_A_MEMBER"));
+    await alice.commands.addMembers(group, [bob.name]);
+    await tell(bob, group, "back", alice, carol, dave);
+    for (const { events } of [alice, bob, carol, dave]) holds(!/strangers|Differ/.test(`${events}`), `${events}`);
+});
+
+scenario("somebody whom no member has signed into a group gets no key", async () => {
+    const [alice, bob, eve] = await signUp("alice", "bob", "eve");
+    const group = await create(alice, bob);
+    await alice.api.post(`groups/${group}/members`, { members: [eve.name] });
+    await tell(bob, group, "secret", alice);
+    await until("eve has the body", () => eve.got("waiting").length);
+    same([hasKey(eve, bob), bob.trust.strangers.get(group)], [false, [eve.name]]);
+    same(eve.trust.held.get(group), "membersUnconfirmed");
+    await fails("MEMBERS_UNCONFIRMED", eve.commands.openLink(group));
+}, { hasFaults: true });
+
+scenario("a linked device takes part in a group, and its removal changes the keys", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const group = await create(alice, bob);
+    await tell(bob, group, "before", alice);
+    const tablet = await link(alice);
+    await tell(tablet, group, "from the tablet", alice, bob);
+    await tell(bob, group, "to both", alice, tablet);
+    await alice.commands.removeDevice(tablet.account.device, password);
+    await tell(alice, group, "it is gone", bob);
+    await tell(bob, group, "after", alice);
+    holds(!hasKey(tablet, bob), "the key is new");
+});
+
+scenario("a group does not wait for a member without keys, and a lost sender key is repaired", async () => {
+    const [[alice, bob], carol] = [await signUp("alice", "bob"), await enter("users", unique("carol"))];
+    const group = await create(alice, bob, carol);
+    forgeOnce(bob, damage, "CONTROL");
+    alice.say(group, "first");
+    await until("it waits", () => bob.got("waiting").length);
+    await carol.start();
+    await until("carol has keys", () => carol.isReady);
+    await rest(carol);
+    for (const person of [bob, carol]) await person.skip(11_000);
+    await until("it is repaired", () => bob.texts.length && carol.texts.length);
+    await tell(alice, group, "second", bob, carol);
+    same(bob.got("waiting").length, 1);
+}, { hasFaults: true });
