@@ -3,6 +3,7 @@ import { fromBase64 } from "../encryption/bytes.js";
 import { changeMembers, enterGroup, withConfirmed } from "../encryption/members.js";
 import { fetchLater, outdate } from "./keys.js";
 import { isKnown, openHeld } from "./receiving.js";
+import { addReaders } from "./repair.js";
 import { refuseDrafts, write } from "./sending.js";
 import { codeOf, minute } from "./state.js";
 
@@ -76,9 +77,18 @@ export function neededForGroup(state, { to, kind, body, device, place: { author 
     const group = groupOf(state, to);
     if (kind !== "GROUP_EVENT") return group ? !isKnown(state, author, device) && isForUs(state, body) && author : to;
     const event = readEvent(body);
-    if (group ? event.version > group.members.version + 1 : !listIn(state, event)) return to;
+    if (!(group ? fits(group.members, event.version) : listIn(state, event))) return to;
     return event.signed && !isKnown(state, event.by, event.signed.device) && event.by;
 }
+
+/**
+ * An event is the next one, or a fetched list is ahead of it.
+ *
+ * @param {Members} members
+ * @param {number} version
+ */
+const fits = (members, version) =>
+    version === members.version + 1 || (version <= members.version && members.hashes.size === 1);
 
 /** @param {State} state @param {Uint8Array} body */
 function isForUs(state, body) {
@@ -99,7 +109,9 @@ export async function takeEvent(state, { to: name, body, place }) {
     const change = changeOf(event);
     const signer = signed && { ...signed, chain: await state.chain(by) };
     const group = groupOf(state, name);
-    const before = state.groups.get(name)?.before;
+    // If another device of the account knows the group, the server cannot present it as a new one.
+    const isConfirmed = state.self.lists.some((confirmed) => confirmed.group === name);
+    const before = state.groups.get(name)?.before ?? (isConfirmed ? { members: [] } : undefined);
     // A fetched list may have come before the event that lets this account in.
     const isFirst = !group || (!group.members.agreed && !before);
     const list = listIn(state, event);
@@ -116,6 +128,7 @@ export async function takeEvent(state, { to: name, body, place }) {
     if (event.event === "dissolved" || change.removed?.includes(user)) return leave(state, name);
     if (version > group.members.version + 1) return undefined;
     const { members, strangers } = await changeMembers(group.members, { ...change, version, signer, invitedAt });
+    if (change.added && strangers.length === 0) addReaders(state, name, change.added);
     const all = [...new Set([...(group.strangers ?? []), ...strangers])];
     const stays = (/** @type {string} */ one) => !members.members.includes(one) && !change.removed?.includes(one);
     state.groups.change(name, { strangers: all.filter(stays) });
@@ -170,6 +183,7 @@ export function fetchGroup(state, name) {
             const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
             setList(state, { ...list, leftAt: known?.leftAt });
             state.groups.change(name, { before, strangers: [] });
+            for (const { id, to } of state.drafts.all) if (to === name) state.drafts.change(id, { version: 0 });
         }
         return openHeld(state, name);
     });

@@ -114,6 +114,24 @@ export function keepCopy(state, copy) {
     if (state.copies.size > copiesMax) state.copies.delete(state.copies.all[0].id);
 }
 
+/**
+ * A message can pass the check for `STALE_KEYS` and still be ordered behind an event. So new members may ask for the
+ * messages of the last seconds.
+ *
+ * @param {State} state
+ * @param {string} group
+ * @param {string[]} added
+ */
+export function addReaders({ drafts, copies, nowMs }, group, added) {
+    const more = added.map(anyDeviceOf);
+    for (const { id, to, posted } of drafts.all) {
+        if (to === group && posted) drafts.change(id, { posted: { ...posted, readers: [...posted.readers, ...more] } });
+    }
+    for (const { id, to, readers, atMs } of copies.all) {
+        if (to === group && Math.abs(nowMs - atMs) < 10 * second) copies.change(id, { readers: [...readers, ...more] });
+    }
+}
+
 /** @param {State} state */
 export function forgetOldCopies(state) {
     for (const { id, atMs } of state.copies.all) if (state.nowMs >= atMs + copyLifetimeMs) state.copies.delete(id);

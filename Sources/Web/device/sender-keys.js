@@ -6,8 +6,8 @@ import { believable, prepareSenderKey, readerName, senderKeyId } from "../encryp
 import { agreeToGroup, fetchGroup, groupOf } from "./groups.js";
 import { fetchKeys } from "./keys.js";
 import { open, openSlot } from "./receiving.js";
-import { hasPrekeys, hasSession, needKeys, sealSlots, write } from "./sending.js";
-import { day } from "./state.js";
+import { hasPrekeys, hasSession, isFresh, needKeys, sealSlots, write } from "./sending.js";
+import { day, second } from "./state.js";
 
 // Writing and reading in groups.
 
@@ -39,8 +39,11 @@ export async function sealForGroup(state, draft) {
     const group = groupOf(state, to);
     if (!group) return void fetchGroup(state, to);
     const { members } = group;
+    // The event is usually on its way, but `STALE_KEYS` can name a version that was never decided.
+    if (members.version < version && !state.isRecent(`stale ${to}`, 10 * second)) fetchGroup(state, to);
     if (members.version < version || !members.agreed || link.fetching.has(own.user)) return undefined;
-    const outdated = members.members.filter((user) => state.people.get(user)?.isOutdated);
+    const outdated = members.members.filter((user) => state.people.get(user)?.isOutdated
+        || (!state.contacts.get(user) && !isFresh(state, user)));
     for (const user of outdated) needKeys(state, user);
     if (outdated.length > 0) return undefined;
     const trusted = members.members.filter((user) => !state.people.get(user)?.hasNewIdentity);

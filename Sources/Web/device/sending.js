@@ -131,7 +131,8 @@ export function hasPrekeys(state, readers) {
 }
 
 /** @param {State} state @param {string} user */
-const isFresh = ({ link, nowMs }, user) => nowMs < (link.fetched.get(user)?.atMs ?? -Infinity) + prekeysFreshMs;
+export const isFresh = ({ link, nowMs }, user) =>
+    nowMs < (link.fetched.get(user)?.atMs ?? -Infinity) + prekeysFreshMs;
 
 /** @param {State} state @param {Draft} draft */
 async function sealForPerson(state, draft) {
@@ -188,7 +189,8 @@ export async function sealSlots(state, { id, to, json: content, only, renew }, l
 export function sent(state, id) {
     const draft = state.drafts.get(id);
     state.drafts.delete(id);
-    if (draft?.posted?.message && !draft.only) keepCopy(state, { id, json: draft.json, ...draft.posted });
+    if (!draft?.posted || draft.only || draft.isAnnouncement) return;
+    keepCopy(state, { id, to: draft.to, json: draft.json, ...draft.posted });
 }
 
 /**
@@ -199,6 +201,7 @@ export function sent(state, id) {
  */
 export function sealAgain(state, { to, ids, other }) {
     for (const id of ids) state.drafts.change(id, { posted: undefined, version: other });
+    state.link.times.set(`stale ${to}`, state.nowMs);
     for (const user of new Set([state.user, isGroup(to) ? state.user : to])) fetchKeys(state, user);
 }
 

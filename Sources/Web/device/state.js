@@ -31,7 +31,7 @@ export const isGroup = (name) => name.startsWith("~");
 /**
  * A sent message, for readers who could not decrypt it.
  *
- * @typedef {{ id: number, message: string, readers: string[], json: Uint8Array, atMs: number }} Copy
+ * @typedef {{ id: number, to: string, message: string, readers: string[], json: Uint8Array, atMs: number }} Copy
  */
 
 /**

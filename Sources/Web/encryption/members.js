@@ -82,8 +82,8 @@ async function isSigned({ chain, device, signature }, data, label = "Roost 1 mem
  * @param {boolean} entry.openLink
  * @param {string[]} entry.members
  * @param {Signer} [entry.signer] The member who has added this person.
- * @param {Members} [entry.before] The last list, if this person was in the group before. Only people from it are
- *     trusted.
+ * @param {{ members: string[] }} [entry.before] The last list, if this person was in the group before. Only people
+ *     from it are trusted.
  * @param {boolean} [entry.byLink] This person has joined by the link, so there is nobody to trust.
  * @returns {Promise<Members>}
  */
