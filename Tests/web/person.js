@@ -20,15 +20,15 @@ export class Person {
     /** The `send` frames. */
     sends = /** @type {any[]} */ ([]);
     /** Of all runs. */
-    failures = {};
+    failures = /** @type {Record<string, number>} */ ({});
     trust = noTrust();
     clockMs = 0;
     kills = 0;
     /** Asked before and after each transaction. */
     isKilled = () => false;
-    /** @type {(frame: any) => unknown} Changes a frame from the node in place. */
+    /** @type {(frame: any) => void} Changes a frame from the node in place. */
     forgeFrame = () => {};
-    /** @type {(path: string, answer: any) => unknown} */
+    /** @type {(path: string, answer: any) => void} */
     forgeAnswer = () => {};
     device = /** @type {Device} */ (/** @type {unknown} */ (null));
     connection = /** @type {Connection} */ (/** @type {unknown} */ (null));
@@ -36,7 +36,7 @@ export class Person {
     #tasks = /** @type {Map<number, { to: string, content: any }>} */ (new Map());
     #taskCount = 0;
 
-    /** @param {string} url The address of a node. @param {import("../../Sources/Web/account/account.js").Account} account */
+    /** @param {string} url @param {import("../../Sources/Web/account/account.js").Account} account */
     constructor(url, account) {
         this.url = url;
         this.account = account;
@@ -50,7 +50,7 @@ export class Person {
         };
     }
 
-    /** @param {string} url @param {"users" | "sessions"} resource A new account, or a new device. @param {string} name */
+    /** @param {string} url @param {"users" | "sessions"} resource @param {string} name */
     static async enter(url, resource, name) {
         return new Person(url, await apiOf(url).post(resource, { name, password, session: true }));
     }

@@ -1,8 +1,7 @@
 import { agreeToGroup, fetchGroup, groupOf } from "../device/groups.js";
 import { agreeToPerson, fetchKeys } from "../device/keys.js";
-import { firstEntry } from "../device/own-keys.js";
+import { firstEntry, retire } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
-import { copyLifetimeMs } from "../device/repair.js";
 import { groupKeysForNewDevice } from "../device/sender-keys.js";
 import { write } from "../device/sending.js";
 import { isGroup, minute } from "../device/state.js";
@@ -46,17 +45,22 @@ export class Commands {
         await this.#connection.until(({ link }) => link.drainedAtMs);
     }
 
-    /** Returns the code that this new device shows. It is the same one as long as that is valid. */
+    /**
+     * Returns the code that this new device shows. It is the same one as long as that is valid. A device can be added
+     * only once: if that was not confirmed with its code, it logs out.
+     */
     async startLinking() {
-        const { own, linking: { code, endsAtMs } } = await this.#do((state) => {
-            let { linking } = state.self;
-            const isForged = state.self.standing === "forged";
-            if (!linking || isForged || state.nowMs >= linking.endsAtMs) {
-                linking = { code: createLinkCode(state.random), endsAtMs: state.nowMs + linkLifetimeMs };
-            }
-            state.changeSelf(isForged ? { linking, standing: "unlinked" } : { linking });
-            return { own: state.own, linking };
+        const own = await this.#own();
+        const isAdded = (await this.#chain(own.user)).devices.has(own.device);
+        const { code, endsAtMs } = await this.#do((state) => {
+            const { linking: known, standing } = state.self;
+            if (known && standing !== "forged" && state.nowMs < known.endsAtMs) return known;
+            const linking = { code: createLinkCode(state.random), endsAtMs: state.nowMs + linkLifetimeMs };
+            if (!isAdded) state.changeSelf({ linking });
+            else if (!state.isListed) retire(state, "the linking has failed: log in again");
+            return linking;
         });
+        if (isAdded) return { code, endsAtMs };
         const request = toBase64(await linkRequest(code, own.user, own.device, own.keys));
         await this.#api.put("me/link", { keys: toBase64(join(own.keys.sign, own.keys.agree)), request });
         return { code, endsAtMs };
@@ -86,8 +90,6 @@ export class Commands {
         await this.#do((state) => {
             state.changeSelf({ newDevices: state.self.newDevices.filter((other) => other !== link.device) });
             for (const content of groupKeys) write(state, user, content, { only: [{ user, device }] });
-            // The view in this message shows the new device to the others.
-            write(state, user, { type: "answer" }, { only: state.readers(user) });
         });
         const answer = toBase64(await linkAnswer(code, /** @type {Uint8Array} */ (head)));
         await this.#api.put("me/link", { device: link.device, answer });
@@ -96,14 +98,8 @@ export class Commands {
     /** @param {string} id @param {string} password */
     async removeDevice(id, password) {
         const chain = await this.#changeChain(BigInt(id), undefined, password);
-        if (!chain.removed.has(BigInt(id))) return void (await this.#api.delete(`devices/${id}`));
-        return this.#do((state) => {
-            const recent = state.people.entries
-                .filter(([, { writtenAtMs = 0 }]) => state.nowMs < writtenAtMs + copyLifetimeMs).map(([user]) => user);
-            for (const user of new Set([state.user, ...recent])) {
-                write(state, user, { type: "answer" }, { only: state.readers(user) });
-            }
-        });
+        // A device that was never linked is not in the chain.
+        if (!chain.removed.has(BigInt(id))) await this.#api.delete(`devices/${id}`);
     }
 
     /**
@@ -284,11 +280,12 @@ export class Commands {
             if (!agreed) throw new Refusal("MEMBERS_UNCONFIRMED", "look at the members and agree to them first");
             version = list.version + 1;
             const isLink = resource === "link";
-            const signature = toBase64(await signMembers(own, group, version, openLink || isLink, [...members, ...added]));
+            const signature = await signMembers(own, group, version, openLink || isLink, [...members, ...added]);
             const invitations = await Promise.all(added.map((user) => signInvitation(own, group, version, user)));
             const people = isLink ? {} : { members: added, invitations: invitations.map(toBase64) };
+            const change = { version: `${version}`, signature: toBase64(signature), ...people };
             try {
-                return await this.#api.post(`groups/${group}/${resource}`, { version: `${version}`, signature, ...people });
+                return await this.#api.post(`groups/${group}/${resource}`, change);
             } catch (error) {
                 passOnUnlessChanged(error, attempt);
             }

@@ -3,8 +3,8 @@ import { withoutOldPrekeys } from "../encryption/prekey.js";
 import { ClientSession } from "../session/client-session.js";
 import { announceDevices, fetchGroup } from "./groups.js";
 import { fetchKeys, forgetRemovedDevices } from "./keys.js";
-import { pollLink, renewPrekey } from "./own-keys.js";
-import { receive } from "./receiving.js";
+import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
+import { queueOf, receive } from "./receiving.js";
 import { forgetOldCopies, repair } from "./repair.js";
 import { sealAgain, sealDrafts, sent } from "./sending.js";
 import { day, isGroup, Link, minute, second, State } from "./state.js";
@@ -15,8 +15,8 @@ import { trustOf } from "./trust.js";
 /**
  * The session with a node and the encryption as one machine, without clock, socket and database.
  *
- * A step is `begin`, any number of events, and `end`. WebCrypto is asynchronous, so each call must have ended before the
- * next one begins.
+ * A step is `begin`, any number of events, and `end`. WebCrypto is asynchronous, so each call must have ended before
+ * the next one begins.
  */
 export class Device {
     #trust = "";
@@ -85,8 +85,8 @@ export class Device {
     }
 
     /**
-     * Save `records` and `updates` in one transaction, and carry out the actions when it is on disk. Otherwise a restart
-     * could use a key twice or lose a message.
+     * Save `records` and `updates` in one transaction, and carry out the actions when it is on disk. Otherwise a
+     * restart could use a key twice or lose a message.
      */
     async end() {
         const { state, session } = this;
@@ -100,7 +100,11 @@ export class Device {
         /** @type {Action[]} */
         const posted = [];
         await sealDrafts(state, ({ id, to }, content) => posted.push(...session.post(id, to, content, state.nowMs)));
-        await this.tell(() => [...posted, ...session.readCycleEnded(), session.save()]);
+        // Without `ack` the backlog waits on the nodes, until the keys for its beginning are here.
+        const { fetching, refetchAtMs } = state.link;
+        const isFull = state.held.size >= 100
+            && (fetching.size > 0 || state.held.all.some(({ incoming }) => refetchAtMs.has(queueOf(incoming))));
+        await this.tell(() => [...posted, ...(isFull ? [] : session.readCycleEnded()), session.save()]);
         const trust = trustOf(state);
         const text = JSON.stringify([trust, ...trust.held, ...trust.strangers]);
         if (text !== this.#trust) {
@@ -120,6 +124,7 @@ export class Device {
             case "save": return action.records.forEach((record, key) => state.records.set(key, record));
             case "show": return receive(state, action.message);
             case "stale": return sealAgain(state, action);
+            case "reused": return endSessions(state);
             case "drained": return (this.#hasDrained = true);
             case "tick": return state.updates.push({ type: "progress", id: action.id, fields: { tick: action.tick } });
             case "sent":

@@ -4,8 +4,9 @@ import { withoutRemoved } from "../encryption/contact.js";
 import { readPrekey } from "../encryption/prekey.js";
 import { Refused } from "../encryption/refused.js";
 import { compareChains } from "../encryption/views.js";
-import { checkOwnChain, retire, uploadChain } from "./own-keys.js";
+import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
 import { openHeld } from "./receiving.js";
+import { changeReaders } from "./repair.js";
 import { refuseDrafts } from "./sending.js";
 import { hour, minute, second } from "./state.js";
 
@@ -92,9 +93,7 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
         state.contacts.set(user, { ...contact, chain });
         const added = [...chain.devices.keys()].filter((device) => !contact.chain.devices.has(device)).map(String);
         if (known > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
-        if (user === state.user && state.isListed) {
-            state.changeSelf({ newDevices: [...state.self.newDevices, ...added] });
-        }
+        if (user === state.user && state.isListed) tellOfDevices(state, added);
         if (chain.entries.length < length) {
             fetchKeys(state, user);
             return false;
@@ -179,16 +178,14 @@ function forgetIdentity(state, user) {
     state.contacts.delete(user);
     state.link.fetched.delete(user);
     for (const [key, writer] of state.senderKeys.entries) if (writer.user === user) state.senderKeys.delete(key);
-    // The server chooses the ids of devices, so an id proves nothing across identities.
+    // The new identity must not get what was written to the old one.
     const isTheirs = (/** @type {string} */ reader) => reader.startsWith(`${user} `);
-    for (const { id, readers } of state.copies.all) {
-        if (readers.some(isTheirs)) state.copies.change(id, { readers: readers.filter((name) => !isTheirs(name)) });
-    }
+    changeReaders(state, ({ readers }) => readers.filter((name) => name !== user));
     for (const [name, { ownKey }] of state.groups.entries) {
         if (ownKey?.holders.some(isTheirs)) state.groups.change(name, { ownKey: undefined });
     }
-    const { isAccepted, writtenAtMs } = state.people.get(user) ?? {};
-    state.people.set(user, { isAccepted, writtenAtMs, isOutdated: true });
+    const { isAccepted, talkedAtMs } = state.people.get(user) ?? {};
+    state.people.set(user, { isAccepted, talkedAtMs, isOutdated: true });
     fetchKeys(state, user);
 }
 

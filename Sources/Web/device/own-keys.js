@@ -3,6 +3,8 @@ import { emptyChain, headAfterAdding, isSameDevice, makeEntry } from "../encrypt
 import { linkAnswer } from "../encryption/linking.js";
 import { createPrekey, isPrekeyDue } from "../encryption/prekey.js";
 import { fetchKeys, fetchLater } from "./keys.js";
+import { copyLifetimeMs } from "./repair.js";
+import { write } from "./sending.js";
 import { second } from "./state.js";
 
 // What a device does by itself about its account's chain and its prekey.
@@ -64,6 +66,37 @@ export async function checkOwnChain(state) {
     const published = state.link.fetched.get(own.user)?.prekeys.get(own.device) ?? new Uint8Array();
     if (state.isListed && last?.uploadedAtMs && !isSame(published, last.published)) uploadPrekey(state, last);
     return renewPrekey(state);
+}
+
+/**
+ * The own chain has grown. The view in an empty message shows this to the other devices and to recent contacts: the
+ * nodes do not compare every message with the chain.
+ *
+ * @param {State} state
+ * @param {string[]} added
+ */
+export function tellOfDevices(state, added) {
+    state.changeSelf({ newDevices: [...state.self.newDevices, ...added] });
+    const recent = state.people.entries.filter(([, { talkedAtMs = 0 }]) => state.nowMs < talkedAtMs + copyLifetimeMs);
+    for (const user of new Set([state.user, ...recent.map(([name]) => name)])) {
+        const only = state.readers(user).filter(({ device }) => !added.includes(`${device}`));
+        if (only.length > 0) write(state, user, { type: "answer" }, { only });
+    }
+}
+
+/**
+ * The database may have been restored from a backup, and readers would take the next keys for used ones. Later messages
+ * begin new sessions and sender keys.
+ *
+ * @param {State} state
+ */
+export function endSessions({ contacts, groups }) {
+    for (const [user, { sessions }] of contacts.entries) {
+        const ended = new Map(sessions);
+        for (const [device, some] of sessions) ended.set(device, some.map((session) => ({ ...session, begunAtMs: 0 })));
+        contacts.change(user, { sessions: ended });
+    }
+    for (const [name] of groups.entries) groups.change(name, { ownKey: undefined });
 }
 
 /**

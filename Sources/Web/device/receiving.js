@@ -16,9 +16,9 @@ import { codeOf, hour, isGroup } from "./state.js";
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").Incoming} Incoming */
 
-/** Messages that wait for a chain: in all, and of one author. A backlog keeps arriving while the chain is fetched. */
-const heldMax = 20_000;
-const heldOfAuthorMax = 5000;
+/** Messages that wait for a chain: in all, and of one author. */
+const heldMax = 5000;
+const heldOfAuthorMax = 1000;
 
 /** @param {State} state @param {any} frame A frame's `message`. @returns {Incoming} */
 export function incomingOf(state, frame) {
@@ -123,17 +123,18 @@ export async function open(state, incoming) {
 
 /** @param {State} state @param {Incoming} incoming @param {unknown} error */
 async function refuse(state, incoming, error) {
-    const { to, kind, body, isEarly, hasWaited } = incoming;
+    const { to, kind, body, isEarly } = incoming;
     const code = codeOf(error);
     // It was for other devices.
-    if (code === "no slot" && (kind === "CONTROL" || isEarly)) return;
+    if (code === "no slot" && kind === "CONTROL") return;
     // The sender key of a group can arrive after the message.
-    if (!isGroup(to) || !(code === "session" || isEarly)) state.count(error);
-    const isRepairable = ["no slot", "session", "prekey", "tampered"].includes(code);
-    // A sender key that begins after the message gives `duplicate`.
-    if (!isRepairable && !(hasWaited && !isEarly)) return;
-    const { payload } = (body[0] === formats.group ? readGroupBody : readBody)(body);
-    keepUnread(state, incoming, toBase64(await messageId(payload)));
+    if (!isEarly && !(isGroup(to) && code === "session")) state.count(error);
+    // A `duplicate` has a new number here: its sender was restored from a backup, or its key has come too late.
+    const isRepairable = ["no slot", "session", "prekey", "tampered", "duplicate"].includes(code);
+    if (isRepairable) {
+        const { payload } = (body[0] === formats.group ? readGroupBody : readBody)(body);
+        keepUnread(state, incoming, toBase64(await messageId(payload)));
+    } else if (code === "device" || code === "members") showInstead(state, incoming, "lost");
 }
 
 /**
@@ -164,11 +165,17 @@ async function openFromPerson(state, incoming) {
     const { own, nowMs } = state;
     const { place: { author: from }, to, device } = incoming;
     const opened = await openSlot(state, incoming);
-    const { mismatch, isAccepted, answeredAtMs = {} } = state.people.get(from) ?? {};
+    const { mismatch, chainsDiffer, isAccepted, answeredAtMs = {} } = state.people.get(from) ?? {};
+    const { view } = opened;
+    if (!incoming.kind && (isAccepted || from === own.user)) {
+        state.people.change(incoming.place.chat, { isAccepted: true, talkedAtMs: nowMs });
+    }
     if (opened.agreement === "same") {
-        if (mismatch) state.people.change(from, { mismatch: undefined, chainsDiffer: false });
-    } else if (!mismatch) {
-        state.people.change(from, { mismatch: { view: opened.view, to } });
+        // A late message with an older view proves nothing.
+        const isNewer = mismatch?.to === to && view.own >= mismatch.view.own && view.other >= mismatch.view.other;
+        if (isNewer) state.people.change(from, { mismatch: undefined, chainsDiffer: false });
+    } else if (!chainsDiffer) {
+        state.people.change(from, { mismatch: { view, to } });
         // The missing entries may be new.
         for (const user of new Set([from, to])) fetchKeys(state, user);
     }

@@ -1,8 +1,7 @@
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { contentBytesMax, openContent, readContent } from "../encryption/content.js";
-import { readerName } from "../encryption/sender-key.js";
 import { apply, queueOf, showInstead } from "./receiving.js";
-import { anyDeviceOf, shareKey } from "./sender-keys.js";
+import { shareKey } from "./sender-keys.js";
 import { write } from "./sending.js";
 import { day, hour, minute, second } from "./state.js";
 
@@ -96,12 +95,14 @@ export async function takeResent(state, author, { id, content: json }) {
  * @param {Uint8Array[]} ids
  */
 export function resend(state, reader, to, ids) {
-    const names = [readerName(reader), anyDeviceOf(reader.user)];
-    if (!state.mayRepeat(`resend ${to} ${reader.device}`, 10 * minute)) return;
+    const asker = `resend ${to} ${reader.device}`;
+    const asked = (state.mayRepeat(asker, 10 * minute) ? 0 : state.link.resent.get(asker) ?? 0) + (ids.length || 1);
+    state.link.resent.set(asker, asked);
+    if (asked > idsMax) return;
     const unsent = state.drafts.all.flatMap(({ posted, only, json }) => (posted && !only ? { ...posted, json } : []));
     const copies = [...state.copies.all, ...unsent];
     for (const message of new Set(ids.map(toBase64))) {
-        const copy = copies.find((one) => one.message === message && names.some((name) => one.readers.includes(name)));
+        const copy = copies.find((one) => one.message === message && one.readers.includes(reader.user));
         const answer = copy && copy.json.length <= resentBytesMax ? { content: copy.json } : { gone: true };
         write(state, to, { type: "resent", id: fromBase64(message), ...answer }, { only: [reader] });
     }
@@ -122,13 +123,17 @@ export function keepCopy(state, copy) {
  * @param {string} group
  * @param {string[]} added
  */
-export function addReaders({ drafts, copies, nowMs }, group, added) {
-    const more = added.map(anyDeviceOf);
+export const addReaders = (state, group, added) => changeReaders(state, ({ to, readers, atMs }) =>
+    (to === group && Math.abs(state.nowMs - atMs) < 10 * second ? [...readers, ...added] : readers));
+
+/** @param {State} state @param {(sent: { to: string, readers: string[], atMs: number }) => string[]} change */
+export function changeReaders({ drafts, copies, nowMs }, change) {
     for (const { id, to, posted } of drafts.all) {
-        if (to === group && posted) drafts.change(id, { posted: { ...posted, readers: [...posted.readers, ...more] } });
+        if (posted) drafts.change(id, { posted: { ...posted, readers: change({ ...posted, to, atMs: nowMs }) } });
     }
-    for (const { id, to, readers, atMs } of copies.all) {
-        if (to === group && Math.abs(nowMs - atMs) < 10 * second) copies.change(id, { readers: [...readers, ...more] });
+    for (const copy of copies.all) {
+        const readers = change(copy);
+        if (readers.length !== copy.readers.length) copies.change(copy.id, { readers });
     }
 }
 

@@ -51,7 +51,7 @@ export async function sealForGroup(state, draft) {
     if (only) return sealSlots(state, draft, listed, members);
 
     // A device can have the key from another device of its account, so every removal counts.
-    const removals = members.members.reduce((sum, user) => sum + (state.contacts.get(user)?.chain.removed.size ?? 0), 0);
+    const removals = trusted.reduce((sum, user) => sum + (state.contacts.get(user)?.chain.removed.size ?? 0), 0);
     const current = group.removals === removals ? group.ownKey : undefined;
     const prepared = await prepareSenderKey(current ?? null, listed, nowMs, random);
     if (!hasPrekeys(state, prepared.missing.filter((reader) => !hasSession(state, reader)))) return undefined;
@@ -66,11 +66,8 @@ export async function sealForGroup(state, draft) {
     const chain = await state.chain(own.user);
     const sealed = await sealGroupMessage({ own, chain, members, senderKey, content: draft.json, random });
     state.groups.change(to, { ownKey: sealed.senderKey });
-    return { ...sealed, readers: trusted.map(anyDeviceOf), other: members.version };
+    return { ...sealed, readers: trusted, other: members.version };
 }
-
-/** @param {string} user */
-export const anyDeviceOf = (user) => `${user} *`;
 
 /** @param {State} state @param {string} group @param {Reader[]} readers */
 export function shareKey(state, group, readers) {
@@ -157,7 +154,8 @@ export async function takeGroupKeys(state, from, { keys: given, lists = [] }) {
 export function groupKeysForNewDevice(state) {
     const { user, device } = state.own;
     const groups = state.groups.all.filter(({ hasLeft }) => !hasLeft);
-    const own = groups.flatMap(({ members: { group }, ownKey }) => (ownKey ? { ...ownKey.key, group, user, device } : []));
+    const own = groups
+        .flatMap(({ members: { group }, ownKey }) => (ownKey ? { ...ownKey.key, group, user, device } : []));
     const others = state.senderKeys.all
         .flatMap(({ keys, ...writer }) => keys.map(({ id: _, ...key }) => ({ ...key, ...writer })));
     const agreed = groups.filter(({ members }) => members.agreed)

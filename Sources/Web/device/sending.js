@@ -36,7 +36,7 @@ export function compose(state, to, content) {
     state.show({ chat: to, author: state.user, atMs: state.nowMs + state.self.clockMs, id }, content);
     if (!written) state.updates.push({ type: "refused", id, code: "TOO_MANY_UNSENT" });
     if (isGroup(to)) return;
-    state.people.change(to, { isAccepted: true, writtenAtMs: state.nowMs });
+    state.people.change(to, { isAccepted: true, talkedAtMs: state.nowMs });
     // New sessions bring in new secrets of ML-KEM. Messages move there after the answer.
     for (const user of new Set([to, state.user])) {
         const only = state.readers(user).filter((reader) => isRenewalDue(sessionsWith(state, reader), state.nowMs));
@@ -55,7 +55,8 @@ export function compose(state, to, content) {
  */
 export function write(state, to, content, options) {
     const json = writeContent(content);
-    if (json.length > contentBytesMax || state.drafts.size >= draftsMax) return undefined;
+    // The messages of a full outbox still need their keys.
+    if (json.length > contentBytesMax || state.drafts.size >= (options ? 2 : 1) * draftsMax) return undefined;
     const id = state.takeId();
     state.drafts.set(id, { ...options, id, to, json });
     return id;
@@ -148,7 +149,8 @@ async function sealForPerson(state, draft) {
     if (readers.length > 0) return sealSlots(state, draft, readers);
     // This is a note to oneself, and there is no other device.
     state.drafts.delete(id);
-    state.updates.push({ type: "progress", id, fields: { tick: ticks.sent, message: toBase64(state.random.bytes(16)) } });
+    const message = toBase64(state.random.bytes(16));
+    state.updates.push({ type: "progress", id, fields: { tick: ticks.sent, message } });
     return undefined;
 }
 
@@ -172,7 +174,7 @@ export async function sealSlots(state, { id, to, json: content, only, renew }, l
         const message = { own, to, contacts, prekeys, content, nowMs, random, renew, members };
         const sealed = await sealMessage({ ...message, only: readers });
         for (const [user, contact] of sealed.contacts) state.contacts.set(user, contact);
-        return { ...sealed, readers: readers.map(readerName), other: sealed.view.other };
+        return { ...sealed, readers: [to, own.user], other: sealed.view.other };
     } catch (error) {
         if (codeOf(error) !== "prekey") state.count(error);
         // A message that nobody has typed is not worth waiting.

@@ -29,7 +29,7 @@ export const isGroup = (name) => name.startsWith("~");
  */
 
 /**
- * A sent message, for readers who could not decrypt it.
+ * A sent message, for readers who could not decrypt it. `readers` are the accounts that may ask for it.
  *
  * @typedef {{ id: number, to: string, message: string, readers: string[], json: Uint8Array, atMs: number }} Copy
  */
@@ -65,7 +65,7 @@ export const isGroup = (name) => name.startsWith("~");
  * @property {{ view: import("../encryption/payload.js").View, to: string }} [mismatch] A view that differs from ours.
  * @property {boolean} [chainsDiffer] The user was warned, and has not agreed yet.
  * @property {Record<string, number>} [answeredAtMs] By device.
- * @property {number} [writtenAtMs]
+ * @property {number} [talkedAtMs]
  */
 
 /**
@@ -115,6 +115,8 @@ export class Link {
     refetches = /** @type {Map<string, number>} */ (new Map());
     /** People to whom nothing can be encrypted yet. */
     keyless = /** @type {Set<string>} */ (new Set());
+    /** How many messages a device has asked for lately. */
+    resent = /** @type {Map<string, number>} */ (new Map());
     /** When something last happened that must not be repeated soon, or is waited for. */
     times = /** @type {Map<string, number>} */ (new Map());
 }

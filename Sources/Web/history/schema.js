@@ -31,7 +31,7 @@ function create({ db }) {
 }
 
 /**
- * The outbox of version 1 has plain bodies, which must not leave. Its texts and files are written again, on new streams.
+ * The outbox of version 1 has plain bodies, which must not leave. Its texts and files are written again.
  *
  * @param {IDBTransaction} transaction
  */

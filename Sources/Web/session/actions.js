@@ -8,6 +8,7 @@
  * - `tick`: a message of this device has made progress.
  * - `sent`: it is on the disks of the nodes. `sentAtMs` is the time that its readers see.
  * - `stale`: these messages have left the outbox. Encrypt them again.
+ * - `reused`: the nodes know a number with another body.
  * - `trust`: what the screens show about keys has changed.
  * - `refused`: a message of this device will never be sent.
  * - `told`: a frame for the person or the screen, such as `presence`, `typing`, `request`, or an `error`.
@@ -19,7 +20,7 @@
  * @typedef {{ type: "save", records: Map<string, object | null> } | { type: "write", frame: Frame } |
  *     { type: "show", message: any } | { type: "tick", id: number, tick: number } |
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "stale", to: string, ids: number[], other: number } |
- *     { type: "trust", trust: import("../device/trust.js").Trust } |
+ *     { type: "trust", trust: import("../device/trust.js").Trust } | { type: "reused" } |
  *     { type: "refused", id: number, code: string, text: string } | { type: "told", frame: Frame } |
  *     { type: "online", welcome: any } | { type: "drained" } | { type: "abort" } |
  *     { type: "reconnect", afterMs: number } | { type: "stop", code: number, text: string }} Action

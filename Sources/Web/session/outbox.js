@@ -157,7 +157,7 @@ export class Outbox {
         if (final.includes(code)) return this.#refuseAll(error);
         if (!found) return passing.includes(code) ? [] : [tell({ error })];
         if (code === "SEQ_REUSED" || (code === "SEQ_GAP" && expected <= found.record.sentUpTo)) {
-            return this.#moveUnsent(found);
+            return code === "SEQ_GAP" ? this.#moveUnsent(found) : [{ type: "reused" }, ...this.#moveUnsent(found)];
         }
         // The error of an earlier message has given the reason.
         if (code === "GIVEN_UP") return [];
@@ -250,7 +250,8 @@ export class Outbox {
         const unsent = stream.takeUnsent();
         if (unsent.length === 0) return [];
         const next = this.#begin(stream.record.to);
-        for (const { id, content } of unsent) next.append(id, /** @type {Content} */ (content));
+        // Readers may have these bodies, and drop them by their ids. They must not be encrypted again.
+        for (const { id, content } of unsent) next.append(id, /** @type {Content} */ ({ ...content, seen: undefined }));
         this.#note(next);
         this.#dropIfSpent(stream);
         return [this.#changes.save()];

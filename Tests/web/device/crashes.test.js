@@ -2,7 +2,7 @@
 
 import { dice } from "../encryption/client.js";
 import { holds, same } from "../suite.js";
-import { link, node, rest, scenario, signUp, until } from "./world.js";
+import { link, node, rest, scenario, signUp, tell, until } from "./world.js";
 
 const pause = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const numbers = (/** @type {number} */ length) => Array.from({ length }, (_, i) => `${i}`);
@@ -32,6 +32,35 @@ scenario("devices that are killed around any transaction read everything once an
     const kills = all.reduce((sum, person) => sum + person.kills, 0);
     holds(kills >= 5, `${kills} kills`);
 });
+
+scenario("a first backlog that is longer than any limit arrives", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await bob.close();
+    for (const text of numbers(1100)) alice.say(bob.name, text);
+    await rest(alice);
+    bob.forgeAnswer = (path, answer) => path.includes(alice.name) && delete answer.identity;
+    await bob.start();
+    await until("the keys were asked for twice", () => (bob.device.state.link.refetches.get(alice.name) ?? 0) > 1);
+    holds(bob.device.state.held.size < 200, "the rest waits on the node");
+    bob.forgeAnswer = () => {};
+    await until("everything has arrived", () => bob.texts.length === 1100);
+});
+
+scenario("a device that was restored from a backup can still be read", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "one", bob);
+    await rest(alice);
+    const backup = structuredClone(alice.records);
+    for (const text of ["two", "three"]) await tell(alice, bob.name, text, bob);
+    await alice.close();
+    alice.records = backup;
+    (await alice.start()).say(bob.name, "four");
+    await until("it waits", () => bob.got("waiting").length);
+    await tell(alice, bob.name, "five", bob);
+    await bob.skip(11_000);
+    await until("it is repaired", () => bob.texts.includes("four"));
+    same([bob.failures, alice.errors.splice(0)[0].code], [{ duplicate: 1 }, "SEQ_REUSED"]);
+}, { hasFaults: true });
 
 scenario("600 messages arrive once and in order while the node is killed 3 times", async () => {
     const people = await signUp("alice", "bob");

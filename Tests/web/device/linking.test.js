@@ -9,15 +9,15 @@ import { fails, link, logIn, rest, scenario, signUp, tell, until } from "./world
 scenario("a linked device reads and writes, and a removed one gets no slot", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     const tablet = await logIn(alice);
+    await tell(alice, bob.name, "hello", bob);
     await tell(bob, alice.name, "before", alice);
     await tablet.commands.startLinking();
     await fails("BAD_CODE", alice.commands.addDevice("hens"));
     await fails("WRONG_CODE", alice.commands.addDevice("A".repeat(20)));
     await link(alice, tablet);
-    for (const text of ["1", "2"]) bob.say(alice.name, text);
-    await tell(bob, alice.name, "3", alice, tablet);
-    holds(bob.errors.some(({ code }) => code === "STALE_KEYS"), "the messages were encrypted again");
-    same([tablet.texts, tablet.got("waiting")], [["1", "2", "3"], []]);
+    await until("bob was told", () => bob.device.state.readers(alice.name).length === 2);
+    await tell(bob, alice.name, "to both", alice, tablet);
+    same(tablet.got("waiting"), []);
     await tell(tablet, bob.name, "from the tablet", bob, alice);
     await tell(alice, alice.name, "a note", tablet);
 
@@ -27,6 +27,7 @@ scenario("a linked device reads and writes, and a removed one gets no slot", asy
     await fails("WRONG_CREDENTIALS", alice.commands.removeDevice(tablet.account.device, "wrong horse"));
     await alice.commands.removeDevice(tablet.account.device, password);
     await phone.commands.logOut();
+    await tell(alice, bob.name, "both are gone", bob);
     await tell(bob, alice.name, "after", alice);
     same([...readBody(fromBase64(bob.sends.at(-1).body)).slots.keys()], [BigInt(alice.account.device)]);
 });
@@ -39,9 +40,18 @@ scenario("a new device does not trust a chain without the answer to its code", a
     await alice.commands.addDevice((await tablet.commands.startLinking()).code);
     await until("the answer is refused", () => tablet.trust.standing === "forged");
     same(tablet.sends, []);
-    tablet.forgeAnswer = () => {};
-    await link(alice, tablet);
-    await until("the note arrives", () => alice.texts.length);
+    await tablet.commands.startLinking().catch(() => {});
+    await until("the device has logged out", () => tablet.errors.some(({ code }) => code === "STOPPED 4007"));
+});
+
+scenario("messages for too few devices are encrypted again, and keep their order", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await bob.commands.safetyNumber(alice.name);
+    const tablet = await link(alice);
+    for (const text of ["1", "2"]) bob.say(alice.name, text);
+    await tell(bob, alice.name, "3", alice, tablet);
+    holds(bob.errors.some(({ code }) => code === "STALE_KEYS"), "the node has refused the first one");
+    same([alice.texts, tablet.texts], [["1", "2", "3"], ["1", "2", "3"]]);
 });
 
 scenario("lost keys mean a new device, and a new identity stops those who have verified the old one", async () => {

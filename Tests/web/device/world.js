@@ -100,5 +100,5 @@ export function forgeOnce(person, forge, kind = "") {
     };
 }
 
-/** @param {any} message */
-export const damage = (message) => (message.body = btoa(`${atob(message.body).slice(0, -4)}oops`));
+/** @param {any} message Its first slot has an opening. The sealed key behind that is overwritten. */
+export const damage = (message) => (message.body = btoa(atob(message.body).replace(/(?<=^.{1190}).{4}/s, "oops")));

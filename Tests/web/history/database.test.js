@@ -22,10 +22,12 @@ async function withDatabase(act) {
 
 const idOf = (/** @type {number} */ n) => new Uint8Array(16).fill(n);
 
-/** @param {number} n @param {object} [fields] Of the content. @param {any} [more] Of the place. */
-function received(n, fields, { lostFrom = 0, ...more } = {}) {
+/** @param {number} n @param {object} [fields] Of the content. @param {any} [changes] Of the place. */
+function received(n, fields, changes = {}) {
+    const { lostFrom = 0, ...more } = changes;
     const place = { chat: "jonas", author: "jonas", received: ["9", "3", n], atMs: 1000, ...more };
-    const message = { ...place, message: toBase64(idOf(n)), content: { type: "text", text: `message ${n}`, ...fields } };
+    const content = { type: "text", text: `message ${n}`, ...fields };
+    const message = { ...place, message: toBase64(idOf(n)), content };
     return [{ type: "arrived", place, lostFrom }, { type: "message", message }];
 }
 
@@ -83,7 +85,8 @@ if (typeof indexedDB !== "undefined") {
     test("a repaired message takes the place of its line, once", () => withDatabase(async (database) => {
         await save(database, [1, 2, 3, 4].map((n) => received(n, { type: "waiting", text: "" })));
         await save(database, [
-            received(5, { type: "edit", about: idOf(2), text: "edited" }), received(6, { type: "deletion", about: idOf(3) }),
+            received(5, { type: "edit", about: idOf(2), text: "edited" }),
+            received(6, { type: "deletion", about: idOf(3) }),
             received(7), received(1), received(1, { text: "again" }), received(2), received(3),
             received(4, { type: "reaction", about: idOf(1), text: "👍" }),
         ]);
@@ -107,7 +110,8 @@ if (typeof indexedDB !== "undefined") {
         for (let i = 0; i < 2; i++) await database.askForFile(theirs.id);
         same((await database.tasks(0)).size, 1, "requests");
         const answer = { type: "file answer", id: theirs.id };
-        await save(database, [received(3, { ...answer, gone: true }, { chat: "eve", author: "eve" }), received(4, answer)]);
+        await save(database, [received(3, { ...answer, gone: true }, { chat: "eve", author: "eve" })]);
+        await save(database, [received(4, answer)]);
         same((await database.entriesWith(theirs.id))[0].fileState, "back");
     }));
 

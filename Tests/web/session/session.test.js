@@ -112,7 +112,7 @@ test("a reused number moves the unsent messages to a new stream", () => {
     session.received({ sent: { to: "bob", stream, upTo: 1 } }, 0);
     const error = { code: "SEQ_REUSED", to: "bob", stream, n: 2 };
     const actions = session.received({ error }, 0);
-    same([kinds(actions), sends(actions)], [["save", "write"], ["1"]]);
+    same([kinds(actions), sends(actions)], [["reused", "save", "write"], ["1"]]);
     holds(written(actions)[0].send.stream !== stream, "the stream is new");
 });
 

@@ -32,7 +32,8 @@ const stubApi = {
         const user = path.split("/")[1];
         if (!contacts.has(user)) throw { code: "NO_KEYS" };
         const { heads, entries } = contacts.get(user).chain;
-        return { identity: toBase64(heads[1]), length: 1, entries: entries.map(toBase64), prekeys: published.get(user) };
+        const identity = toBase64(heads[1]);
+        return { identity, length: 1, entries: entries.map(toBase64), prekeys: published.get(user) };
     },
 };
 
