@@ -57,7 +57,7 @@ test("messages find their conversation and their author", () => {
 });
 
 test("a file keeps its fields, and a name that was cut inside a character stays readable", () => {
-    const file = { id: new Uint8Array(32).fill(1), key: new Uint8Array(32).fill(2), size: 5, name: "🐔🐔".slice(0, 3) };
+    const file = { id: new Uint8Array(32).fill(1), key: new Uint8Array(32), size: 5, name: "🐔🐔".slice(0, 3) };
     const content = readContent(writeContent(contentOf({ to: user, body: { text: "", file } })));
     same(entryOf({ ...message({}), content }, user, 0).file, { ...file, name: "🐔\ufffd" });
 });
