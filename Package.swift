@@ -95,6 +95,7 @@ let package = Package(
         // System libraries
         .systemLibrary(name: "CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"])]),
         .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
 
         .systemLibrary(name: "CCRC32C"),
 
@@ -135,7 +136,7 @@ let package = Package(
             [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", nioCore,
                 nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes,
-                nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL",
+                nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL", "CZlib",
             ]),
         layer(
             "RoostConnection",

@@ -7,7 +7,7 @@ roost=${ROOST_BIN:-$root/.build/release/roost}
 # The oldest Swift that this package was tested with. Others may print warnings, which are errors here.
 swift_major=6
 swift_minor=3
-# Roost links lz4, libcrypto and SQLite, a transitive dependency links zlib, and swift itself calls the rest.
+# Roost links lz4, libcrypto, SQLite and zlib, and swift itself calls the rest.
 packages=(liblz4-dev libssl-dev libsqlite3-dev zlib1g-dev pkg-config git g++)
 
 say() {

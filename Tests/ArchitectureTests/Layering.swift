@@ -54,6 +54,7 @@ enum Layering {
             name: "RoostTransport", level: 3,
             needs: [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", "COpenSSL",
+                "CZlib",
             ],
             products: [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging", "Hummingbird", "HummingbirdCore",

@@ -48,7 +48,8 @@ import Testing
 
     @Test func `every folder of sources belongs to a layer`() {
         let known = Set(Layering.layers.map(\.directory))
-            .union(["Sources/CLZ4", "Sources/COpenSSL", "Sources/CCRC32C", "Sources/CWebFiles", "Sources/Web"])
+            .union(["Sources/CLZ4", "Sources/COpenSSL", "Sources/CCRC32C", "Sources/CZlib"])
+            .union(["Sources/CWebFiles", "Sources/Web"])
         for entry in Repository.entries("Sources") {
             #expect(known.contains("Sources/\(entry)"), "Sources/\(entry) is in no layer")
         }

@@ -70,7 +70,7 @@ extension ClusterProcessTests {
             await bob.disconnect()
         }
 
-        /// The proxy compresses the browser client, and browsers can still ask whether a file has changed.
+        /// The browser client arrives compressed, and browsers can still ask whether a file has changed.
         private func opensThePage(_ proxy: NodeAddress) async throws {
             let resources = NodeResources(proxy)
             let module = "/screens/home.js"

@@ -1,8 +1,10 @@
 // The modules of Node that the tests use. They are few, so no package has to describe them.
 declare module "node:child_process";
 declare module "node:crypto";
+declare module "node:fs";
 declare module "node:fs/promises";
 declare module "node:http";
+declare module "node:module";
 declare module "node:net";
 declare module "node:os";
 declare module "node:path";

@@ -2,18 +2,26 @@
 //
 // For development only: it serves the files as they are on the disk, to this machine.
 
+import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createServer, request as forward } from "node:http";
 import { extname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
+import { root, sourceFiles } from "./source-files.js";
 
-const root = fileURLToPath(new URL("../../Sources/Web", import.meta.url));
 const types = /** @type {Record<string, string>} */ ({
     ".css": "text/css", ".html": "text/html; charset=utf-8", ".js": "text/javascript", ".svg": "image/svg+xml",
+    ".png": "image/png", ".webmanifest": "application/manifest+json",
 });
-/** Nothing inline, nothing from other origins. Pictures that others have sent are blobs of the page. */
-const policy = "default-src 'self'; img-src 'self' blob:; object-src 'none'; base-uri 'none'; form-action 'none'; "
-    + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types offline";
+/** The same as in WebFileResource.swift. */
+const policy = "default-src 'self'; img-src 'self' blob:; object-src 'none'; base-uri 'none'; "
+    + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker";
+
+/** The module that a node generates. */
+function release() {
+    const hashes = sourceFiles().map(({ path, bytes }) => [path, createHash("sha256").update(bytes).digest("base64url")]);
+    return `export const hashes = ${JSON.stringify(Object.fromEntries(hashes))};`;
+}
 
 /**
  * @param {string} node Such as `http://127.0.0.1:7400`.
@@ -42,7 +50,7 @@ export async function serve(node, port) {
         }
         try {
             const path = pathname.endsWith("/") ? `${pathname}index.html` : pathname;
-            const content = await readFile(join(root, normalize(path)));
+            const content = path === "/release.js" ? release() : await readFile(join(root, normalize(path)));
             response.writeHead(200, {
                 "Content-Type": types[extname(path)] ?? "application/octet-stream", "Content-Security-Policy": policy,
                 "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cache-Control": "no-store",

@@ -137,3 +137,6 @@ export class Reader {
         if (this.left > 0) throw new Refused("format", "bytes are left over");
     }
 }
+
+/** @param {Uint8Array} bytes */
+export const toBase64Url = (bytes) => toBase64(bytes).replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");

@@ -1,6 +1,7 @@
 import { Refusal } from "../account/api.js";
+import { toBase64Url } from "../encryption/bytes.js";
 import { blobSource, openFile } from "../encryption/file.js";
-import { toBase64Url } from "./upload.js";
+import { keepFile, keptFile } from "./file-cache.js";
 
 /** Types that a browser may show. Others are only saved: a file of somebody else never runs on this page's origin. */
 const shownTypes = ["image/jpeg", "image/png", "image/gif", "image/webp", "image/avif"];
@@ -16,12 +17,18 @@ export const isPicture = (mediaType = "") => shownTypes.includes(mediaType);
  * @returns {Promise<Blob>}
  */
 export async function downloadFile(api, file) {
-    const response = await api.send("GET", `media/${toBase64Url(file.id)}`);
-    if (!response.ok) {
-        const { error } = await response.json().catch(() => ({}));
-        throw new Refusal(error?.code ?? "UNAVAILABLE", error?.text ?? "no answer");
-    }
+    const kept = await keptFile(file.id);
+    const stored = kept ?? await fetchStored(api, file.id);
     const opened = [];
-    for await (const chunk of openFile(file, blobSource(await response.blob()))) opened.push(chunk);
+    for await (const chunk of openFile(file, blobSource(stored))) opened.push(chunk);
+    if (!kept) await keepFile(file.id, stored);
     return new Blob(opened, { type: isPicture(file.mediaType) ? file.mediaType : "application/octet-stream" });
+}
+
+/** @param {import("../account/api.js").Api} api @param {Uint8Array} id */
+async function fetchStored(api, id) {
+    const response = await api.send("GET", `media/${toBase64Url(id)}`);
+    if (response.ok) return response.blob();
+    const { error } = await response.json().catch(() => ({}));
+    throw new Refusal(error?.code ?? "UNAVAILABLE", error?.text ?? "no answer");
 }

@@ -1,5 +1,5 @@
 import { Refusal } from "../account/api.js";
-import { join, toBase64 } from "../encryption/bytes.js";
+import { join, toBase64Url } from "../encryption/bytes.js";
 import { blobSource, fileId, sealFile, storedLength } from "../encryption/file.js";
 import { systemRandomness } from "../encryption/randomness.js";
 
@@ -8,12 +8,14 @@ import { systemRandomness } from "../encryption/randomness.js";
 const version = { "Tus-Resumable": "1.0.0" };
 /** Each request carries this much, so a lost connection costs little. */
 const requestBytes = 1024 * 1024;
-const attemptsMax = 8;
+const attemptsMax = 4;
 /** Errors after which the same upload can continue. */
 const passing = ["OFFLINE", "UNAVAILABLE", "OVERLOADED", "RATE_LIMITED", "WRONG_OFFSET"];
 
-/** @param {Uint8Array} bytes */
-export const toBase64Url = (bytes) => toBase64(bytes).replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_");
+/** @param {unknown} error */
+export const isPassing = (error) => error instanceof Refusal && passing.includes(error.code);
+
+/** @typedef {{ id: Uint8Array, key: Uint8Array, path: string }} Begun What is needed to continue an upload. */
 
 /**
  * Encrypts a file, uploads it, and returns what its readers need.
@@ -23,18 +25,25 @@ export const toBase64Url = (bytes) => toBase64(bytes).replace(/=+$/, "").replace
  * @param {object} options
  * @param {(part: number) => void} options.progress Gets the uploaded part, from 0 to 1.
  * @param {AbortSignal} options.signal
- * @param {Uint8Array} [options.key] Only to upload the same bytes again.
+ * @param {Uint8Array} [options.key] The key of an earlier upload of the same file, which then gets the same id.
+ * @param {Begun} [options.begun]
+ * @param {(begun: Begun) => Promise<unknown>} [options.keep]
  * @returns {Promise<{ id: Uint8Array, key: Uint8Array, size: number }>}
  */
-export async function uploadFile(api, file, { progress, signal, key = systemRandomness.bytes(32) }) {
+export async function uploadFile(api, file, { progress, signal, key: oldKey, begun, keep }) {
     const source = blobSource(file);
-    const id = await fileId(sealFile(key, source));
     const length = storedLength(file.size);
-    const created = await send(api, "POST", "media", signal, {
-        "Upload-Length": `${length}`, "Upload-Metadata": `id ${btoa(toBase64Url(id))}`,
+    let offset = begun && await offsetOf(api, begun.path, signal).catch((error) => {
+        if (isPassing(error)) throw error;
+        // The nodes keep an unfinished upload for a day.
+        return undefined;
     });
-    const path = (created.headers.get("Location") ?? "").replace(/^.*\/v1\//, "");
-    let offset = 0;
+    if (!begun || offset === undefined) {
+        begun = await begin(api, source, signal, oldKey);
+        offset = 0;
+        await keep?.(begun);
+    }
+    const { id, key, path } = begun;
     for (let attempt = 1; offset < length; attempt++) {
         try {
             for await (const part of parts(sealFile(key, source), offset)) {
@@ -46,12 +55,25 @@ export async function uploadFile(api, file, { progress, signal, key = systemRand
                 progress(offset / length);
             }
         } catch (error) {
-            if (!(error instanceof Refusal) || !passing.includes(error.code) || attempt >= attemptsMax) throw error;
+            if (!isPassing(error) || attempt >= attemptsMax) throw error;
             await new Promise((resolve) => setTimeout(resolve, 500 * 2 ** attempt));
-            offset = await offsetOf(api, path, signal) ?? offset;
+            offset = await offsetOf(api, path, signal);
         }
     }
     return { id, key, size: file.size };
+}
+
+/**
+ * @param {import("../account/api.js").Api} api
+ * @param {import("../encryption/file.js").Source} source
+ * @param {AbortSignal} signal
+ */
+async function begin(api, source, signal, key = systemRandomness.bytes(32)) {
+    const id = await fileId(sealFile(key, source));
+    const created = await send(api, "POST", "media", signal, {
+        "Upload-Length": `${storedLength(source.size)}`, "Upload-Metadata": `id ${btoa(toBase64Url(id))}`,
+    });
+    return { id, key, path: (created.headers.get("Location") ?? "").replace(/^.*\/v1\//, "") };
 }
 
 /**
@@ -81,13 +103,7 @@ async function* parts(chunks, offset) {
 
 /** @param {import("../account/api.js").Api} api @param {string} path @param {AbortSignal} signal */
 async function offsetOf(api, path, signal) {
-    try {
-        return Number((await send(api, "HEAD", path, signal, {})).headers.get("Upload-Offset"));
-    } catch (error) {
-        // The next attempt asks again.
-        if (error instanceof Refusal && passing.includes(error.code)) return undefined;
-        throw error;
-    }
+    return Number((await send(api, "HEAD", path, signal, {})).headers.get("Upload-Offset"));
 }
 
 /**

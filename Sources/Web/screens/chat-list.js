@@ -1,9 +1,10 @@
+import { cardsOf, drawCard } from "./cards.js";
 import { isGroup } from "./home.js";
 import { egg, fill, follow, icon, make, picture, tool } from "./make.js";
 import { Pane } from "./pane.js";
 import { pathTo, route } from "./route.js";
 import { preview, tickOf, typingSentence } from "./sentences.js";
-import { fullDate, list, listTime } from "./words.js";
+import { listTime } from "./words.js";
 
 /**
  * Everything that decides how a row looks.
@@ -30,7 +31,7 @@ export class ChatList extends Pane {
     #scroll = make("div", { class: "scroll", tabindex: -1 }, this.#rows);
     #find = make("div", { class: "rows" },
         make("a", { class: "find", href: "#/search" }, icon("search", "s"), make("span", {}, "Search")));
-    #warning = make("section", { class: "card", hidden: true });
+    #card = make("div");
     #me = make("a", { class: "tool", href: "#/settings" });
     #none = make("div", { class: "none" }, picture("scene", "scene", "", "0 0 240 84"),
         make("h2", {}, "Nobody here yet"), make("p", {}, "Chats sit here, the newest on top."),
@@ -41,7 +42,7 @@ export class ChatList extends Pane {
         fill(this, { class: "pane list", role: "navigation", "aria-label": "Chats" },
             make("div", { class: "bar" }, this.#me, make("h1", {}, "Chats"),
                 tool("compose", "New chat", { href: "#/new", flip: true })),
-            this.#find, this.#warning, this.#scroll, this.#none);
+            this.#find, this.#card, this.#scroll, this.#none);
         this.listen(window, "hashchange", () => this.draw());
     }
 
@@ -52,11 +53,11 @@ export class ChatList extends Pane {
             this.#me.setAttribute("aria-label", `Settings, ${title}`);
             this.#me.replaceChildren(egg(home.user, title, "s"));
         }
-        this.#warn();
+        follow(this.#card, [...cardsOf(home)].slice(0, 1), drawCard);
         const [place, open] = route();
         const request = (/** @type {string} */ name, /** @type {string} */ sentAtMs) => ({
-            key: `request ${name}`, path: pathTo("request", name), name, time: listTime(Number(sentAtMs)),
-            isOpen: place === "request" && open === name,
+            key: `request ${name}`, path: pathTo("request", name), name,
+            time: listTime(Number(sentAtMs), home.client.now()), isOpen: place === "request" && open === name,
         });
         /** @type {Row[]} */
         const rows = [
@@ -73,25 +74,6 @@ export class ChatList extends Pane {
         this.#scroll.hidden = this.#find.hidden = rows.length === 0;
     }
 
-    /** Tells of devices that end soon: messages that wait only for them are then dropped. */
-    #warn() {
-        const { endingDevices } = this.home;
-        const names = list(endingDevices.map(({ name }) => name || "A device without a name"));
-        if (this.#warning.dataset.names === names) return;
-        this.#warning.dataset.names = names;
-        this.#warning.hidden = endingDevices.length === 0;
-        if (endingDevices.length === 0) return;
-        const soonest = fullDate(Math.min(...endingDevices.map(({ endsAtMs }) => endsAtMs)));
-        const dismiss = () => {
-            this.home.endingDevices = [];
-            this.home.note();
-        };
-        this.#warning.replaceChildren(make("h2", {}, `${names}: away for long`),
-            make("p", {}, `What stays away is logged out from ${soonest} on. Open Roost there to keep it.`),
-            make("div", { class: "btns" }, make("a", { class: "btn", href: "#/settings/devices" }, "Devices"),
-                make("button", { class: "btn", type: "button", click: dismiss }, "Not now")));
-    }
-
     /**
      * @param {import("./home.js").Chat} chat
      * @param {boolean} isOpen
@@ -101,7 +83,8 @@ export class ChatList extends Pane {
         const { home } = this;
         const row = {
             key: name, path: pathTo("chat", name), name, title: home.titleOf(name), isOpen, unread, isMuted, isPinned,
-            isHome: home.presence.get(name)?.state === "ONLINE", time: last ? listTime(last.atMs) : "",
+            isHome: home.presence.get(name)?.state === "ONLINE",
+            time: last ? listTime(last.atMs, home.client.now()) : "",
         };
         // The first that is true: not sent, somebody is writing, a draft, the last message.
         const typing = typingSentence(home, name);

@@ -1,40 +1,32 @@
 import { utf8 } from "../encryption/bytes.js";
 import { ticks } from "../session/outbound-stream.js";
+import { emojiPicker } from "./emoji.js";
 import { icon, make, tool } from "./make.js";
 import { preview } from "./sentences.js";
-import { reasonOf } from "./words.js";
+import { Tray } from "./tray.js";
+import { explain, reasonOf } from "./words.js";
 
 /** @typedef {import("../history/entry.js").Entry} Entry */
 
 const draftPauseMs = 500;
 const editableForMs = 15 * 60_000;
 /** Less than the protocol's limit for a body. */
-const textBytesMax = 64_000;
+const textBytesMax = 48_000;
 
 /** A finger types on the screen, where Enter must give a new line. */
 export const hasFinger = () => matchMedia("(pointer: coarse)").matches;
 
 /**
- * The address of a message, as another one names it.
+ * Readers take an edit for 15 minutes.
  *
  * @param {Entry} entry
+ * @param {number} nowMs
  */
-export function about({ origin, atMs }) {
-    if (!origin) return undefined;
-    const [device, stream, n] = origin;
-    return { device, stream, n, sentAtMs: atMs };
-}
-
-/**
- * Nodes take an edit for 15 minutes.
- *
- * @param {Entry} entry
- */
-export const isEditable = ({ type, file, tick = 0, atMs, refused }) =>
-    type === "text" && !file && !refused && tick >= ticks.sent && Date.now() - atMs < editableForMs;
+export const isEditable = ({ type, file, tick = 0, atMs, refused }, nowMs) =>
+    type === "text" && !file && !refused && tick >= ticks.sent && nowMs - atMs < editableForMs;
 
 /** @param {string} text */
-const isLong = (text) => utf8(text).length > textBytesMax;
+const isLong = (text) => text.length > textBytesMax || utf8(JSON.stringify(text)).length > textBytesMax;
 
 /** The field in which a message is written, with the message that it answers or changes. */
 export class Composer {
@@ -46,6 +38,12 @@ export class Composer {
     #problem = make("p", { class: "hint no set", role: "alert", hidden: true });
     #bar = make("div", { class: "above", hidden: true });
     #send = tool("send", "Send", { class: "main", type: "submit" });
+    #tray = new Tray(() => this.#set(this.#above?.kind === "reply" ? this.#above : null));
+    #emoji = emojiPicker((emoji) => {
+        this.#field.setRangeText(emoji, this.#field.selectionStart, this.#field.selectionEnd, "end");
+        this.#changed();
+        this.focus();
+    });
     #home;
     #chat;
     #onEditLast;
@@ -53,11 +51,9 @@ export class Composer {
     /**
      * @param {import("./home.js").Home} home
      * @param {string} chat
-     * @param {object} options
-     * @param {() => void} options.editLast The person wants to change the latest own message.
-     * @param {(files: File[]) => void} options.attach
+     * @param {() => void} editLast The person wants to change the latest own message.
      */
-    constructor(home, chat, { editLast, attach }) {
+    constructor(home, chat, editLast) {
         this.#home = home;
         this.#chat = chat;
         this.#onEditLast = editLast;
@@ -67,13 +63,13 @@ export class Composer {
         this.#field.addEventListener("keydown", (event) => this.#press(event));
         this.#field.addEventListener("paste", (event) => {
             const files = [...(event.clipboardData?.files ?? [])];
-            const isTooLong = isLong(event.clipboardData?.getData("text/plain") ?? "");
-            if (files.length > 0 || isTooLong) event.preventDefault();
-            if (files.length > 0) attach(files);
-            else if (isTooLong) this.#refuse();
+            const text = event.clipboardData?.getData("text/plain") ?? "";
+            if (files.length === 0 && !isLong(text)) return;
+            event.preventDefault();
+            this.attach(files.length > 0 ? files : [new File([text], "Pasted text.txt", { type: "text/plain" })]);
         });
         const choose = () => {
-            attach([...(picker.files ?? [])]);
+            this.attach([...(picker.files ?? [])]);
             picker.value = "";
         };
         const picker = make("input", { type: "file", multiple: true, hidden: true, change: choose });
@@ -82,10 +78,12 @@ export class Composer {
             void this.#submit();
         };
         this.element = make("form", { class: "composer", "aria-label": `Write to ${home.titleOf(chat)}`, submit },
-            this.#bar, this.#problem,
+            this.#bar, this.#tray.element, this.#emoji.element, this.#problem,
             make("div", { class: "write" }, picker,
                 tool("plus", "Attach a photo or file", { click: () => picker.click() }),
-                make("label", { class: "sr", for: "write" }, "Message"), this.#field, this.#send));
+                make("label", { class: "sr", for: "write" }, "Message"), this.#field, this.#emoji.button, this.#send));
+        // The field keeps the focus, so the keyboard of a phone stays open.
+        this.#send.addEventListener("mousedown", (event) => event.preventDefault());
         this.#draw();
     }
 
@@ -105,11 +103,9 @@ export class Composer {
         this.#field.setSelectionRange(entry.text.length, entry.text.length);
     }
 
-    /** The message that the next one answers. It is used up. */
-    takeAnswered() {
-        const entry = this.#above?.kind === "reply" ? this.#above.entry : undefined;
-        if (entry) this.#set(null);
-        return entry;
+    /** @param {File[]} files */
+    attach(files) {
+        this.#tray.add(files);
     }
 
     /** Keeps what is written when the conversation is left. */
@@ -139,12 +135,16 @@ export class Composer {
                 tool("close", isReply ? "Do not reply" : "Do not edit", { click: () => this.#set(null) }));
         }
         this.#send.setAttribute("aria-label", kind === "edit" ? "Save the change" : "Send");
-        this.#send.toggleAttribute("disabled", !this.#field.value.trim());
+        this.#send.toggleAttribute("disabled", this.#isEmpty);
+    }
+
+    get #isEmpty() {
+        return !this.#field.value.trim() && this.#tray.isEmpty;
     }
 
     #changed() {
         this.#problem.hidden = true;
-        this.#send.toggleAttribute("disabled", !this.#field.value.trim());
+        this.#send.toggleAttribute("disabled", this.#isEmpty);
         if (this.#above?.kind === "edit") return;
         if (this.#field.value) this.#home.client.type(this.#chat);
         clearTimeout(this.#draftTimer);
@@ -162,39 +162,45 @@ export class Composer {
         if (event.key === "Enter" && !event.shiftKey && !event.isComposing && !hasFinger()) {
             event.preventDefault();
             void this.#submit();
-        } else if (event.key === "ArrowUp" && !this.#field.value) {
+        } else if (event.key === "ArrowUp" && !event.altKey && !this.#field.value) {
             event.preventDefault();
             this.#onEditLast();
+        } else if (event.key === "Escape" && !this.#emoji.element.hidden) {
+            event.stopPropagation();
+            this.#emoji.close();
         } else if (event.key === "Escape" && this.#above) {
             event.stopPropagation();
             this.#set(null);
         }
     }
 
-    /** The text is too long for a message. */
-    #refuse() {
-        this.#problem.textContent = reasonOf("BODY_TOO_LARGE");
+    /** @param {string} reason */
+    #refuse(reason) {
+        this.#problem.textContent = reason;
         this.#problem.hidden = false;
     }
 
     async #submit() {
         const text = this.#field.value.trim();
-        if (!text) return;
-        if (isLong(text)) {
-            this.#refuse();
-            return;
-        }
-        const above = this.#above;
-        const lifetimeS = this.#home.chats.get(this.#chat)?.lifetimeS;
-        const named = above ? { about: about(above.entry) } : {};
-        const isEdit = above?.kind === "edit";
+        const isEdit = this.#above?.kind === "edit";
+        if (isEdit ? !text : this.#isEmpty) return;
+        if (isLong(text)) return this.#refuse(reasonOf("BODY_TOO_LARGE"));
+        const draft = { to: this.#chat, body: { text }, about: this.#above?.entry.message };
+        const files = isEdit ? [] : this.#tray.take();
         this.#field.value = "";
         clearTimeout(this.#draftTimer);
         this.#above = null;
+        this.#emoji.close();
         this.#draw();
-        await this.#home.client.send({
-            to: this.#chat, body: { text }, ...named, ...(isEdit ? { kind: "EDIT" } : lifetimeS ? { lifetimeS } : {}),
-        });
+        try {
+            if (isEdit) await this.#home.client.send({ ...draft, kind: "EDIT" });
+            else if (files.length > 0) await this.#home.uploads.add(this.#chat, files, { text, about: draft.about });
+            else await this.#home.send(draft);
+        } catch (error) {
+            this.#field.value = text + this.#field.value;
+            this.#draw();
+            return this.#refuse(explain(error));
+        }
         await this.#keep();
     }
 }

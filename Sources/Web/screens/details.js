@@ -1,9 +1,10 @@
 import { ask, fillIn, toast } from "./dialogs.js";
 import { isGroup } from "./home.js";
-import { egg, fill, make, tool } from "./make.js";
+import { egg, fill, make, refill, tool } from "./make.js";
 import { Pane } from "./pane.js";
 import { action, choice, person, section, selection } from "./parts.js";
 import { go, pathTo } from "./route.js";
+import { compareSafetyNumber } from "./safety.js";
 import { lastSeen, lifetimes, plural, span } from "./words.js";
 
 /** @param {string} text User names, as somebody types them. */
@@ -39,15 +40,15 @@ export class Details extends Pane {
     draw() {
         const { home, name } = this;
         const { lifetimeS, isMuted, isPinned } = home.chats.get(name) ?? {};
+        const { verified, strangers } = home.client.trust;
+        const members = home.known.get(name)?.members?.map((/** @type {any} */ { user }) => home.titleOf(user));
         const state = JSON.stringify([
-            home.known.get(name), home.presence.get(name), lifetimeS, isMuted, isPinned, this.#link,
+            home.known.get(name), home.presence.get(name), lifetimeS, isMuted, isPinned, this.#link, members,
+            verified, strangers.get(name),
         ]);
         if (state === this.#state) return;
         this.#state = state;
-        const focused = this.contains(document.activeElement) ? document.activeElement?.id : "";
-        this.#page.replaceChildren();
-        fill(this.#page, {}, isGroup(name) ? this.#group() : this.#person());
-        if (focused) document.getElementById(focused)?.focus();
+        refill(this.#page, isGroup(name) ? this.#group() : this.#person());
     }
 
     #common() {
@@ -79,13 +80,18 @@ export class Details extends Pane {
         const { home, name } = this;
         const { state, lastSeenMs } = home.presence.get(name) ?? {};
         const first = home.shortName(name);
-        const status = state === "ONLINE" ? ", online" : lastSeenMs ? `, ${lastSeen(Number(lastSeenMs))}` : "";
+        const status = state === "ONLINE" ? ", online"
+            : lastSeenMs ? `, ${lastSeen(Number(lastSeenMs), home.client.now())}` : "";
         const addContact = async () => {
             if (await this.attempt(() => home.api.put(`contacts/${name}`))) toast("Added to your contacts");
         };
         return [
             make("div", { class: "hero" }, egg(name, home.titleOf(name), "l"),
                 make("h1", { dir: "auto" }, home.titleOf(name)), make("p", { class: "soft small" }, name + status)),
+            section("", [action({
+                symbol: "shield", text: "Safety number", act: () => compareSafetyNumber(home, name),
+                value: home.client.trust.verified.includes(name) ? "Compared" : "Not compared",
+            })]),
             ...this.#common(),
             section("", [action({ symbol: "invite", text: "Add to contacts", act: addContact })]),
             section("", [
@@ -134,6 +140,7 @@ export class Details extends Pane {
         const { members, hasLink } = { members: [], hasLink: false, ...home.known.get(name) };
         const isAdmin = members.some(({ user, admin }) => user === home.user && admin);
         const title = home.titleOf(name);
+        const strangers = home.client.trust.strangers.get(name) ?? [];
         const path = `groups/${name}`;
         const rename = () => fillIn({
             title: "Name of the group", fields: [{ label: "Name", value: title }], deed: "Save",
@@ -142,7 +149,7 @@ export class Details extends Pane {
         });
         const add = () => fillIn({
             title: "Add people", fields: [{ label: "User names" }], hint: "With spaces between them.", deed: "Add",
-            save: ([text]) => this.#change(() => home.api.post(`${path}/members`, { members: namesIn(text) })),
+            save: ([text]) => this.#change(() => home.client.addMembers(name, namesIn(text))),
         });
         return [
             make("div", { class: "hero" }, egg(name, title, "l"), make("h1", { dir: "auto" }, title),
@@ -152,7 +159,8 @@ export class Details extends Pane {
                 isAdmin && action({ symbol: "invite", text: "Add people", act: add }),
                 ...members.map(({ user, admin }) => make("button", {
                     class: "row", type: "button", id: `member-${user}`, click: () => this.#manage(user, admin, isAdmin),
-                }, person(home, user), admin && make("span", { class: "val" }, "Admin"))),
+                }, person(home, user, strangers.includes(user) && "Not added by a member: reads nothing"),
+                admin && make("span", { class: "val" }, "Admin"))),
             ]),
             isAdmin && this.#invitation(hasLink),
             ...this.#common(),
@@ -165,7 +173,7 @@ export class Details extends Pane {
         const { home, name } = this;
         const path = `groups/${name}/link`;
         const makeLink = () => this.attempt(() => this.#change(async () => {
-            const { secret } = await home.api.post(path);
+            const { secret } = await home.client.openLink(name);
             this.#link = `${location.origin}${location.pathname}${pathTo("join", name, secret)}`;
         }));
         const end = () => this.attempt(() => this.#change(async () => {
@@ -181,7 +189,8 @@ export class Details extends Pane {
             this.#link && action({ symbol: "copy", text: "Copy the link", act: copy }),
             action({ symbol: "link", text: hasLink ? "Make a new link" : "Make a link", act: makeLink }),
             hasLink && action({ symbol: "close", text: "Switch the link off", isBad: true, act: end }),
-        ], "Everybody who has the link can come in. A new link ends the old one.");
+        ], "Everybody who has the link can come in and read, and while it is on, the server could let somebody in "
+            + "too. A new link ends the old one.");
     }
 
     /**

@@ -56,7 +56,39 @@ export function openDialog(title, ...content) {
 }
 
 /**
- * Some fields to fill in. The dialog stays open, and says why, as long as `save` fails.
+ * A form in a dialog. It stays open, and says why, as long as `save` fails.
+ *
+ * @param {object} form
+ * @param {string} form.title
+ * @param {import("./make.js").Child[]} form.content
+ * @param {string} form.deed
+ * @param {() => Promise<unknown>} form.save
+ * @param {HTMLElement} [form.other] A second button.
+ * @param {boolean} [form.isBad]
+ */
+export function openForm({ title, content, deed, save, other, isBad }) {
+    const problem = make("p", { class: "hint no", role: "alert" });
+    const button = make("button", { class: `btn main ${isBad ? "no" : ""}` }, deed);
+    const submit = async (/** @type {Event} */ event) => {
+        event.preventDefault();
+        button.disabled = true;
+        problem.textContent = "";
+        try {
+            await save();
+            dialog.close();
+        } catch (error) {
+            problem.textContent = explain(error);
+            button.disabled = false;
+            dialog.querySelector("input")?.focus();
+        }
+    };
+    const dialog = openDialog(title,
+        make("form", { submit }, content, problem, make("div", { class: "btns" }, other, button)));
+    dialog.querySelector("input")?.focus();
+}
+
+/**
+ * Some fields to fill in.
  *
  * @param {object} form
  * @param {string} form.title
@@ -67,20 +99,22 @@ export function openDialog(title, ...content) {
  */
 export function fillIn({ title, fields, hint, deed, save }) {
     const inputs = fields.map(({ label, ...attributes }, i) => make("input", { id: `field-${i}`, ...attributes }));
-    const problem = make("p", { class: "hint no", role: "alert" });
-    const submit = async (/** @type {Event} */ event) => {
-        event.preventDefault();
-        try {
-            await save(inputs.map(({ type, value }) => (type === "password" ? value : value.trim())));
-            dialog.close();
-        } catch (error) {
-            problem.textContent = explain(error);
-        }
-    };
-    const dialog = openDialog(title, make("form", { submit }, fields.map(({ label }, i) => field(label, inputs[i])),
-        make("p", { class: "hint" }, hint), problem,
-        make("div", { class: "btns" }, make("button", { class: "btn main" }, deed))));
-    inputs[0].focus();
+    openForm({
+        title, deed,
+        content: [...fields.map(({ label }, i) => field(label, inputs[i])), make("p", { class: "hint" }, hint)],
+        save: () => save(inputs.map(({ type, value }) => (type === "password" ? value : value.trim()))),
+    });
+}
+
+/**
+ * Asks for the password before something that cannot be undone.
+ *
+ * @param {{ title: string, text: string, deed: string, act: (password: string) => Promise<unknown> }} question
+ */
+export function askPassword({ title, text, deed, act }) {
+    const input = make("input", { id: "password", type: "password", autocomplete: "current-password", required: true });
+    const content = [make("p", { class: "soft" }, text), field("Your password", input)];
+    openForm({ title, deed, content, isBad: true, save: () => act(input.value) });
 }
 
 /**

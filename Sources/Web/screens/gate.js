@@ -1,12 +1,12 @@
 import { Api, Refusal } from "../account/api.js";
-import { isEncrypted } from "../history/body.js";
-import { fill, icon, make, picture } from "./make.js";
+import { heading, logo } from "./doorstep.js";
+import { fill, icon, make } from "./make.js";
 import { field } from "./parts.js";
 import { explain, fullDate } from "./words.js";
 
 /** @typedef {import("../account/account.js").Account} Account */
 /** @typedef {{ name: string, password: string }} Credentials */
-/** @typedef {"create" | "login" | "removed" | "disabled"} Door */
+/** @typedef {"create" | "login"} Door */
 
 /** The texts that differ between a new account and a login. */
 const texts = {
@@ -33,12 +33,11 @@ function deviceName() {
     return system ? `${browser} on ${system}` : browser;
 }
 
-/** What stands before the conversations: a new account, the login, or why there is neither. */
+/** What stands before the conversations: a new account, or the login. */
 export class Gate extends HTMLElement {
     #enter;
     #door;
     #known;
-    #box = make("div", { class: "scroll" });
 
     /**
      * @param {Door} door
@@ -53,17 +52,14 @@ export class Gate extends HTMLElement {
     }
 
     connectedCallback() {
-        document.title = "Roost";
-        fill(this, { class: "gate", role: "main" }, make("img", { src: "art/dusk.svg", alt: "" }), this.#box);
+        fill(this, { class: "form" });
         this.#show(this.#door);
     }
 
     /** @param {Door} door */
     #show(door) {
-        const isForm = door === "create" || door === "login";
-        this.#box.replaceChildren(isForm ? this.#form(door) : this.#notice(door));
-        const fields = [...this.#box.querySelectorAll("input")];
-        (fields.find(({ value }) => !value) ?? this.#box.querySelector("button"))?.focus();
+        this.replaceChildren(this.#form(door));
+        ([...this.querySelectorAll("input")].find(({ value }) => !value) ?? this.querySelector("button"))?.focus();
     }
 
     /** @param {"create" | "login"} door */
@@ -97,14 +93,13 @@ export class Gate extends HTMLElement {
             button.disabled = false;
         };
         return make("form", { submit },
-            make("p", { class: "logo" }, picture("logo", ""), "Roost"),
-            make("div", {}, make("h1", { class: "big" }, text.title),
-                make("p", { class: "soft" }, text.before, make("b", {}, location.host), text.after)),
+            logo(), heading(text.title, text.before, make("b", {}, location.host), text.after),
             make("nav", { class: "tabs", "aria-label": "Account" },
                 this.#tab("create", door), this.#tab("login", door)),
             field("User name", name, text.name), field("Password", password, text.password), problem, button,
-            !isEncrypted && make("p", { class: "hint honest" }, icon("eye", "s"), make("span", {},
-                "Messages are not encrypted end to end yet. The people who run this server can read them.")));
+            make("p", { class: "hint honest" }, icon("lock", "s"), make("span", {}, "Messages are encrypted end to "
+                + "end. The page that does it comes from this server, so you trust the people who run it not to "
+                + "change the page.")));
     }
 
     /**
@@ -148,28 +143,12 @@ export class Gate extends HTMLElement {
                         make("span", { class: "hint" }, `since ${fullDate(Number(addedAtMs))}`)),
                     make("span", { class: "val" }, "Replace")));
             const keep = () => this.#show("login");
-            this.#box.replaceChildren(make("div", { class: "form" },
-                make("div", {}, make("h1", { class: "big" }, "Which device may go?"),
-                    make("p", { class: "soft" }, `You are logged in on ${devices.length} devices, and more cannot be. `
-                        + "The one you choose is logged out for good.")),
+            this.replaceChildren(
+                heading("Which device may go?", `You are logged in on ${devices.length} devices, and more cannot be. `
+                    + "The one you choose is logged out for good."),
                 make("div", { class: "box-rows" }, rows),
-                make("button", { class: "text-btn", type: "button", click: keep }, "Keep them all")));
+                make("button", { class: "text-btn", type: "button", click: keep }, "Keep them all"));
         });
-    }
-
-    /** @param {Door} door */
-    #notice(door) {
-        const [title, text, hint] = door === "removed" ? [
-            "This browser was logged out",
-            "Another of your devices has removed it, or it stayed away for too long. What it held is deleted here, and "
-                + "still on your other devices.",
-            "Was it not you? Log in, change your password, and look at your devices.",
-        ] : ["This account is closed", "The operators of this server have closed it. Ask them.", ""];
-        const click = () => this.#show("login");
-        return make("div", { class: "form" },
-            make("div", {}, make("h1", { class: "big" }, title), make("p", { class: "soft" }, text)),
-            make("button", { class: "btn main wide", type: "button", click }, "Log in again"),
-            hint && make("p", { class: "hint" }, hint));
     }
 }
 

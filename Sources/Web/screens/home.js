@@ -1,6 +1,8 @@
 import { Api, Refusal } from "../account/api.js";
 import { openClient } from "../session/client.js";
 import { ticks } from "../session/outbound-stream.js";
+import { Notifier } from "./notifier.js";
+import { Uploads } from "./uploads.js";
 
 // The state of the page: everything that more than one part of it shows.
 
@@ -54,6 +56,10 @@ export class Home extends EventTarget {
     me = /** @type {any} */ (null);
     /** There is no connection, and this is worth a notice. */
     isAway = false;
+    /** The person has asked to log out. */
+    isLeaving = false;
+    /** Why the connection has ended for good. */
+    problem = "";
     client = /** @type {Client} */ (/** @type {unknown} */ (undefined));
 
     /**
@@ -77,10 +83,13 @@ export class Home extends EventTarget {
      * @param {import("../account/account.js").Account} account
      * @param {(code: number, text: string) => void} end Called when the server no longer accepts this device.
      */
-    constructor({ user, token }, end) {
+    constructor(account, end) {
         super();
-        this.user = user;
-        this.api = new Api(token);
+        this.account = account;
+        this.user = account.user;
+        this.api = new Api(account.token);
+        this.notifier = new Notifier(this);
+        this.uploads = new Uploads(this);
         this.#end = end;
         this.#setOnline(false);
     }
@@ -97,12 +106,36 @@ export class Home extends EventTarget {
         home.known = known;
         for (const chat of chats) home.chats.set(chat.name, chat);
         home.client.greet();
+        void home.uploads.resume();
         return home;
     }
 
     close() {
         clearTimeout(this.#awayTimer);
+        this.uploads.close();
         this.client.close();
+    }
+
+    /** @param {string} problem */
+    stop(problem) {
+        this.problem = problem;
+        this.note();
+    }
+
+    /** The server then ends the connection, and that empties the storage in all tabs. */
+    async logOut() {
+        this.isLeaving = true;
+        await this.client.logOut();
+    }
+
+    /**
+     * Sends a text or a file, which disappears if those of its chat do.
+     *
+     * @param {Parameters<Client["send"]>[0]} draft
+     */
+    send(draft) {
+        const lifetimeS = this.chats.get(draft.to)?.lifetimeS;
+        return this.client.send({ ...draft, ...(lifetimeS ? { lifetimeS } : {}) });
     }
 
     /** The conversations of the list, in its order. */
@@ -206,6 +239,7 @@ export class Home extends EventTarget {
             case "online":
                 this.endingDevices = event.welcome.endingDevices ?? [];
                 return this.#setOnline(true);
+            case "trust": return this.note();
             case "drained": return void this.#catchUp();
             case "reconnect": return this.#setOnline(false);
             case "stop": return this.#end(event.code, event.text);
@@ -243,15 +277,16 @@ export class Home extends EventTarget {
     /** @param {boolean} isOnline */
     #setOnline(isOnline) {
         this.#isOnline = isOnline;
-        clearTimeout(this.#awayTimer);
         if (isOnline) {
+            clearTimeout(this.#awayTimer);
+            this.#awayTimer = undefined;
             this.isAway = false;
             this.#watched = "";
             this.dispatchEvent(new Event("online"));
         } else {
             this.presence.clear();
             this.#typing.clear();
-            this.#awayTimer = setTimeout(() => {
+            this.#awayTimer ??= setTimeout(() => {
                 this.isAway = true;
                 this.note();
             }, awayAfterMs);
@@ -261,22 +296,16 @@ export class Home extends EventTarget {
 
     /** Fetches what the connection does not bring by itself. */
     async #catchUp() {
-        const keys = new Map([...this.chats].map(([name, { last }]) => [name, last?.key ?? 0]));
+        void this.notifier.subscribe();
+        void this.uploads.resume();
         try {
-            const [me, unread, groups] = await Promise.all([
-                this.api.get("me"), this.api.get("unread"), this.api.get("groups"), this.refreshRequests(),
+            const [me, groups] = await Promise.all([
+                this.api.get("me"), this.api.get("groups"), this.client.compareUnread(), this.refreshRequests(),
             ]);
             this.me = me;
             this.learn(this.user, { displayName: me.displayName });
             for (const { group, name } of groups.groups) {
                 if (this.known.get(group)?.name !== name) this.#meet(group, true);
-            }
-            /** @type {Map<string, number>} */
-            const counts = new Map();
-            for (const { with: name, unread: count } of unread.conversations) counts.set(name, count);
-            for (const [name, chat] of this.chats) {
-                const count = counts.get(name) ?? 0;
-                if (chat.unread > count) await this.client.leaveUnread(name, count, keys.get(name) ?? 0);
             }
             this.note();
         } catch (error) {

@@ -1,13 +1,15 @@
 import { ChatList } from "./chat-list.js";
 import { Details } from "./details.js";
 import { ask, toast } from "./dialogs.js";
-import { fill, icon, make } from "./make.js";
+import { fill, icon, make, refill } from "./make.js";
 import { NewChat, NewGroup } from "./new-chat.js";
 import { Pane } from "./pane.js";
+import { button } from "./parts.js";
 import { Request } from "./request.js";
 import { Room } from "./room.js";
 import { go, goInstead, pathTo, route } from "./route.js";
 import { Search } from "./search.js";
+import { lookForRelease, watchReleases } from "./service-worker.js";
 import { Settings } from "./settings.js";
 import { SettingsPage } from "./settings-page.js";
 import { explain } from "./words.js";
@@ -17,12 +19,11 @@ const namePattern = /^~?[a-z0-9._-]*[a-z0-9_-][a-z0-9._-]*$/;
 
 /** The frame: lists, a conversation, and its details. The address says what is in it. */
 export class House extends Pane {
-    /** The person has asked to log out. */
-    isLeaving = false;
     /** @type {{ list?: HTMLElement, main?: HTMLElement, side?: HTMLElement }} */
     #panes = {};
     #keys = { list: "", main: "", side: "" };
-    #problem = "";
+    /** @type {(() => void) | undefined} */
+    #loadRelease;
     #skip = make("a", { class: "skip", href: "#write" }, "Skip to the message field");
     #banner = make("div", { class: "banner", role: "status", hidden: true });
 
@@ -37,6 +38,13 @@ export class House extends Pane {
         this.listen(document, "keydown", (event) => this.#press(event));
         this.listen(window, "online", () => this.home.client.hurry());
         this.listen(window, "offline", () => this.draw());
+        this.listen(window, "focus", () => this.home.notifier.refresh());
+        // An upgrade of the cluster ends each connection.
+        this.listen(this.home, "online", lookForRelease);
+        void watchReleases((load) => {
+            this.#loadRelease = load;
+            this.home.note();
+        });
         this.#arrange();
     }
 
@@ -45,31 +53,40 @@ export class House extends Pane {
         this.#banner.remove();
     }
 
-    /**
-     * The connection has ended for good, and the page says why.
-     *
-     * @param {string} text
-     */
-    stop(text) {
-        this.#problem = `Roost has stopped: ${text}. Load the page again.`;
-        this.draw();
+    draw() {
+        const { unread } = this.home;
+        document.title = unread > 0 ? `(${unread}) Roost` : "Roost";
+        if (this.#keys.main.startsWith("none")) this.#place("main", this.#emptyKey, () => this.#nothing());
+        const { symbol = "", text = "", next = undefined } = this.#notice() ?? {};
+        if (this.#banner.dataset.text === text) return;
+        this.#banner.dataset.text = text;
+        this.#banner.hidden = !text;
+        refill(this.#banner, text ? [icon(symbol, "s"), make("span", {}, text), next] : []);
     }
 
-    draw() {
-        const { unread, isAway } = this.home;
-        document.title = unread > 0 ? `(${unread}) Roost` : "Roost";
-        const reason = navigator.onLine ? "Connecting again…" : "You are offline.";
-        const text = this.#problem || (isAway ? `${reason} What you write goes out later.` : "");
-        if (this.#banner.textContent === text) return;
-        this.#banner.hidden = !text;
-        this.#banner.replaceChildren(icon(this.#problem ? "alert" : "away", "s"), make("span", {}, text));
+    #notice() {
+        const { problem, isAway } = this.home;
+        if (problem) {
+            const next = button("Start again", () => location.reload(), "text-btn");
+            return { symbol: "alert", text: `Roost has stopped. ${problem}`, next };
+        }
+        if (isAway) {
+            const reason = navigator.onLine ? "Connecting again…" : "You are offline.";
+            return { symbol: "away", text: `${reason} What you write goes out later.` };
+        }
+        const next = this.#loadRelease && button("Load it", this.#loadRelease, "text-btn");
+        return next && { symbol: "again", text: "A new version of Roost is ready.", next };
+    }
+
+    get #emptyKey() {
+        return this.home.list.length > 0 ? "none chosen" : "none yet";
     }
 
     #arrange() {
         const { home } = this;
         const [place = "", name = "", detail = ""] = route();
         // Names become parts of requests. An address can come from anybody, as a link.
-        if (name && !namePattern.test(name)) return goInstead("");
+        if (name ? !namePattern.test(name) : ["chat", "request", "join"].includes(place)) return goInstead("");
         if (place === "join") {
             void this.#join(name, detail);
             return;
@@ -82,8 +99,10 @@ export class House extends Pane {
 
         // On a wide window a conversation stays while its person searches for another.
         const stays = ["search", "new", "new-group"].includes(place) && this.#keys.main.startsWith("chat ");
-        const main = hasMain ? `${place} ${name}` : stays ? this.#keys.main : "none";
-        this.#place("main", main, () => this.#main(place, name));
+        const page = name || "profile";
+        const main = place === "settings" ? `settings ${page}`
+            : hasMain ? `${place} ${name}` : stays ? this.#keys.main : this.#emptyKey;
+        this.#place("main", main, () => this.#main(place, place === "settings" ? page : name));
         home.show(place === "chat" ? name : "");
         this.#skip.hidden = !document.getElementById("write");
 
@@ -110,7 +129,7 @@ export class House extends Pane {
         });
         if (!answer) return goInstead("");
         try {
-            this.home.learn(group, await this.home.api.post(`groups/${group}/join`, { secret }));
+            this.home.learn(group, await this.home.client.joinGroup(group, secret));
             goInstead("chat", group);
         } catch (error) {
             toast(explain(error));
@@ -131,7 +150,7 @@ export class House extends Pane {
     /** @param {string} place */
     #list(place) {
         switch (place) {
-            case "settings": return new Settings(this.home, () => (this.isLeaving = true));
+            case "settings": return new Settings(this.home);
             case "search": return new Search(this.home);
             case "new": return new NewChat(this.home);
             case "new-group": return new NewGroup(this.home);
@@ -143,7 +162,7 @@ export class House extends Pane {
     #main(place, name) {
         if (place === "chat") return new Room(this.home, name);
         if (place === "request") return new Request(this.home, name);
-        return place === "settings" && name ? new SettingsPage(this.home, name) : this.#nothing();
+        return place === "settings" ? new SettingsPage(this.home, name) : this.#nothing();
     }
 
     #nothing() {

@@ -30,6 +30,10 @@ export function fill(element, attributes, ...children) {
  */
 export const make = (name, attributes = {}, ...children) => fill(document.createElement(name), attributes, ...children);
 
+/** @param {string} name @param {Record<string, any>} attributes @param {...Child} children */
+export const makeSvg = (name, attributes, ...children) =>
+    fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, ...children);
+
 /**
  * A picture from the symbols of the page.
  *
@@ -39,11 +43,8 @@ export const make = (name, attributes = {}, ...children) => fill(document.create
  * @param {string} [viewBox] For pictures that are not as large as their class says.
  */
 export function picture(symbol, classes, label, viewBox) {
-    const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
-    const use = document.createElementNS("http://www.w3.org/2000/svg", "use");
-    use.setAttribute("href", `#${symbol}`);
     const meaning = label ? { role: "img", "aria-label": label } : { "aria-hidden": true };
-    return fill(svg, { class: classes, viewBox, ...meaning }, use);
+    return makeSvg("svg", { class: classes, viewBox, ...meaning }, makeSvg("use", { href: `#${symbol}` }));
 }
 
 /**
@@ -51,6 +52,13 @@ export function picture(symbol, classes, label, viewBox) {
  * @param {string} [classes]
  */
 export const icon = (name, classes = "") => picture(`i-${name}`, `i ${classes}`);
+
+/** @param {HTMLImageElement} image @param {Blob} blob */
+export function showBlob(image, blob) {
+    const address = URL.createObjectURL(blob);
+    const free = () => URL.revokeObjectURL(address);
+    return fill(image, { src: address, load: free, error: free });
+}
 
 /**
  * A round button or link with an icon. Its label names the deed.
@@ -100,6 +108,19 @@ export function egg(name, title, classes = "") {
 export const speaker = (name, title) =>
     make("span", { class: "who", "data-egg": eggOf(name), "aria-hidden": true, dir: "auto" }, title);
 
+/**
+ * Replaces the children of an element. The focus returns to the one with the same id.
+ *
+ * @param {Element} element
+ * @param {Child[]} children
+ */
+export function refill(element, children) {
+    const focused = element.contains(document.activeElement) ? document.activeElement?.id : "";
+    element.replaceChildren();
+    fill(element, {}, children);
+    if (focused) document.getElementById(focused)?.focus();
+}
+
 /** @type {WeakMap<Element, { key: string, state: string }>} */
 const drawn = new WeakMap();
 
@@ -124,12 +145,14 @@ export function follow(parent, items, draw) {
     const focused = /** @type {HTMLElement | null} */ (document.activeElement);
     const holder = focused && [...parent.children].find((child) => child.contains(focused));
     const old = new Map([...parent.children].map((child) => [drawn.get(child)?.key ?? "", child]));
+    // First, or everything behind them would be moved.
+    const keys = new Set(items.map(({ key }) => key));
+    for (const [key, child] of old) if (!keys.has(key)) child.remove();
     let place = parent.firstElementChild;
     for (const item of items) {
         const state = JSON.stringify(item, comparable);
         const before = old.get(item.key);
         let child = before;
-        old.delete(item.key);
         if (!child || drawn.get(child)?.state !== state) {
             child = draw(item);
             drawn.set(child, { key: item.key, state });
@@ -140,7 +163,6 @@ export function follow(parent, items, draw) {
         else parent.insertBefore(child, place);
         if (holder && before === holder && !child.contains(document.activeElement)) refocus(child, focused);
     }
-    for (const child of old.values()) child.remove();
 }
 
 /**

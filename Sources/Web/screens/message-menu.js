@@ -1,5 +1,5 @@
 import { ticks } from "../session/outbound-stream.js";
-import { about, isEditable } from "./composer.js";
+import { isEditable } from "./composer.js";
 import { ask, openDialog, toast } from "./dialogs.js";
 import { isGroup } from "./home.js";
 import { fill, icon, make, tool } from "./make.js";
@@ -52,13 +52,14 @@ export class MessageMenu {
     /** @param {HTMLElement} message */
     reply(message) {
         const entry = this.#entryOf(message);
-        if (entry?.origin && entry.type === "text") this.#composer.reply(entry);
+        if (entry?.message && entry.type === "text") this.#composer.reply(entry);
     }
 
     /** @param {HTMLElement} message */
     open(message) {
         const entry = this.#entryOf(message);
         if (!entry) return;
+        this.#message?.removeAttribute("data-open");
         this.#message = message;
         message.dataset.open = "";
         this.element.replaceChildren();
@@ -68,13 +69,25 @@ export class MessageMenu {
         element.querySelector(".quick + button, button")?.focus();
     }
 
+    /**
+     * Stays at the open message when that was drawn again, and closes when it is gone.
+     *
+     * @param {HTMLElement} messages
+     */
+    follow(messages) {
+        if (!this.#message?.hasAttribute("data-open") || this.#message.isConnected) return;
+        const same = messages.querySelector(`[data-key="${this.#message.dataset.key}"]`);
+        this.#message = same instanceof HTMLElement ? fill(same, { "data-open": true }) : undefined;
+        if (!same) /** @type {any} */ (this.element).hidePopover();
+    }
+
     /** @param {Entry} entry */
     #items(entry) {
         const isOwn = entry.author === this.#home.user;
         const isText = entry.type === "text";
         // A message has its address for good when it is sent.
         const isSent = !isOwn || (entry.tick ?? 0) >= ticks.sent;
-        const canAnswer = isText && isSent && entry.origin !== undefined;
+        const canAnswer = isText && isSent && entry.message !== undefined;
         /**
          * @param {import("./make.js").Child[]} content
          * @param {() => void} act
@@ -92,7 +105,8 @@ export class MessageMenu {
             canAnswer && make("div", { class: "quick", role: "group", "aria-label": "React" }, reactions.map(react)),
             canAnswer && item([icon("reply", "flip"), "Reply"], () => this.#composer.reply(entry)),
             isText && !entry.file && item([icon("copy"), "Copy text"], () => void copy(entry.text)),
-            isOwn && isEditable(entry) && item([icon("edit"), "Edit"], () => this.#composer.edit(entry)),
+            isOwn && isEditable(entry, this.#home.client.now())
+                && item([icon("edit"), "Edit"], () => this.#composer.edit(entry)),
             isOwn && canAnswer && item([icon("info"), "Who has it"], () => void this.readers(entry)),
             make("hr"),
             // What waits would go out all the same.
@@ -109,7 +123,7 @@ export class MessageMenu {
      */
     async react(entry, reaction) {
         const text = entry.reactions?.[this.#home.user] === reaction ? "" : reaction;
-        await this.#home.client.send({ to: entry.chat, kind: "REACTION", about: about(entry), body: { text } });
+        await this.#home.client.send({ to: entry.chat, kind: "REACTION", about: entry.message, body: { text } });
     }
 
     /**
@@ -158,7 +172,7 @@ export class MessageMenu {
     /** @param {Entry} entry */
     async #delete(entry) {
         const isOwn = entry.author === this.#home.user && entry.type === "text" && !entry.refused;
-        const forAll = isOwn && Date.now() - entry.atMs < deletableForMs;
+        const forAll = isOwn && this.#home.client.now() - entry.atMs < deletableForMs;
         const answer = await ask({
             title: "Delete this message?", keep: "Keep it",
             text: forAll ? "For everyone works for 48 hours. Somebody may have read it already."
@@ -171,7 +185,7 @@ export class MessageMenu {
         const { client } = this.#home;
         if (answer === "me") await client.remove(entry);
         if (answer === "all") {
-            await client.send({ to: entry.chat, kind: "DELETION", about: about(entry), body: { text: "" } });
+            await client.send({ to: entry.chat, kind: "DELETION", about: entry.message, body: { text: "" } });
         }
     }
 

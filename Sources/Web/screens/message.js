@@ -1,7 +1,8 @@
+import { isPicture } from "../files/download.js";
 import { isGroup } from "./home.js";
 import { egg, icon, make, picture, speaker } from "./make.js";
 import { eventSentence, preview, readersOf, tickOf, troubleOf } from "./sentences.js";
-import { clock, dayName, dayOf, plural } from "./words.js";
+import { clock, dayName, dayOf } from "./words.js";
 
 // A conversation as a list of what is on the screen, and how each of it looks.
 
@@ -15,11 +16,21 @@ import { clock, dayName, dayOf, plural } from "./words.js";
  */
 
 /**
+ * The icons of events, and of messages without a text.
+ *
+ * @type {Record<string, string>}
+ */
+const symbols = {
+    lifetime: "timer", newIdentity: "key", chainsDiffer: "alert", membersDiffer: "alert", strangers: "alert",
+    gone: "trash", waiting: "clock",
+};
+
+/**
  * @param {Home} home
  * @param {Entry[]} entries Oldest first.
  * @param {object} marks
  * @param {{ key: number, count: number } | null} marks.fresh The first message that was unread when the person came.
- * @param {(origin: import("../history/entry.js").Address) => Entry | undefined} marks.find
+ * @param {(id: string) => Entry | undefined} marks.find
  * @returns {Item[]}
  */
 export function itemsOf(home, entries, { fresh, find }) {
@@ -31,7 +42,7 @@ export function itemsOf(home, entries, { fresh, find }) {
     for (const [i, entry] of entries.entries()) {
         const day = dayOf(entry.atMs);
         const isNewDay = !before || dayOf(before.atMs) !== day;
-        if (isNewDay) items.push({ key: `day ${entry.key}`, type: "day", text: dayName(entry.atMs), atMs: day });
+        if (isNewDay) items.push({ key: `day ${entry.key}`, type: "day", text: dayName(day, home.client.now()), day });
         const isFresh = fresh?.key === entry.key;
         if (isFresh) items.push({ key: "new", type: "new", text: `${fresh.count} new` });
         if (entry.type === "event") {
@@ -59,7 +70,7 @@ const isRun = (a, b) =>
 /**
  * @param {Home} home
  * @param {Entry} entry
- * @param {{ isFirst: boolean, endsRun: boolean, isLastOwn: boolean, find: (origin: any) => Entry | undefined }} place
+ * @param {{ isFirst: boolean, endsRun: boolean, isLastOwn: boolean, find: (id: string) => Entry | undefined }} place
  * @returns {Item}
  */
 function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
@@ -75,7 +86,7 @@ function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
         readers: isMine && isLastOwn && isGroup(entry.chat) ? readersOf(home, entry) : "",
         quote: answered && { speaker: nameOf(answered.author), text: preview(home, answered), key: answered.key },
         reactions: reactionsOf(home, entry, nameOf), isInGroup: isGroup(entry.chat) && !isMine, endsRun,
-        file: entry.file,
+        file: entry.file, fileState: entry.fileState,
     };
 }
 
@@ -97,17 +108,19 @@ function reactionsOf(home, { reactions = {} }, nameOf) {
 export function drawItem(item, drawFile) {
     switch (item.type) {
         case "day": {
-            const datetime = new Date(item.atMs).toISOString();
+            const datetime = new Date(item.day).toISOString();
             return make("li", { class: "perch" }, make("time", { datetime }, item.text));
         }
         case "new": return make("li", { class: "perch new", id: "new" }, item.text);
-        case "notice": return make("li", { class: "event" }, icon(item.icon, "s"), make("span", {}, item.text));
+        case "notice":
+            return make("li", { class: "event" }, icon("lock", "s"), `${item.text} `, item.canCompare
+                && make("button", { class: "inline", "data-compare": "" }, "Compare your safety number"));
         case "typing":
             return make("li", { class: "msg first" }, make("div", { class: "bubble typing" },
                 make("span", { class: "sr" }, item.text), make("i"), make("i"), make("i")));
         case "event":
             return make("li", { class: "event" },
-                item.event === "lifetime" && icon("timer", "s"), make("span", {}, item.text));
+                item.event in symbols && icon(symbols[item.event], "s"), make("span", {}, item.text));
         default: return drawMessage(item, drawFile);
     }
 }
@@ -116,7 +129,7 @@ export function drawItem(item, drawFile) {
 function drawMessage(item, drawFile) {
     const { isMine, isFirst, quote, reactions, tick } = item;
     const isText = item.type === "text";
-    const isPhoto = isText && item.file?.mediaType?.startsWith("image/");
+    const isPhoto = isText && isPicture(item.file?.mediaType);
     const classes = ["bubble", !isText && "gone", isPhoto && "photo"].filter(Boolean).join(" ");
     const bubble = make("div", { class: classes, dir: item.file ? null : "auto" },
         make("bdi", { class: "sr" }, `${item.speaker}: `),
@@ -125,7 +138,7 @@ function drawMessage(item, drawFile) {
         quote && make("button", { class: "quote", type: "button", "data-to": quote.key },
             make("b", {}, quote.speaker), make("span", { class: "cut", dir: "auto" }, quote.text)),
         isText && item.file && drawFile(item),
-        !isText && make("p", {}, icon(item.type === "gone" ? "trash" : "alert", "s"), item.text),
+        !isText && make("p", {}, icon(symbols[item.type] ?? "alert", "s"), item.text),
         isText && !item.file && make("p", {}, ...withLinks(item.text)),
         make("span", { class: "meta" }, item.isEdited && "Edited ", item.lifetimeS > 0 && icon("timer", "s"),
             make("time", {}, item.time), tick && picture(`t-${tick.name}`, "t", tick.label)));
@@ -161,6 +174,3 @@ export function withLinks(text) {
     }
     return [...parts, text.slice(at)];
 }
-
-/** @param {number} count */
-export const newMessages = (count) => plural(count, "new message", "new messages");

@@ -116,7 +116,7 @@ export class NewGroup extends People {
     async #create() {
         const { home } = this;
         const members = [...new Set([...this.#chosen, ...namesIn(this.#others.value)])];
-        const group = await home.api.post("groups", { name: this.#name.value.trim(), members });
+        const group = await home.client.createGroup(this.#name.value.trim(), members);
         home.learn(group.group, group);
         /** @type {string[]} */
         const invited = group.invited ?? [];

@@ -4,6 +4,10 @@ import { egg, icon, make, tool } from "./make.js";
 
 /** @typedef {import("./make.js").Child} Child */
 
+/** @param {Child | Child[]} content @param {() => unknown} click @param {string} [classes] */
+export const button = (content, click, classes = "btn") =>
+    make("button", { class: classes, type: "button", click }, content);
+
 /**
  * The head of a pane.
  *

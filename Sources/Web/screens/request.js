@@ -1,11 +1,9 @@
-import { openBody } from "../history/body.js";
-import { entryOf, readMessage } from "../history/entry.js";
-import { readFrame } from "../session/frames.js";
 import { isGroup } from "./home.js";
 import { egg, fill, follow, make, tool } from "./make.js";
 import { drawItem, itemsOf } from "./message.js";
 import { Pane } from "./pane.js";
 import { goInstead } from "./route.js";
+import { fileName } from "./words.js";
 
 /** Somebody asks to write, or to bring the person into a group. Nobody learns that it was looked at. */
 export class Request extends Pane {
@@ -23,10 +21,11 @@ export class Request extends Pane {
     }
 
     begin() {
-        const { name, home: { api } } = this;
+        const { name, home: { api, client } } = this;
         const isInvitation = isGroup(name);
         const kind = isInvitation ? "an invitation" : "wants to write to you";
         const path = `requests/${name}`;
+        const accept = () => client.acceptRequest(name);
         /**
          * @param {string} text
          * @param {string} classes
@@ -49,10 +48,10 @@ export class Request extends Pane {
                 make("h2", { id: "ask-title" }, isInvitation ? "Do you want to come in?" : `Do you know ${name}?`),
                 make("p", {}, isInvitation
                     ? "Everybody in the group will see your name and what you write there."
-                    : `Until you accept, ${name} does not learn that you have read this, or when you are here.`),
+                    : `Until you accept, ${name} does not learn that you have read this.`),
                 this.alert,
                 make("div", { class: "btns" },
-                    answer(isInvitation ? "Come in" : "Accept", "main", () => api.put(path), "chat", name),
+                    answer(isInvitation ? "Come in" : "Accept", "main", accept, "chat", name),
                     answer("Decline", "", () => api.delete(path), ""),
                     !isInvitation && answer("Block", "no", () => api.put(`blocks/${name}`), "")))));
         if (!isInvitation) void this.attempt(() => this.#load());
@@ -68,17 +67,9 @@ export class Request extends Pane {
 
     async #load() {
         const { home } = this;
-        const { first } = await home.api.get(`requests/${this.name}`);
-        const entries = [];
-        for (const frame of first) {
-            const { message } = readFrame(JSON.stringify(frame));
-            const body = await openBody(message.body ?? new Uint8Array());
-            const nowMs = Date.now();
-            const entry = entryOf(readMessage(message, body, { user: home.user, nowMs }), home.user, nowMs);
-            entries.push({ ...entry, key: entries.length });
-        }
+        const entries = await home.client.previewRequest(this.name);
         // A file is not loaded: that would tell that somebody has looked.
-        const drawFile = (/** @type {import("./message.js").Item} */ { text }) => make("p", {}, text);
+        const drawFile = (/** @type {import("./message.js").Item} */ { file }) => make("p", {}, fileName(file));
         const items = itemsOf(home, entries, { fresh: null, find: () => undefined });
         follow(this.#messages, items, (item) => drawItem(item, drawFile));
     }

@@ -1,14 +1,14 @@
-import { isEncrypted } from "../history/body.js";
-import { Attachments, drawFile } from "./attachments.js";
-import { about, Composer, hasFinger, isEditable } from "./composer.js";
+import { drawFile } from "./attachments.js";
+import { Composer, hasFinger, isEditable } from "./composer.js";
 import { isGroup } from "./home.js";
-import { egg, fill, follow, icon, make, tool } from "./make.js";
+import { egg, fill, follow, icon, make, refill, tool } from "./make.js";
 import { MessageMenu } from "./message-menu.js";
-import { drawItem, itemsOf, newMessages } from "./message.js";
+import { drawItem, itemsOf } from "./message.js";
 import { Pane } from "./pane.js";
 import { pathTo } from "./route.js";
+import { compareSafetyNumber, drawHold } from "./safety.js";
 import { preview, typingSentence } from "./sentences.js";
-import { lastSeen, list, span } from "./words.js";
+import { lastSeen, list, newMessages, span } from "./words.js";
 
 /** @typedef {import("../history/entry.js").Entry} Entry */
 
@@ -52,6 +52,8 @@ export class Room extends Pane {
     #jump = make("button", { class: "jump", type: "button", hidden: true });
     #head = make("div", { class: "bar" });
     #headState = "";
+    #hold = make("div");
+    #drop = make("p", { class: "drop", hidden: true }, icon("image"), "Let go to attach");
 
     /** @param {import("./home.js").Home} home @param {string} name */
     constructor(home, name) {
@@ -61,13 +63,10 @@ export class Room extends Pane {
 
     begin() {
         const { home, name } = this;
-        this.attachments = new Attachments(home, name, () => this.draw());
-        this.composer = new Composer(home, name, {
-            editLast: () => this.#editLast(), attach: (files) => this.#attach(files),
-        });
+        this.composer = new Composer(home, name, () => this.#editLast());
         this.menu = new MessageMenu(home, this.composer, (key) => this.#entries.find((entry) => entry.key === key));
-        fill(this, { class: "pane room", role: "region" }, this.#head, this.#log,
-            make("div", { class: "foot" }, this.#jump, this.composer.element), this.menu.element);
+        fill(this, { class: "pane room", role: "region" }, this.#head, this.#log, this.#drop,
+            make("div", { class: "foot" }, this.#jump, this.#hold, this.composer.element), this.menu.element);
         this.#messages.classList.toggle("group", isGroup(name));
         this.listen(home, "entries", ({ detail }) => this.#take(detail));
         this.listen(this.#log, "scroll", () => this.#scrolled());
@@ -83,11 +82,19 @@ export class Room extends Pane {
             const message = event.pointerType === "mouse" && event.target.closest?.(".msg[data-key]");
             if (message && this.menu && this.menu.hand.parentElement !== message) message.append(this.menu.hand);
         });
-        this.listen(this, "dragover", (event) => event.preventDefault());
-        this.listen(this, "drop", (event) => {
-            event.preventDefault();
-            this.#attach([...event.dataTransfer.files]);
+        this.listen(this, "dragover", (event) => {
+            this.#drop.hidden = !event.dataTransfer.types.includes("Files");
+            if (!this.#drop.hidden) event.preventDefault();
         });
+        this.listen(this, "dragleave", ({ relatedTarget }) => (this.#drop.hidden ||= !this.contains(relatedTarget)));
+        this.listen(this, "drop", (event) => {
+            if (this.#drop.hidden) return;
+            event.preventDefault();
+            this.#drop.hidden = true;
+            this.composer?.attach([...event.dataTransfer.files]);
+        });
+        // A keyboard or a growing composer must not cover the latest message.
+        new ResizeObserver(() => this.#jump.hidden && this.#toEnd()).observe(this.#log);
         this.listen(this.#jump, "click", () => this.#toEnd("smooth"));
         this.listen(document, "visibilitychange", () => this.#look());
         this.listen(home, "online", () => {
@@ -120,7 +127,7 @@ export class Room extends Pane {
         const mark = this.#messages.querySelector("#new");
         if (mark) mark.scrollIntoView({ block: "center" });
         else this.#toEnd();
-        this.#look();
+        this.#scrolled();
     }
 
     async #loadOlder() {
@@ -158,27 +165,38 @@ export class Room extends Pane {
 
     draw() {
         this.#drawHead();
+        this.#drawHold();
         if (!this.#isLoaded) return;
         const wasAtEnd = this.#isAtEnd;
-        const items = itemsOf(this.home, this.#entries, { fresh: this.#fresh, find: (origin) => this.#find(origin) });
+        const items = itemsOf(this.home, this.#entries, { fresh: this.#fresh, find: (id) => this.#find(id) });
         if (!this.#hasOlder) items.unshift({ key: "notice", type: "notice", ...this.#notice() });
         const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name);
         if (typing) items.push({ key: "typing", type: "typing", text: `${this.home.shortName(this.name)} ${typing}` });
-        items.push(...(this.attachments?.items ?? []));
+        items.push(...this.home.uploads.itemsOf(this.name));
         follow(this.#messages, items, (item) => this.#drawItem(item));
+        this.menu?.follow(this.#messages);
         if (wasAtEnd) this.#toEnd();
     }
 
     /** @param {import("./message.js").Item} item */
     #drawItem(item) {
-        if (item.type === "upload") return /** @type {Attachments} */ (this.attachments).draw(item);
+        if (item.type === "upload") return this.home.uploads.draw(item);
         return drawItem(item, (message) => drawFile(this.home, message));
     }
 
     #notice() {
-        if (isEncrypted) return { icon: "lock", text: "Only the people in this chat can read it" };
-        const text = `Not encrypted end to end yet: the people who run ${location.host} can read this chat`;
-        return { icon: "eye", text };
+        const { home, name } = this;
+        if (isGroup(name)) return { text: "Only the members of this group can read this." };
+        const canCompare = !home.client.trust.verified.includes(name);
+        return { text: `Only you and ${home.shortName(name)} can read this.`, canCompare };
+    }
+
+    #drawHold() {
+        const reason = this.home.client.trust.held.get(this.name) ?? "";
+        if (reason === this.#hold.dataset.reason) return;
+        this.#hold.dataset.reason = reason;
+        refill(this.#hold, [drawHold(this.home, this.name)]);
+        this.composer?.element.toggleAttribute("hidden", this.#hold.hasChildNodes());
     }
 
     #drawHead() {
@@ -219,16 +237,15 @@ export class Room extends Pane {
         }
         const { state, lastSeenMs } = home.presence.get(name) ?? {};
         if (state === "ONLINE") return "online";
-        return state === "OFFLINE" && lastSeenMs ? lastSeen(Number(lastSeenMs)) : "";
+        return state === "OFFLINE" && lastSeenMs ? lastSeen(Number(lastSeenMs), home.client.now()) : "";
     }
 
-    /** @param {import("../history/entry.js").Address} origin */
-    #find(origin) {
-        const name = origin.join();
-        const near = this.#entries.find((entry) => entry.origin?.join() === name);
+    /** @param {string} name The id of a message. */
+    #find(name) {
+        const near = this.#entries.find(({ message }) => message === name);
         if (near || this.#answered.has(name)) return near ?? this.#answered.get(name) ?? undefined;
         this.#answered.set(name, null);
-        void this.home.client.entry(origin).then((entry) => {
+        void this.home.client.entry(name).then((entry) => {
             // A message of another conversation is none of this one's business.
             if (entry?.chat !== this.name) return;
             this.#answered.set(name, entry);
@@ -294,14 +311,7 @@ export class Room extends Pane {
 
     #editLast() {
         const entry = this.#entries.filter(({ author, type }) => author === this.home.user && type === "text").at(-1);
-        if (entry && isEditable(entry)) this.composer?.edit(entry);
-    }
-
-    /** @param {File[]} files */
-    #attach(files) {
-        const answered = this.composer?.takeAnswered();
-        this.attachments?.add(files, answered && about(answered));
-        this.#toEnd();
+        if (entry && isEditable(entry, this.home.client.now())) this.composer?.edit(entry);
     }
 
     /** @param {any} event */
@@ -317,6 +327,9 @@ export class Room extends Pane {
         }
         if (entry && reaction) void this.menu?.react(entry, reaction.dataset.react);
         if (entry && target.closest("[data-readers]")) void this.menu?.readers(entry);
+        if (target.closest("[data-compare]")) void compareSafetyNumber(this.home, this.name);
+        // Safari on a phone has no event for a long press.
+        if (entry && hasFinger() && !target.closest("a, button")) this.menu?.open(target.closest(".msg"));
     }
 
     /** @param {KeyboardEvent} event */

@@ -54,7 +54,8 @@ export class Search extends Pane {
         const chats = home.list.map(({ name }) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
             .filter(({ name, title }) => wanted && foldCase(`${title} ${name}`).includes(wanted));
         const messages = this.#found.map((entry) => ({
-            key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat), time: listTime(entry.atMs),
+            key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),
+            time: listTime(entry.atMs, home.client.now()),
             text: `${entry.author === home.user ? "You" : home.shortName(entry.author)}: ${preview(home, entry)}`,
         }));
         follow(this.#chats, chats, (item) => this.#row(item));

@@ -1,6 +1,6 @@
 import { ticks } from "../session/outbound-stream.js";
 import { isGroup } from "./home.js";
-import { list, plural, reasonOf, span } from "./words.js";
+import { fileName, list, plural, reasonOf, span } from "./words.js";
 
 // Sentences about messages and events.
 
@@ -38,8 +38,12 @@ export function eventSentence(home, { chat, author, event }) {
         case "erased": return isGroup(chat) ? `${by} erased this chat` : `${by} erased this chat for both`;
         case "expired": return "A message disappeared before it came here";
         case "lost": return `${plural(event.count, "message was", "messages were")} lost on the server`;
+        case "newIdentity": return `${by} began with a new identity, so the safety number has changed`;
+        case "chainsDiffer": return `The server shows you and ${whom(author)} different devices`;
+        case "membersDiffer": return `The server shows you and ${whom(author)} different members`;
+        case "strangers": return `No member has added ${members}. They cannot read this group`;
         case "unchanged": return `Your change was not accepted. ${reasonOf(event.code)}`;
-        default: return "Something happened that this version of Roost does not know. Load the page again";
+        default: return "Something happened that this version of Roost does not know";
     }
 }
 
@@ -54,7 +58,10 @@ export function preview(home, entry) {
     switch (entry.type) {
         case "event": return eventSentence(home, entry);
         case "gone": return isOwn ? "You deleted this message" : `${home.shortName(entry.author)} deleted this message`;
-        case "unknown": return "A message of a kind that this version of Roost does not know. Load the page again";
+        case "unknown": return "This message was made by a newer app";
+        case "waiting": return "Waiting for this message";
+        case "lost":
+            return `This message could not be read${isOwn ? "" : `. Ask ${home.shortName(entry.author)} to send it again`}`;
         default: return entry.file ? fileName(entry.file) : entry.text;
     }
 }
@@ -71,9 +78,6 @@ export function typingSentence(home, chat) {
     const act = typing.isRecording ? "is recording…" : "is writing…";
     return isGroup(chat) ? `${home.shortName(typing.from)} ${act}` : act;
 }
-
-/** @param {import("../history/body.js").NamedFile} file */
-export const fileName = ({ name, mediaType = "" }) => name || (mediaType.startsWith("image/") ? "Photo" : "File");
 
 /**
  * The state of one's own message: the picture and what it says.
@@ -130,6 +134,9 @@ export function readersOf(home, { chat, received }) {
  */
 export function troubleOf(home, { refused, tick = 0, chat }) {
     if (refused) return `Not sent. ${reasonOf(refused)}`;
+    if (tick < ticks.sent && home.client.trust.held.get(chat) === "noKeys") {
+        return `Goes out when ${home.shortName(chat)} has opened Roost`;
+    }
     const delay = tick < ticks.sent && home.delays.get(chat);
     if (delay) return reasonOf(delay);
     return tick === ticks.expired ? `Disappeared before ${home.shortName(chat)} had it` : "";

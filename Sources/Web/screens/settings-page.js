@@ -1,9 +1,10 @@
-import { ask, fillIn, toast } from "./dialogs.js";
-import { egg, fill, icon, make } from "./make.js";
+import { notificationsPage, storagePage } from "./browser-settings.js";
+import { devicesPage } from "./devices.js";
+import { askPassword, fillIn, toast } from "./dialogs.js";
+import { egg, fill, make, refill } from "./make.js";
 import { Pane } from "./pane.js";
 import { action, choice, head, person, section, selection } from "./parts.js";
 import { pages } from "./settings.js";
-import { fullDate } from "./words.js";
 
 const audiences = [
     { value: "everyone", text: "Everyone" },
@@ -11,9 +12,10 @@ const audiences = [
     { value: "nobody", text: "Nobody" },
 ];
 
-/** One page of settings. All of them are kept by the server, so they are the same on each device. */
+/** One page of settings. */
 export class SettingsPage extends Pane {
     #page = make("div");
+    #state = "";
 
     /**
      * @param {import("./home.js").Home} home
@@ -29,16 +31,34 @@ export class SettingsPage extends Pane {
         fill(this, { class: "pane room", role: "region", "aria-label": title },
             head(title, { href: "#/settings", label: "Back to settings", isOnlyOnPhones: true }),
             make("div", { class: "scroll" }, make("div", { class: "page" }, this.alert, this.#page)));
+    }
+
+    draw() {
+        const { notifier, client: { trust }, isAway } = this.home;
+        const state = JSON.stringify([notifier.state, notifier.hasPush, trust.devices, trust.newDevices, isAway]);
+        if (state === this.#state) return;
+        this.#state = state;
         void this.attempt(() => this.#show());
     }
 
     async #show() {
-        const { api } = this.home;
+        const state = this.#state;
+        const content = await this.#content();
+        if (state === this.#state) refill(this.#page, content);
+    }
+
+    /** @returns {Promise<import("./make.js").Child[]>} */
+    async #content() {
+        const { api, notifier } = this.home;
+        const reload = () => this.attempt(() => this.#show());
         switch (this.name) {
-            case "profile": return this.#page.replaceChildren(...this.#profile(await api.get("me")));
-            case "privacy": return this.#page.replaceChildren(...this.#privacy(await api.get("me")));
-            case "devices": return this.#page.replaceChildren(this.#devices((await api.get("devices")).devices));
-            case "blocked": return this.#page.replaceChildren(this.#blocked((await api.get("blocks")).blocked));
+            case "profile": return this.#profile(await api.get("me"));
+            case "privacy": return this.#privacy(await api.get("me"));
+            case "devices": return devicesPage(this.home, reload);
+            case "notifications": return notificationsPage(notifier, reload);
+            case "storage": return storagePage(reload);
+            case "blocked": return [this.#blocked((await api.get("blocks")).blocked)];
+            default: return [];
         }
     }
 
@@ -105,11 +125,10 @@ export class SettingsPage extends Pane {
     }
 
     #deleteAccount() {
-        fillIn({
+        askPassword({
             title: "Delete your account?", deed: "Delete it for good",
-            hint: "Your user name stays taken. What others have received stays with them.",
-            fields: [{ label: "Password", type: "password", autocomplete: "current-password" }],
-            save: ([password]) => this.home.api.delete("me", { password }),
+            text: "Your user name stays taken. What others have received stays with them.",
+            act: (password) => this.home.api.delete("me", { password }),
         });
     }
 
@@ -130,38 +149,12 @@ export class SettingsPage extends Pane {
                 isOn: privacy.readReceipts, change: (isOn) => change("readReceipts", isOn),
             })]),
             make("div", { class: "set" }, make("h2", {}, "What the server knows"),
-                make("p", { class: "hint" }, "Who writes to whom and when, your contacts, groups and devices. Messages "
-                    + "are not encrypted end to end yet, so the people who run the server can read them too."),
-                make("p", { class: "hint" }, `This page itself comes from ${location.host}. If you do not trust the `
-                    + "people who run it, use Roost outside the browser.")),
+                make("p", { class: "hint" }, "Who writes to whom and when, your contacts, groups and devices. Not what "
+                    + "you write or send: that is encrypted end to end."),
+                make("p", { class: "hint" }, `This page itself comes from ${location.host}. The people who run it `
+                    + "could send you a changed page that reads everything. If you do not trust them, use Roost "
+                    + "outside the browser.")),
         ];
-    }
-
-    /** @param {{ device: string, name: string, addedAtMs: string, current?: boolean }[]} devices */
-    #devices(devices) {
-        return section("These read your messages", devices.map(({ device, name, addedAtMs, current }) => {
-            const title = name || "A device without a name";
-            const since = `since ${fullDate(Number(addedAtMs))}`;
-            return make("div", { class: "row" }, icon("laptop"),
-                make("span", { class: "grow" }, current ? "This browser" : title, make("br"),
-                    make("span", { class: "hint" }, current && name ? `${name}, ${since}` : since)),
-                !current && make("button", {
-                    class: "text-btn small", type: "button", "aria-label": `Remove ${title}`,
-                    click: () => this.#remove(device, title),
-                }, "Remove"));
-        }), "A device that stays away for a month is removed, so that nothing waits for it for ever.");
-    }
-
-    /**
-     * @param {string} device
-     * @param {string} title
-     */
-    async #remove(device, title) {
-        const answer = await ask({
-            title: `Remove ${title}?`, text: "It is logged out for good. What waits only for it is deleted.",
-            keep: "Keep it", choices: [{ value: "remove", text: "Remove", isBad: true }],
-        });
-        if (answer) await this.attempt(() => this.#change(() => this.home.api.delete(`devices/${device}`)));
     }
 
     /** @param {string[]} names */

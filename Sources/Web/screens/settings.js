@@ -2,13 +2,15 @@ import { ask } from "./dialogs.js";
 import { fill, icon, make } from "./make.js";
 import { Pane } from "./pane.js";
 import { head } from "./parts.js";
-import { pathTo, route } from "./route.js";
+import { go, pathTo, route } from "./route.js";
 
 /** The pages of settings. `settings-page.js` has their content. */
 export const pages = [
     { name: "profile", title: "Profile", symbol: "user" },
     { name: "privacy", title: "Privacy", symbol: "eye" },
     { name: "devices", title: "Devices", symbol: "laptop" },
+    { name: "notifications", title: "Notifications", symbol: "bell" },
+    { name: "storage", title: "Storage", symbol: "store" },
     { name: "blocked", title: "Blocked people", symbol: "block" },
 ];
 
@@ -16,16 +18,6 @@ export const pages = [
 export class Settings extends Pane {
     #links = pages.map(({ name, title, symbol }) => make("a", { class: "row", href: pathTo("settings", name) },
         icon(symbol), make("span", { class: "grow" }, title)));
-    #onLeave;
-
-    /**
-     * @param {import("./home.js").Home} home
-     * @param {() => void} onLeave Called when the person logs out.
-     */
-    constructor(home, onLeave) {
-        super(home);
-        this.#onLeave = onLeave;
-    }
 
     begin() {
         const leave = make("button", { class: "row", type: "button", click: () => this.#leave() },
@@ -39,7 +31,7 @@ export class Settings extends Pane {
     }
 
     draw() {
-        const [, open = ""] = route();
+        const [, open = "profile"] = route();
         for (const link of this.#links) {
             if (link.hash === pathTo("settings", open)) link.setAttribute("aria-current", "page");
             else link.removeAttribute("aria-current");
@@ -47,15 +39,17 @@ export class Settings extends Pane {
     }
 
     async #leave() {
-        const choice = await ask({
-            title: "Log out of this browser?",
-            text: "Your messages are deleted here. They stay on your other devices, if you have any.",
+        const answer = await ask(this.home.client.trust.devices.length > 1 ? {
+            title: "Log out of this browser?", text: "Your messages are deleted here. They stay on your other devices.",
             keep: "Stay", choices: [{ value: "leave", text: "Log out", isBad: true }],
+        } : {
+            title: "Log out of your only device?", keep: "Stay",
+            text: "Your messages are deleted for good. At your next login you begin with a new identity, and your "
+                + "contacts are told. To keep your identity, stay logged in or add another device first.",
+            choices: [{ value: "add", text: "Add a device" }, { value: "leave", text: "Log out", isBad: true }],
         });
-        if (choice !== "leave") return;
-        this.#onLeave();
-        // The server then ends the connection, and that empties the storage in all tabs.
-        await this.attempt(() => this.home.api.delete("sessions"));
+        if (answer === "add") go("settings", "devices");
+        if (answer === "leave") await this.attempt(() => this.home.logOut());
     }
 }
 

@@ -27,8 +27,9 @@ const capital = (text) => text.charAt(0).toLocaleUpperCase() + text.slice(1);
  * The heading of a day in a conversation.
  *
  * @param {number} ms
+ * @param {number} nowMs
  */
-export function dayName(ms, nowMs = Date.now()) {
+export function dayName(ms, nowMs) {
     const days = daysAgo(ms, nowMs);
     if (days === 0 || days === 1) return capital(relative.format(-days, "day"));
     return days > 1 && days < 7 ? weekday(ms) : fullDate(ms);
@@ -38,16 +39,17 @@ export function dayName(ms, nowMs = Date.now()) {
  * A time in a list: today's hour, or the day.
  *
  * @param {number} ms
+ * @param {number} nowMs
  */
-export function listTime(ms, nowMs = Date.now()) {
+export function listTime(ms, nowMs) {
     const days = daysAgo(ms, nowMs);
     if (days === 0) return clock(ms);
     if (days === 1) return capital(relative.format(-1, "day"));
     return days > 1 && days < 7 ? weekday(ms) : date(ms);
 }
 
-/** @param {number} ms */
-export function lastSeen(ms, nowMs = Date.now()) {
+/** @param {number} ms @param {number} nowMs */
+export function lastSeen(ms, nowMs) {
     const days = daysAgo(ms, nowMs);
     if (days <= 0) return `last seen at ${clock(ms)}`;
     return days === 1 ? `last seen yesterday at ${clock(ms)}` : `last seen on ${date(ms)}`;
@@ -55,6 +57,13 @@ export function lastSeen(ms, nowMs = Date.now()) {
 
 /** @param {number} count @param {string} one @param {string} many */
 export const plural = (count, one, many) => `${new Intl.NumberFormat().format(count)} ${count === 1 ? one : many}`;
+
+/** @param {number} count */
+export const newMessages = (count) => plural(count, "new message", "new messages");
+
+/** @param {import("../history/body.js").NamedFile} file */
+export const fileName = ({ name, mediaType = "", durationMs }) =>
+    durationMs ? "Voice message" : mediaType.startsWith("image/") ? "Photo" : name || "File";
 
 /** @param {string[]} names */
 export const list = (names) => new Intl.ListFormat("en", { type: "conjunction" }).format(names);
@@ -104,6 +113,12 @@ const reasons = {
     TOO_LATE: "It is too late to change this message.",
     MAILBOX_FULL: "The mailbox is full. The message goes out when there is room.",
     DISK_FULL: "The server has no room. The message goes out when there is some.",
+    BAD_CODE: "A code has 20 characters: letters, and the digits 2 to 7.",
+    WRONG_CODE: "This is not the code of the new device. Compare it letter by letter.",
+    NO_LINK: "No device is waiting. Log in on the new one first.",
+    MEMBERS_UNCONFIRMED: "No member has confirmed who is in this group. Answer the question in the chat first.",
+    NO_KEYS: "This person has not opened Roost yet.",
+    FILE_ASKED: "The server no longer has this file. Roost has asked the sender for it.",
     MEDIA_GONE: "The server no longer has this file.",
     MEDIA_TOO_LARGE: "This file is too large.",
     MEDIA_QUOTA: "You have sent very much today. Try again tomorrow.",
@@ -113,6 +128,7 @@ const reasons = {
 /** @param {unknown} error */
 export function explain(error) {
     if (error instanceof Refusal) return reasons[error.code] ?? `That did not work: ${error.message}.`;
+    console.error(error);
     return "That did not work. Load the page again, then try once more.";
 }
 

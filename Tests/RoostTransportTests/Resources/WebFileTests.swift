@@ -9,19 +9,18 @@ import Testing
     /// The paths of all files that a browser needs, from the folder.
     private static func paths() throws -> [String] {
         let found = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
-        return found.filter { $0.contains(".") && !$0.hasSuffix(".json") }
+        return found.filter { $0.contains(".") && !$0.hasSuffix(".json") && !$0.hasSuffix(".d.ts") }
     }
 
-    @Test func `every file of the client is served as it is in the repository`() async throws {
+    // Tests/web/served.js compares the contents.
+    @Test func `every file of the client is served`() async throws {
         let paths = try WebFileTests.paths()
         #expect(paths.count > 50)
         try await TestServer.run { server in
             var tags: Set<String> = []
             for path in paths {
-                let reply = try await server.ask("GET", path == "index.html" ? "/" : "/\(path)")
+                let reply = try await server.ask("HEAD", path == "index.html" ? "/" : "/\(path)")
                 #expect(reply.status == 200, "add \(path) to Sources/CWebFiles/web_files.c")
-                let text = try String(contentsOf: WebFileTests.folder.appending(path: path), encoding: .utf8)
-                #expect(reply.body == text, "\(path) has changed since the build")
                 #expect(reply.header("Content-Type") != "application/octet-stream", "\(path) has an unknown type")
                 tags.insert(try #require(reply.header("ETag")))
             }
@@ -47,7 +46,7 @@ import Testing
             let page = try await server.ask("GET", "/")
             let tag = try #require(page.header("ETag"))
             #expect(page.header("Cache-Control") == "no-cache")
-            for known in [tag, "W/\(tag)", "\"other\", \(tag)", "*"] {
+            for known in [tag, String(tag.dropFirst(2)), "\"other\", \(tag)", "*"] {
                 let reply = try await server.ask("GET", "/", headers: ["If-None-Match": known])
                 #expect(reply.status == 304 && reply.body == "" && reply.header("ETag") == tag, "\(known)")
             }

@@ -7,24 +7,37 @@ struct WebFile: Sendable {
     /// The path at which it is served: `/` for the page itself.
     let path: String
     let bytes: ByteBuffer
+    /// The bytes in the gzip format; nil if that saves nothing.
+    let compressed: ByteBuffer?
     let contentType: String
-    /// Differs for each content.
-    let etag: String
+    /// The SHA-256 of `bytes`, in base64url.
+    let hash: String
 
     /// Every file of the client.
     static let all: [WebFile] = {
         var files: [WebFile] = []
-        while let file = roost_web_file(files.count) { files.append(WebFile(file.pointee)) }
-        return files
+        while let file = roost_web_file(files.count)?.pointee {
+            let content = Array(UnsafeBufferPointer(start: file.bytes, count: file.size))
+            files.append(WebFile(path: String(cString: file.path), content: content))
+        }
+        return files + [release(of: files)]
     }()
 
-    private init(_ file: roost_web_file) {
-        let path = String(cString: file.path)
-        let content = UnsafeBufferPointer(start: file.bytes, count: file.size)
+    private init(path: String, content: [UInt8]) {
+        let isCode = path.hasSuffix(".js") || path.hasSuffix(".css")
+        let content = isCode ? WebSource.withoutComments(content) : content
         self.path = path == "/index.html" ? "/" : path
         bytes = ByteBuffer(bytes: content)
+        compressed = Gzip.compress(content).map { ByteBuffer(bytes: $0) }
         contentType = WebFile.contentType(of: path)
-        etag = "\"\(hexadecimal(SHA256.hash64(Array(content))))\""
+        hash = Base64URL.encode(SHA256.hash(content))
+    }
+
+    /// The module that lists all files with their hashes. The service worker imports it, so browsers install a new
+    /// worker when any file changes.
+    private static func release(of files: [WebFile]) -> WebFile {
+        let lines = files.map { "\"\($0.path)\": \"\($0.hash)\",\n" }
+        return WebFile(path: "/release.js", content: Array("export const hashes = {\n\(lines.joined())};\n".utf8))
     }
 
     private static func contentType(of path: String) -> String {
@@ -32,7 +45,9 @@ struct WebFile: Sendable {
         case "css": "text/css; charset=utf-8"
         case "html": "text/html; charset=utf-8"
         case "js": "text/javascript; charset=utf-8"
+        case "png": "image/png"
         case "svg": "image/svg+xml"
+        case "webmanifest": "application/manifest+json"
         default: "application/octet-stream"
         }
     }

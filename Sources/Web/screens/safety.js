@@ -1,0 +1,71 @@
+import { drawGroups, drawQrCode, scanner } from "./codes.js";
+import { openDialog, toast } from "./dialogs.js";
+import { make } from "./make.js";
+import { button } from "./parts.js";
+import { pathTo } from "./route.js";
+import { explain } from "./words.js";
+
+// What only the person can decide about encryption.
+
+/** @typedef {import("./home.js").Home} Home */
+
+/** @param {Home} home @param {string} user @returns {Promise<void>} */
+export async function compareSafetyNumber(home, user) {
+    const { client } = home;
+    const name = home.shortName(user);
+    const title = `Safety number with ${name}`;
+    const problem = make("p", { class: "hint no", role: "alert" });
+    const read = async () => (await client.safetyNumber(user)).replaceAll(" ", "");
+    const digits = await read().catch((error) => void (problem.textContent = explain(error)));
+    if (!digits) return void openDialog(title, problem);
+    const decide = async (/** @type {boolean} */ isSame) => {
+        // The mark must not go to an identity that has arrived while the dialog was open.
+        const isVerified = isSame && await read() === digits;
+        await client.verify(user, isVerified);
+        if (!isVerified) {
+            problem.textContent = `The numbers differ, so somebody may be pretending to be ${name}. Write nothing `
+                + "here that others must not read.";
+            return;
+        }
+        dialog.close();
+        toast(`Compared with ${name}`);
+    };
+    const answer = (/** @type {boolean} */ isSame) =>
+        decide(isSame).catch((error) => (problem.textContent = explain(error)));
+    const camera = scanner((text) => answer(text === digits));
+    const dialog = openDialog(title,
+        make("p", { class: "soft" }, `Call ${name} or sit down together. If you both see the same, nobody is listening in.`),
+        camera?.view, drawQrCode(digits, "Safety number as a code, the same as the digits below"),
+        drawGroups(digits, 5), problem,
+        make("div", { class: "btns" }, camera?.button, button("They differ", () => answer(false)),
+            button("They are the same", () => answer(true), "btn main")));
+}
+
+/**
+ * The question that takes the composer's place while messages to a chat are held; undefined if there is none.
+ *
+ * @param {Home} home
+ * @param {string} chat
+ */
+export function drawHold(home, chat) {
+    const name = home.shortName(chat);
+    /** @param {string} title @param {string} text @param {...HTMLElement} buttons */
+    const question = (title, text, ...buttons) => make("section", { class: "ask", "aria-labelledby": "hold-title" },
+        make("h2", { id: "hold-title" }, title), make("p", {}, text),
+        make("div", { class: "btns" }, buttons, button("Go on anyway", () => home.client.agree(chat))));
+    switch (home.client.trust.held.get(chat)) {
+        case "newIdentity":
+            return question(`Is this still ${name}?`, "You had compared your safety number, and it has changed. That "
+                + "happens when somebody loses all devices. It also happens when somebody pretends. Call or meet, and "
+                + "compare again. Messages wait until you decide.",
+            button("Compare", () => compareSafetyNumber(home, chat), "btn main"));
+        case "chainsDiffer":
+            return question(`You and ${name} see different devices`, "The server hides a change, or has lost one. A "
+                + "device that was removed might read what you write. Your messages wait until both of you see the same.");
+        case "membersUnconfirmed":
+            return question("Are these the right people?", "No member has confirmed who is in this group yet. "
+                + "Everybody in the list will read what you write.",
+            make("a", { class: "btn main", href: pathTo("chat", chat, "details") }, "See the members"));
+        default: return undefined;
+    }
+}

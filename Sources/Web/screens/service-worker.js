@@ -1,0 +1,43 @@
+// The page's side of the service worker.
+
+const address = "worker.js";
+
+/**
+ * Undefined where the browser has no service workers, as in some private windows. The page works without one.
+ *
+ * @type {Promise<ServiceWorkerRegistration | undefined>}
+ */
+export const registration = register().catch((error) => {
+    console.info("Roost will not open without the server, and shows no notifications.", error);
+    return undefined;
+});
+
+async function register() {
+    const { serviceWorker } = navigator;
+    serviceWorker.onmessage = ({ data }) => void (location.hash = data.path);
+    // Another release has taken over. All tabs share a database, so they change together.
+    let { controller } = serviceWorker;
+    serviceWorker.oncontrollerchange = () => controller ? location.reload() : ({ controller } = serviceWorker);
+    // The page's policy lets no text become the address of a script, except through this.
+    const scripts = /** @type {any} */ (window).trustedTypes?.createPolicy("worker", { createScriptURL: () => address });
+    await serviceWorker.register(scripts?.createScriptURL(address) ?? address, { type: "module" });
+    return serviceWorker.ready;
+}
+
+/**
+ * Tells when another release is ready. Without `load` it takes over when all tabs are closed.
+ *
+ * @param {(load: () => void) => void} offer
+ */
+export async function watchReleases(offer) {
+    const current = await registration;
+    const check = () => {
+        if (current?.waiting) offer(() => current.waiting?.postMessage({ takeOver: true }));
+        current?.installing?.addEventListener("statechange", check);
+    };
+    current?.addEventListener("updatefound", check);
+    check();
+}
+
+/** Browsers look by themselves only when a page is loaded, and a chat stays open for weeks. */
+export const lookForRelease = async () => (await registration)?.update().catch(() => {});

@@ -1,0 +1,56 @@
+// The service worker: opens the page without the server, and shows notifications. It is at the top, because a worker
+// controls only the paths below its own.
+
+import { loadAccount } from "./account/account.js";
+import { fetchUnread } from "./session/background.js";
+import { showEnding, showUnread } from "./worker/notifications.js";
+import { answer, deleteOtherReleases, keepRelease } from "./worker/page-cache.js";
+import { renewSubscription } from "./worker/subscription.js";
+
+const worker = /** @type {any} */ (self);
+
+/** @param {string} type @param {(event: any) => Promise<unknown>} handle The worker lives until this has ended. */
+const on = (type, handle) =>
+    worker.addEventListener(type, (/** @type {any} */ event) => event.waitUntil(handle(event)));
+
+/** @returns {Promise<any[]>} The one that was used last comes first. */
+const tabs = async () => (await worker.clients.matchAll({ type: "window", includeUncontrolled: true }))
+    .filter((/** @type {any} */ { url }) => new URL(url).pathname === "/");
+
+/** @param {import("./worker/notifications.js").Unread} unread */
+const notify = (unread) => navigator.locks.request("roost: notifications", async () =>
+    showUnread(worker.registration, unread, (await tabs()).some(({ focused }) => focused)));
+
+on("install", keepRelease);
+on("activate", () => Promise.all([deleteOtherReleases(), worker.clients.claim()]));
+
+worker.addEventListener("fetch", (/** @type {any} */ event) => {
+    const response = answer(event.request);
+    if (response) event.respondWith(response);
+});
+
+// A push says only that messages wait. They come through the usual connection.
+on("push", async ({ data }) => {
+    if (data?.json().type === "ending") return showEnding(worker.registration);
+    const unread = await fetchUnread();
+    if (unread) await notify(unread);
+});
+
+on("pushsubscriptionchange", async () => {
+    const account = await loadAccount();
+    if (account) await renewSubscription(worker.registration, account);
+});
+
+on("message", async ({ data }) => {
+    // The nodes send no push while a tab is connected.
+    if (data.unread) await notify(data.unread);
+    if (data.takeOver) await worker.skipWaiting();
+});
+
+on("notificationclick", async ({ notification }) => {
+    notification.close();
+    const { path } = notification.data;
+    const [tab] = await tabs();
+    tab?.postMessage({ path });
+    await (tab ? tab.focus() : worker.clients.openWindow(`/${path}`));
+});

@@ -1,0 +1,90 @@
+"""Networks and nodes that fail."""
+
+import os
+import shutil
+import signal
+
+from world import nodes, same, until
+
+
+def test_photo_and_offline_with_a_reload(world):
+    mira, jonas = world.pair()
+    jonas.attach(world.photo())
+    jonas.tell(mira, "One is blue")
+    is_whole = "document.querySelector('.photo img')?.naturalWidth === 800"
+    mira.until(is_whole)
+    mira.wait_for_worker()
+
+    mira.context.set_offline(True)
+    world.nodes[0].kill()
+    mira.say("Before the reload")
+    mira.tick("Before the reload", "Waiting")
+    mira.page.reload()
+    mira.until(is_whole)
+    mira.say("After the reload")
+    mira.see(".banner", "goes out later")
+    world.revive()
+    mira.context.set_offline(False)
+    mira.tick("After the reload", "Read")
+    mira.see_no(".banner")
+    for person in mira, jonas:
+        same(person.texts(), ["One is blue", "Before the reload", "After the reload"])
+
+
+def test_upload_continues_after_a_reload(world):
+    # Before the reload, the second request of an upload hangs.
+    mira, jonas = world.pair(script="""{
+        const { fetch } = window;
+        window.offsets = [];
+        window.fetch = (url, options) => options?.method === "PATCH"
+            && offsets.push(Number(options.headers["Upload-Offset"])) > 1 && offsets[0] === 0
+            ? new Promise(() => {}) : fetch(url, options);
+    }""")
+    path = world.folder / "film.bin"
+    path.write_bytes(os.urandom(2_500_000))
+    mira.attach(path)
+    mira.say("")
+    mira.until("offsets.length === 2")
+    mira.tell(jonas, "A text does not wait")
+    mira.page.reload()
+    with jonas.page.expect_download() as download:
+        jonas.push("Save film.bin")
+    assert download.value.path().read_bytes() == path.read_bytes()
+
+
+def test_new_release_waits_for_the_person(world):
+    copy = world.folder / "release"
+    for folder in "Sources/Web", "Tests/web":
+        shutil.copytree(nodes.ROOT / folder, copy / folder)
+    mira = world.person("mira", url=world.serve(copy, world.nodes[0].url))
+    mira.wait_for_worker()
+    module = copy / "Sources/Web/screens/chat-list.js"
+    module.write_text(module.read_text().replace("Nobody here yet", "A newer release"))
+    mira.page.reload()
+    mira.see(".banner", "new version")
+    mira.see("h2", "Nobody here yet")
+    mira.push("Load it")
+    mira.see("h2", "A newer release")
+    same(len(mira.page.evaluate("caches.keys()")), 1)
+
+
+def test_every_node_restarts_during_a_conversation(world):
+    people = world.pair()
+    said = {person: [] for person in people}
+
+    def talk():
+        for person, texts in said.items():
+            texts.append(f"{person.name} says {len(texts)}")
+            person.say(texts[-1])
+
+    for node, how in zip(world.nodes, [signal.SIGKILL, signal.SIGTERM, signal.SIGKILL]):
+        talk()
+        node.kill(how)
+        talk()
+        world.revive()
+    talk()
+    for reader in people:
+        reader.tick(said[reader][-1], "Read")
+        until("all messages", lambda: len(reader.texts()) >= 14)
+        for writer, texts in said.items():
+            same([text for text in reader.texts() if text.startswith(writer.name)], texts)

@@ -1,0 +1,50 @@
+// Checks the browser client as a node serves it, and prints its size: node Tests/web/served.js PATH-OF-ROOST
+
+import { createHash } from "node:crypto";
+import { createRequire } from "node:module";
+import { sourceFiles } from "./source-files.js";
+import { same } from "./suite.js";
+import { TestNode } from "./test-node.js";
+
+const compressedBytesMax = 150_000;
+const typescript = createRequire("/usr/share/nodejs/")("/usr/share/nodejs/typescript");
+const printer = typescript.createPrinter({ removeComments: true });
+
+/**
+ * What a file means to a browser. The node removes comments without a parser, so a parser checks the result.
+ *
+ * @param {string} path
+ * @param {Uint8Array} bytes
+ */
+function meaning(path, bytes) {
+    const text = new TextDecoder().decode(bytes);
+    if (path.endsWith(".js")) return printer.printFile(typescript.createSourceFile(path, text, 99));
+    return path.endsWith(".css") ? text.replace(/\/\*.*?\*\//gs, "").replace(/\s+/g, " ") : bytes.join();
+}
+
+const node = await TestNode.open(process.argv[2] ?? ".build/release/roost");
+try {
+    let total = 0;
+    /** @param {string} path @param {string} encodings */
+    const get = (path, encodings) =>
+        fetch(node.url + path, { headers: { "Accept-Encoding": encodings, Connection: "close" } });
+    const load = async (/** @type {string} */ path) => {
+        const response = await get(path, "br, gzip");
+        total += Number(response.headers.get("Content-Length") ?? Infinity);
+        return new Uint8Array(await response.arrayBuffer());
+    };
+    const release = new TextDecoder().decode(await load("/release.js"));
+    const { hashes } = await import(`data:text/javascript,${encodeURIComponent(release)}`);
+    for (const { path, bytes } of sourceFiles()) {
+        const served = await load(path);
+        same(meaning(path, served) === meaning(path, bytes), true, `${path} is served as it is in the repository`);
+        same(hashes[path], createHash("sha256").update(served).digest("base64url"), `the hash of ${path}`);
+    }
+    for (const [encodings, chosen] of Object.entries({ identity: null, "gzip; q=0": null, "GZIP;q=0.5": "gzip" })) {
+        same((await get("/", encodings)).headers.get("Content-Encoding"), chosen, encodings);
+    }
+    console.log(`All ${Object.keys(hashes).length + 1} files: ${total} bytes compressed (limit ${compressedBytesMax})`);
+    same(total <= compressedBytesMax, true, "the client is small enough");
+} finally {
+    await node.close();
+}
