@@ -114,6 +114,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../Web/history/transaction.js"
 #include "file.h"
+#define FILE_PATH "../Web/history/transfer.js"
+#include "file.h"
 #define FILE_PATH "../Web/roost.webmanifest"
 #include "file.h"
 #define FILE_PATH "../Web/screens/attachments.js"

@@ -32,6 +32,7 @@ export class Person {
     forgeAnswer = () => {};
     device = /** @type {Device} */ (/** @type {unknown} */ (null));
     connection = /** @type {Connection} */ (/** @type {unknown} */ (null));
+    commands = /** @type {Commands} */ (/** @type {unknown} */ (null));
     /** What was written, until a transaction has taken it. */
     #tasks = /** @type {Map<number, { to: string, content: any }>} */ (new Map());
     #taskCount = 0;
@@ -84,6 +85,7 @@ export class Person {
                 if (action.type === "reconnect") setTimeout(() => this.connection.hurry(), 200);
             },
         });
+        this.commands = new Commands(this.connection, this.api);
         for (const [key, task] of this.#tasks) this.#take(key, task);
         this.connection.open();
         return this;
@@ -107,10 +109,6 @@ export class Person {
     #kill() {
         this.kills++;
         void this.close().then(() => this.start());
-    }
-
-    get commands() {
-        return new Commands(this.connection, this.api);
     }
 
     /** Others can write to this device. */

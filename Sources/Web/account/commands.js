@@ -1,5 +1,5 @@
 import { agreeToGroup, fetchGroup, groupOf } from "../device/groups.js";
-import { agreeToPerson, fetchKeys } from "../device/keys.js";
+import { agreeToPerson, fetchKeys, verifiedMarks } from "../device/keys.js";
 import { firstEntry, retire } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
 import { groupKeysForNewDevice } from "../device/sender-keys.js";
@@ -26,6 +26,12 @@ function passOnUnlessChanged(error, attempt) {
     if (!(error instanceof Refusal && error.code === "CHANGED_MEANWHILE" && attempt < triesMax)) throw error;
 }
 
+/** @param {State} state @param {bigint} device @param {import("../encryption/content.js").Content} content */
+function writeToNew(state, device, content) {
+    const { user, nowMs } = state;
+    write(state, user, content, { only: [{ user, device }], waitsUntilMs: nowMs + linkLifetimeMs });
+}
+
 /**
  * What a person does with keys and waits for. It runs in the tab that has the connection. After an interruption the
  * person can do the same again.
@@ -33,6 +39,8 @@ function passOnUnlessChanged(error, attempt) {
 export class Commands {
     #connection;
     #api;
+    /** The identities whose safety numbers were shown. The server could swap one while the person compares. */
+    #shown = /** @type {Map<string, string>} */ (new Map());
 
     /** @param {import("../session/connection.js").Connection} connection @param {import("./api.js").Api} api */
     constructor(connection, api) {
@@ -70,6 +78,7 @@ export class Commands {
      * Adds the device that shows this code. Warn the person first: it will read all messages.
      *
      * @param {string} typed
+     * @returns {Promise<string>} The id of the device.
      */
     async addDevice(typed) {
         let code;
@@ -89,10 +98,16 @@ export class Commands {
         const head = headAfterAdding(await this.#changeChain(device, keys), device);
         await this.#do((state) => {
             state.changeSelf({ newDevices: state.self.newDevices.filter((other) => other !== link.device) });
-            for (const content of groupKeys) write(state, user, content, { only: [{ user, device }] });
+            for (const content of [...groupKeys, ...verifiedMarks(state)]) writeToNew(state, device, content);
         });
         const answer = toBase64(await linkAnswer(code, /** @type {Uint8Array} */ (head)));
         await this.#api.put("me/link", { device: link.device, answer });
+        return link.device;
+    }
+
+    /** @param {string} device One that was just added. @param {import("../history/body.js").NamedFile} file */
+    sendHistory(device, { id, key, size }) {
+        return this.#do((state) => writeToNew(state, BigInt(device), { type: "history", id, key, size: BigInt(size) }));
     }
 
     /** @param {string} id @param {string} password */
@@ -132,13 +147,32 @@ export class Commands {
         const isFetched = await this.#do(({ link, contacts }) => link.isOnline || !contacts.get(user));
         const other = await (isFetched ? this.#chain(user) : this.#do((state) => state.chain(user)));
         const own = await this.#do((state) => state.chain(state.user));
-        if (!own.heads[1] || !other.heads[1]) throw new Refusal("NO_KEYS", `${user} has no keys yet`);
-        return safetyNumber(own.heads[1], other.heads[1]);
+        const announced = await this.#do((state) => state.people.get(user)?.newIdentity);
+        const identity = announced ? fromBase64(announced, 32) : other.heads[1];
+        if (!own.heads[1] || !identity) throw new Refusal("NO_KEYS", `${user} has no keys yet`);
+        this.#shown.set(user, toBase64(identity));
+        return safetyNumber(own.heads[1], identity);
     }
 
-    /** @param {string} user */
-    verify(user, isVerified = true) {
-        return this.#do((state) => state.people.change(user, { isVerified }));
+    /**
+     * The number that was shown last is the right one, or the person takes that back.
+     *
+     * @param {string} user
+     */
+    async verify(user, isVerified = true) {
+        const verified = isVerified ? this.#shown.get(user) : undefined;
+        const isDone = await this.#do(async (state) => {
+            const { newIdentity } = state.people.get(user) ?? {};
+            const known = (await state.chain(user)).heads[1];
+            if (isVerified && (!verified || verified !== (newIdentity ?? (known ? toBase64(known) : verified)))) {
+                return false;
+            }
+            if (newIdentity && isVerified) agreeToPerson(state, user);
+            // A number that differs is no reason to send the messages that wait.
+            if (isVerified || !newIdentity) state.people.change(user, { verified });
+            return true;
+        });
+        if (!isDone) throw new Refusal("CHANGED_MEANWHILE", "the safety number may have changed: compare it again");
     }
 
     /**
@@ -192,12 +226,32 @@ export class Commands {
             invited.push(...asked);
             for (const user of asked.length > 0 ? asked : added) rest.delete(user);
         }
+        // The next message is for the new members too.
+        if (answer) await this.#list(group, Number(answer.version));
         return { ...answer, invited };
     }
 
     /** @param {string} group @returns {Promise<{ secret: string }>} */
     openLink(group) {
         return this.#changeGroup(group, "link", []);
+    }
+
+    /**
+     * Resolves when this device encrypts without the member. The server's answer alone does not promise that.
+     *
+     * @param {string} group
+     * @param {string} user Somebody else.
+     */
+    async removeMember(group, user) {
+        const answer = await this.#api.delete(`groups/${group}/members/${user}`);
+        await this.#connection.until((state) => !groupOf(state, group)?.members.members.includes(user));
+        return answer;
+    }
+
+    /** @param {string} group */
+    async closeLink(group) {
+        await this.#api.delete(`groups/${group}/link`);
+        await this.#connection.until((state) => !groupOf(state, group)?.members.openLink);
     }
 
     /** @param {string} group @param {string} secret */

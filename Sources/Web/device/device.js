@@ -6,6 +6,7 @@ import { fetchKeys, forgetRemovedDevices } from "./keys.js";
 import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
 import { queueOf, receive } from "./receiving.js";
 import { forgetOldCopies, repair } from "./repair.js";
+import { settleDoubts } from "./sender-keys.js";
 import { sealAgain, sealDrafts, sent } from "./sending.js";
 import { day, isGroup, Link, minute, second, State } from "./state.js";
 import { trustOf } from "./trust.js";
@@ -81,6 +82,7 @@ export class Device {
         if (nowMs >= (link.drainedAtMs ?? Infinity) + day) this.#forgetOld();
         pollLink(state);
         repair(state);
+        await settleDoubts(state);
         await renewPrekey(state);
     }
 
@@ -106,7 +108,7 @@ export class Device {
             && (fetching.size > 0 || state.held.all.some(({ incoming }) => refetchAtMs.has(queueOf(incoming))));
         await this.tell(() => [...posted, ...(isFull ? [] : session.readCycleEnded()), session.save()]);
         const trust = trustOf(state);
-        const text = JSON.stringify([trust, ...trust.held, ...trust.strangers]);
+        const text = JSON.stringify([trust, ...trust.held, ...trust.strangers, ...trust.unconfirmed]);
         if (text !== this.#trust) {
             this.#trust = text;
             state.records.set("trust", trust);

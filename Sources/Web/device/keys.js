@@ -8,7 +8,7 @@ import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js
 import { openHeld } from "./receiving.js";
 import { changeReaders } from "./repair.js";
 import { refuseDrafts } from "./sending.js";
-import { hour, minute, second } from "./state.js";
+import { hour, inParts, minute, second } from "./state.js";
 
 // The chains and prekeys of accounts.
 
@@ -76,7 +76,7 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
     const known = contact.chain.entries.length;
     // A proxy may answer with something else, and the chain may have been forgotten since the request.
     if (typeof identity !== "string" || from > known) return lackKeys(state, user);
-    if (known > 0 && identity !== toBase64(contact.chain.heads[1])) return takeIdentity(state, user);
+    if (known > 0 && identity !== toBase64(contact.chain.heads[1])) return takeIdentity(state, user, identity);
     if (user === state.user && length < known) return uploadChain(state, length);
     let chain;
     try {
@@ -90,6 +90,9 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
         return true;
     }
     if (chain !== contact.chain) {
+        // The person may have compared the number of a new identity before its chain was here.
+        const [verified, found] = [state.people.get(user)?.verified, toBase64(chain.heads[1])];
+        if (verified && verified !== found) return takeIdentity(state, user, found);
         state.contacts.set(user, { ...contact, chain });
         const added = [...chain.devices.keys()].filter((device) => !contact.chain.devices.has(device)).map(String);
         if (known > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
@@ -159,18 +162,18 @@ async function recheckMismatches(state, fetched) {
     }
 }
 
-/** @param {State} state @param {string} user */
-function takeIdentity(state, user) {
+/** @param {State} state @param {string} user @param {string} identity */
+function takeIdentity(state, user, identity) {
     const person = state.people.get(user);
     if (user === state.user) {
         if (state.isListed) retire(state, "the account has a new identity");
         else forgetIdentity(state, user);
-    } else if (!person?.hasNewIdentity) {
+    } else if (person?.newIdentity !== identity) {
         state.tell(user, user, { event: "newIdentity" });
-        if (person?.isVerified) state.people.change(user, { hasNewIdentity: true });
+        if (person?.verified) state.people.change(user, { newIdentity: identity });
         else forgetIdentity(state, user);
     }
-    return !!state.people.get(user)?.hasNewIdentity;
+    return !!state.people.get(user)?.newIdentity;
 }
 
 /** @param {State} state @param {string} user */
@@ -196,8 +199,27 @@ function forgetIdentity(state, user) {
  * @param {string} user
  */
 export function agreeToPerson(state, user) {
-    if (state.people.get(user)?.hasNewIdentity) forgetIdentity(state, user);
+    if (state.people.get(user)?.newIdentity) forgetIdentity(state, user);
     else state.people.change(user, { mismatch: undefined, chainsDiffer: false });
+}
+
+/**
+ * The messages that tell a new device whom the person has verified.
+ *
+ * @param {State} state
+ */
+export function verifiedMarks(state) {
+    const all = state.people.entries.flatMap(([user, { verified }]) => (verified ? { user, identity: verified } : []));
+    return inParts(all, 200).map((people) => ({ type: "verified", people }));
+}
+
+/** @param {State} state @param {{ user: string, identity: Uint8Array }[]} people From a device of this account. */
+export function takeVerified(state, people) {
+    for (const { user, identity } of people.filter((person) => person.user !== state.user)) {
+        const known = toBase64(state.contacts.get(user)?.chain.heads[1] ?? identity);
+        state.people.change(user, { verified: toBase64(identity) });
+        if (known !== toBase64(identity)) takeIdentity(state, user, known);
+    }
 }
 
 /**

@@ -5,11 +5,11 @@ import { openMessage } from "../encryption/message.js";
 import { messageId } from "../encryption/payload.js";
 import { placeOf } from "../history/entry.js";
 import { fetchGroup, neededForGroup, takeEvent } from "./groups.js";
-import { fetchKeys, outdate } from "./keys.js";
+import { fetchKeys, outdate, takeVerified } from "./keys.js";
 import { keepUnread, resend, takeResent } from "./repair.js";
 import { openFromGroup, takeGroupKeys } from "./sender-keys.js";
 import { write } from "./sending.js";
-import { codeOf, hour, isGroup } from "./state.js";
+import { codeOf, hour, isGroup, second } from "./state.js";
 
 // From a frame to a message in the history.
 
@@ -23,22 +23,16 @@ const heldOfAuthorMax = 1000;
 /** @param {State} state @param {any} frame A frame's `message`. @returns {Incoming} */
 export function incomingOf(state, frame) {
     const place = placeOf(frame, state.user, state.nowMs);
-    const { kind = "", lifetimeS = 0, body = new Uint8Array() } = frame;
+    const { kind = "", lifetimeS = 0, lostFrom = 0, body = new Uint8Array() } = frame;
     const to = isGroup(place.chat) || place.author === state.user ? place.chat : state.user;
-    const isEarly = !state.isListed;
-    return { place, device: BigInt((frame.origin ?? frame).device ?? 0), to, kind, lifetimeS, body, isEarly };
+    const device = BigInt((frame.origin ?? frame).device ?? 0);
+    return { place, device, to, kind, lifetimeS, lostFrom, body, isEarly: !state.isListed };
 }
 
 /** @param {State} state @param {any} frame */
 export async function receive(state, frame) {
     const incoming = incomingOf(state, frame);
-    const { place, device, kind } = incoming;
-    state.updates.push({ type: "arrived", place, lostFrom: frame.lostFrom ?? 0 });
-    if (kind === "EXPIRED") return state.show(place, { type: "event", event: { event: "expired" } });
-    // Messages to groups and to oneself come back to the device that has sent them.
-    if (kind !== "GROUP_EVENT" && place.author === state.user && device === state.own.device) {
-        return void state.updates.push({ type: "returned", place });
-    }
+    const { place } = incoming;
     const held = state.held.all.map((waiting) => waiting.incoming);
     const isBehind = !state.isListed || held.some((other) => queueOf(other) === queueOf(incoming));
     if (!isBehind && !asksFirst(state, incoming)) return open(state, incoming);
@@ -65,9 +59,10 @@ export const queueOf = ({ to, place }) => (isGroup(to) ? to : place.author);
  */
 function asksFirst(state, incoming, fetched) {
     const { to, place: { author }, device } = incoming;
+    if (incoming.kind === "EXPIRED") return false;
     const needed = isGroup(to) ? neededForGroup(state, incoming) : !isKnown(state, author, device) && author;
     // A group does not wait until the person has agreed to a new identity.
-    if (needed && state.people.get(needed)?.hasNewIdentity) return !isGroup(to);
+    if (needed && state.people.get(needed)?.newIdentity) return !isGroup(to);
     if (!needed || needed === fetched) return false;
     const { fetching, refetchAtMs, keyless } = state.link;
     const isAsked = fetching.has(needed) || (refetchAtMs.has(needed) && !keyless.has(needed));
@@ -108,9 +103,16 @@ export async function openHeld(state, fetched) {
 
 /** @param {State} state @param {Incoming} incoming @returns {Promise<void>} */
 export async function open(state, incoming) {
-    const { to, kind, body } = incoming;
+    const { to, kind, body, place, device, lostFrom } = incoming;
+    // Not earlier: the person's `read` covers all that has arrived.
+    state.updates.push({ type: "arrived", place, lostFrom });
+    if (kind === "EXPIRED") return state.show(place, { type: "event", event: { event: "expired" } });
     if (isGroup(to) && kind === "GROUP_EVENT") return takeEvent(state, incoming);
-    if (isGroup(to) && body[0] === formats.devices) return outdate(state, incoming.place.author);
+    // Messages to groups and to oneself come back to the device that has sent them.
+    if (place.author === state.user && device === state.own.device) {
+        return void state.updates.push({ type: "returned", place });
+    }
+    if (isGroup(to) && body[0] === formats.devices) return outdate(state, place.author);
     if (body[0] !== formats.person && body[0] !== formats.group) return showInstead(state, incoming, "unknown");
     let opened;
     try {
@@ -174,10 +176,11 @@ async function openFromPerson(state, incoming) {
         // A late message with an older view proves nothing.
         const isNewer = mismatch?.to === to && view.own >= mismatch.view.own && view.other >= mismatch.view.other;
         if (isNewer) state.people.change(from, { mismatch: undefined, chainsDiffer: false });
-    } else if (!chainsDiffer) {
+    } else if (!chainsDiffer && (!mismatch || state.mayRepeat(`mismatch ${from}`, 10 * second))) {
         state.people.change(from, { mismatch: { view, to } });
-        // The missing entries may be new.
-        for (const user of new Set([from, to])) fetchKeys(state, user);
+        // The missing entries may be new. Nothing is sent while the own chain is fetched, so that needs a reason.
+        fetchKeys(state, from);
+        if (view.other > (await state.chain(to)).entries.length) fetchKeys(state, to);
     }
     // Without these limits, silent messages could be used to observe this device.
     const mayAnswer = (isAccepted || from === own.user) && !state.isBlocked(from)
@@ -200,7 +203,8 @@ export async function apply(state, { place, device, kind, to }, content, message
     const writer = { user: place.author, device };
     // The history sees every type, because it may have a line that waits for the message.
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
-    if (content.type === "group keys") await takeGroupKeys(state, writer, content);
+    if (content.type === "group keys") await takeGroupKeys(state, writer, to, content);
+    if (content.type === "verified" && writer.user === state.user) takeVerified(state, content.people);
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     if (content.type === "resent") await takeResent(state, writer.user, content);
 }

@@ -3,7 +3,7 @@ import { contentBytesMax, openContent, readContent } from "../encryption/content
 import { apply, queueOf, showInstead } from "./receiving.js";
 import { shareKey } from "./sender-keys.js";
 import { write } from "./sending.js";
-import { day, hour, minute, second } from "./state.js";
+import { day, hour, isGroup, minute, second } from "./state.js";
 
 // Messages that cannot be read: the reader asks for them, and the sender keeps copies to answer.
 
@@ -18,7 +18,7 @@ const unreadOfAuthorMax = 1000;
 const triesMax = 5;
 const idsMax = 200;
 /** In Base64, a longer message would exceed the limit of a body. */
-const resentBytesMax = contentBytesMax * 0.75 - 100;
+const resentBytesMax = contentBytesMax * 0.75 - 200;
 /** The sender may be resending already. */
 const firstTryAfterMs = 10 * second;
 
@@ -70,11 +70,13 @@ function giveUp(state, { id, incoming, message }) {
 }
 
 /** @param {State} state @param {string} author @param {import("../encryption/content.js").Content} resent */
-export async function takeResent(state, author, { id, content: json }) {
+export async function takeResent(state, author, { id, to, content: json }) {
     const message = toBase64(id);
     const waiting = state.unread.all.find((one) => one.message === message && one.incoming.place.author === author);
     if (!waiting) return undefined;
-    if (!json) return giveUp(state, waiting);
+    // The server names the recipient of an unread message. It must not move one to another conversation.
+    const mustName = author === state.user && !isGroup(waiting.incoming.to);
+    if (!json || ((to || mustName) && to !== waiting.incoming.to)) return giveUp(state, waiting);
     let content;
     try {
         content = openContent(json, waiting.incoming.lifetimeS);
@@ -99,11 +101,12 @@ export function resend(state, reader, to, ids) {
     const asked = (state.mayRepeat(asker, 10 * minute) ? 0 : state.link.resent.get(asker) ?? 0) + (ids.length || 1);
     state.link.resent.set(asker, asked);
     if (asked > idsMax) return;
-    const unsent = state.drafts.all.flatMap(({ posted, only, json }) => (posted && !only ? { ...posted, json } : []));
+    const unsent = state.drafts.all.flatMap((one) => (one.posted && !one.only ? { ...one, ...one.posted } : []));
     const copies = [...state.copies.all, ...unsent];
     for (const message of new Set(ids.map(toBase64))) {
         const copy = copies.find((one) => one.message === message && one.readers.includes(reader.user));
-        const answer = copy && copy.json.length <= resentBytesMax ? { content: copy.json } : { gone: true };
+        const fits = copy && copy.json.length <= resentBytesMax;
+        const answer = fits ? { to: copy.to, content: copy.json } : { gone: true };
         write(state, to, { type: "resent", id: fromBase64(message), ...answer }, { only: [reader] });
     }
     shareKey(state, to, [reader]);

@@ -3,11 +3,12 @@ import { openGroupMessage, readGroupBody, sealGroupMessage } from "../encryption
 import { withConfirmed } from "../encryption/members.js";
 import { Refused } from "../encryption/refused.js";
 import { believable, prepareSenderKey, readerName, senderKeyId } from "../encryption/sender-key.js";
+import { compareMembers } from "../encryption/views.js";
 import { agreeToGroup, fetchGroup, groupOf } from "./groups.js";
-import { fetchKeys } from "./keys.js";
+import { fetchKeys, outdate } from "./keys.js";
 import { open, openSlot } from "./receiving.js";
 import { hasPrekeys, hasSession, isFresh, needKeys, sealSlots, write } from "./sending.js";
-import { day, second } from "./state.js";
+import { day, inParts, second } from "./state.js";
 
 // Writing and reading in groups.
 
@@ -21,10 +22,6 @@ const keysOfGroupMax = 4;
 const listsMax = 2000;
 /** More long names would not fit into a body. */
 const keysOfMessageMax = 100;
-
-/** @template T @param {T[]} items @param {number} size */
-const inParts = (items, size) =>
-    Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 
 /**
  * @param {State} state
@@ -46,7 +43,7 @@ export async function sealForGroup(state, draft) {
         || (!state.contacts.get(user) && !isFresh(state, user)));
     for (const user of outdated) needKeys(state, user);
     if (outdated.length > 0) return undefined;
-    const trusted = members.members.filter((user) => !state.people.get(user)?.hasNewIdentity);
+    const trusted = members.members.filter((user) => !state.people.get(user)?.newIdentity);
     const listed = state.readers(...trusted);
     if (only) return sealSlots(state, draft, listed, members);
 
@@ -105,11 +102,33 @@ export async function openFromGroup(state, incoming) {
         opened = read;
     }
     if (opened.agreement === "same" && !members.agreed && members.trusted.includes(from)) agreeToGroup(state, to);
-    if (opened.agreement === "hidden") fetchKeys(state, from);
-    if (opened.agreement === "fork" && state.mayRepeat(`fork ${to} ${from}`, day)) {
-        state.tell(to, from, { event: "membersDiffer" });
+    if (opened.agreement === "fork") tellOfDifference(state, to, from);
+    if (opened.agreement === "hidden" && !state.link.doubts.has(`${to} ${from}`)) {
+        state.link.doubts.set(`${to} ${from}`, { group: to, from, view: opened.view, atMs: state.nowMs });
+        outdate(state, from);
+        fetchKeys(state, from);
     }
     return opened;
+}
+
+/** @param {State} state @param {string} group @param {string} from */
+function tellOfDifference(state, group, from) {
+    if (state.mayRepeat(`differs ${group} ${from}`, day)) state.tell(group, from, { event: "membersDiffer" });
+}
+
+/**
+ * Tells the person if the entries or events that a member had seen have not come in time.
+ *
+ * @param {State} state
+ */
+export async function settleDoubts(state) {
+    for (const [key, { group, from, view, atMs }] of state.link.doubts) {
+        if (state.nowMs < atMs + 30 * second) continue;
+        state.link.doubts.delete(key);
+        const members = groupOf(state, group)?.members;
+        const agreement = members && (await compareMembers(view, await state.chain(from), members));
+        if (agreement === "hidden" || agreement === "fork") tellOfDifference(state, group, from);
+    }
 }
 
 /**
@@ -117,10 +136,12 @@ export async function openFromGroup(state, incoming) {
  *
  * @param {State} state
  * @param {Reader} from
+ * @param {string} to The recipient of the message.
  * @param {Content} content
  */
-export async function takeGroupKeys(state, from, { keys: given, lists = [] }) {
+export async function takeGroupKeys(state, from, to, { keys: given, lists = [] }) {
     for (const { user, device, ...key } of /** @type {any[]} */ (believable(given, from, state.user))) {
+        if (from.user !== state.user && key.group !== to) continue;
         const id = await senderKeyId(key.public);
         const known = state.senderKeys.get(`${user} ${device}`)?.keys ?? [];
         const ofGroup = known.filter(({ group }) => group === key.group);

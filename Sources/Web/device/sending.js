@@ -163,7 +163,7 @@ async function sealForPerson(state, draft) {
  * @param {import("../encryption/members.js").Members} [members] If it goes to a group.
  * @returns {Promise<Sealed | undefined>}
  */
-export async function sealSlots(state, { id, to, json: content, only, renew }, listed, members) {
+export async function sealSlots(state, { id, to, json: content, only, renew, waitsUntilMs = 0 }, listed, members) {
     const { own, link, nowMs, random } = state;
     const names = only?.map(readerName);
     const readers = listed.filter((reader) => names?.includes(readerName(reader)) ?? true);
@@ -178,9 +178,9 @@ export async function sealSlots(state, { id, to, json: content, only, renew }, l
     } catch (error) {
         if (codeOf(error) !== "prekey") state.count(error);
         // A message that nobody has typed is not worth waiting.
-        if (only) state.drafts.delete(id);
-        else {
-            link.keyless.add(to);
+        if (only && (nowMs >= waitsUntilMs || readers.length === 0)) state.drafts.delete(id);
+        else if (!only || !link.refetchAtMs.has(to)) {
+            if (!only) link.keyless.add(to);
             fetchLater(state, to);
         }
         return undefined;

@@ -4,6 +4,7 @@ import { Table } from "./table.js";
 
 /** @typedef {import("../encryption/contact.js").Contact} Contact */
 /** @typedef {import("../history/entry.js").Place} Place */
+/** @typedef {import("../encryption/payload.js").View} View */
 /** @typedef {{ user: string, device: bigint }} Reader */
 
 export const second = 1000;
@@ -14,6 +15,10 @@ export const day = 24 * hour;
 /** @param {string} name */
 export const isGroup = (name) => name.startsWith("~");
 
+/** @template T @param {T[]} items @param {number} size */
+export const inParts = (items, size) =>
+    Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
+
 /**
  * A message of this device that is not `sent` yet. It is encrypted when there is a connection.
  *
@@ -22,6 +27,7 @@ export const isGroup = (name) => name.startsWith("~");
  * @property {string} to
  * @property {Uint8Array} json
  * @property {Reader[]} [only] Only these devices get it.
+ * @property {number} [waitsUntilMs] How long it waits for their prekeys. Otherwise it is dropped without them.
  * @property {boolean} [renew] It begins new sessions.
  * @property {boolean} [isAnnouncement] It tells a group that the devices of this account have changed.
  * @property {number} [version] Of the member list that this device must know first.
@@ -43,6 +49,7 @@ export const isGroup = (name) => name.startsWith("~");
  * @property {string} to
  * @property {string} kind
  * @property {number} lifetimeS
+ * @property {number} lostFrom
  * @property {Uint8Array} body
  * @property {boolean} isEarly It came before this device was linked, so it may not be meant for it.
  * @property {boolean} [hasWaited] Its sender key has come after it.
@@ -59,10 +66,10 @@ export const isGroup = (name) => name.startsWith("~");
  *
  * @typedef {object} Person
  * @property {boolean} [isAccepted] The user has written to this person, or accepted them.
- * @property {boolean} [isVerified]
+ * @property {string} [verified] The identity whose safety number was compared.
  * @property {boolean} [isOutdated] The keys must be fetched before the next message to a group with this person.
- * @property {boolean} [hasNewIdentity] The person was verified, and the user has not agreed yet.
- * @property {{ view: import("../encryption/payload.js").View, to: string }} [mismatch] A view that differs from ours.
+ * @property {string} [newIdentity] Another one than that. The user has not agreed to it yet.
+ * @property {{ view: View, to: string }} [mismatch] A view that differs from ours.
  * @property {boolean} [chainsDiffer] The user was warned, and has not agreed yet.
  * @property {Record<string, number>} [answeredAtMs] By device.
  * @property {number} [talkedAtMs]
@@ -117,6 +124,8 @@ export class Link {
     keyless = /** @type {Set<string>} */ (new Set());
     /** How many messages a device has asked for lately. */
     resent = /** @type {Map<string, number>} */ (new Map());
+    /** Views in groups that were ahead of this device, by group and author. */
+    doubts = /** @type {Map<string, { group: string, from: string, view: View, atMs: number }>} */ (new Map());
     /** When something last happened that must not be repeated soon, or is waited for. */
     times = /** @type {Map<string, number>} */ (new Map());
 }
@@ -217,7 +226,7 @@ export class State {
     /** @param {string} user */
     isBlocked(user) {
         const person = this.people.get(user);
-        return !!(person?.hasNewIdentity || person?.chainsDiffer);
+        return !!(person?.newIdentity || person?.chainsDiffer);
     }
 
     /** @param {string} what A key of `link.times`. @param {number} spanMs */

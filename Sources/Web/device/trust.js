@@ -9,28 +9,34 @@
  * @property {Map<string, "newIdentity" | "chainsDiffer" | "membersUnconfirmed" | "noKeys">} held Why messages wait, by
  *     conversation.
  * @property {Map<string, string[]>} strangers People who were not added by a member, by group.
+ * @property {Map<string, string[]>} unconfirmed The lists that the person is asked to agree to, by group.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */
 
 /** @returns {Trust} */
 export const noTrust = () => ({
     standing: "starting", devices: [], newDevices: [], verified: [], held: new Map(), strangers: new Map(), clockMs: 0,
+    unconfirmed: new Map(),
 });
 
 /** @param {import("./state.js").State} state @returns {Trust} */
 export function trustOf({ user, self, contacts, people, groups, drafts, link }) {
-    const { verified, held, strangers } = noTrust();
+    const { verified, held, strangers, unconfirmed } = noTrust();
     for (const { to, only, posted } of drafts.all) if (!only && !posted && link.keyless.has(to)) held.set(to, "noKeys");
     for (const [name, person] of people.entries) {
-        if (person.hasNewIdentity) held.set(name, "newIdentity");
+        if (person.newIdentity) held.set(name, "newIdentity");
         else if (person.chainsDiffer) held.set(name, "chainsDiffer");
-        else if (person.isVerified) verified.push(name);
+        else if (person.verified) verified.push(name);
     }
     for (const [name, group] of groups.entries) {
-        if (!group.members.agreed && !group.hasLeft) held.set(name, "membersUnconfirmed");
+        if (!group.members.agreed && !group.hasLeft) {
+            held.set(name, "membersUnconfirmed");
+            unconfirmed.set(name, group.members.members);
+        }
         if (group.strangers?.length) strangers.set(name, group.strangers);
     }
     const devices = [...(contacts.get(user)?.chain.devices.keys() ?? [])].map(String);
     const newDevices = self.newDevices.filter((device) => devices.includes(device));
-    return { standing: self.standing, devices, newDevices, verified, held, strangers, clockMs: self.clockMs };
+    const { standing, clockMs } = self;
+    return { standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs };
 }

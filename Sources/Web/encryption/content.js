@@ -101,12 +101,14 @@ const types = {
     },
     "file request": { id: hash },
     "file answer": { id: hash, "gone?": boolean },
+    verified: { people: list({ user: name, identity: hash }, 200) },
+    history: { id: hash, key: hash, size },
     resend: { ids: values(id, 200) },
-    resent: { id, "content?": bytesUpTo(65_536), "gone?": boolean },
+    resent: { id, "to?": name, "content?": bytesUpTo(65_536), "gone?": boolean },
 };
 
 /** Types that go with `kind: CONTROL`: they are never shown or counted as unread. */
-const controls = ["answer", "group keys", "file request", "file answer", "resend", "resent"];
+const controls = ["answer", "group keys", "file request", "file answer", "verified", "history", "resend", "resent"];
 
 /** @param {string} type */
 export const isControl = (type) => controls.includes(type);

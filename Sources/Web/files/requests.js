@@ -9,6 +9,10 @@ import { uploadFile } from "./upload.js";
 /** @typedef {import("../account/api.js").Api} Api */
 /** @typedef {import("../history/database.js").Database} Database */
 
+/** @param {Api} api @param {Blob} file @param {Uint8Array} [key] */
+export const uploadQuietly = (api, file, key) =>
+    uploadFile(api, file, { key, progress() {}, signal: new AbortController().signal });
+
 /**
  * Loads a file. If it has expired, asks its author once and throws `FILE_ASKED`.
  *
@@ -44,7 +48,7 @@ export async function answerFileRequest(api, database, { user }, { file: id, fro
         const { key } = /** @type {import("../history/body.js").NamedFile} */ (entry.file);
         // Other bytes must never leave under the same key.
         const isBack = source && isSame(await fileId(sealFile(key, blobSource(source))), id);
-        if (isBack) await uploadFile(api, source, { key, progress() {}, signal: new AbortController().signal });
+        if (isBack) await uploadQuietly(api, source, key);
         return { type: "file answer", id, ...(isBack ? {} : { gone: true }) };
     }
     return undefined;

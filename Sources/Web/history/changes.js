@@ -20,10 +20,11 @@ import { result, walk } from "./transaction.js";
  */
 
 /**
- * Work for the tab with the keys: to send a message, to forget its copies of messages, or to answer a file request.
+ * Work for the tab with the keys: to send a message, to forget its copies of messages, to answer a file request, or
+ * to load the history.
  *
  * @typedef {{ to: string, content: Message["content"] } | { forget: string[] } |
- *     { file: Uint8Array, from: string }} Task
+ *     { file: Uint8Array, from: string } | { history: import("./body.js").NamedFile }} Task
  */
 
 /**
@@ -115,6 +116,10 @@ export class Changes {
                 await this.erase(name);
                 return note({ event: "erased" });
             case "event": return note(content.event);
+            case "history": {
+                const history = { id: content.id, key: content.key, size: Number(content.size) };
+                return author === this.#user ? this.#addTask({ history }) : undefined;
+            }
             case "file request":
                 // A request of this account to somebody else is not for its devices.
                 if (name === author) this.#addTask({ file: content.id, from: author });
@@ -139,6 +144,22 @@ export class Changes {
             await this.put({ ...entry, fileState: "asked" });
             this.#addTask({ to: entry.author, content: { type: "file request", id } });
         }
+    }
+
+    /** @param {Awaited<ReturnType<typeof import("./transfer.js").readHistory>>} history Only the first one counts. */
+    async addHistory({ entries, lifetimes }) {
+        /** @type {Entry[]} */
+        const here = await result(this.#entries.getAll());
+        if (here[0]?.key < 1) return;
+        const known = new Set(here.map(({ message }) => message));
+        const erased = new Set(here.flatMap(({ chat, event }) => (event?.event === "erased" ? chat : [])));
+        for (const entry of entries) {
+            if ((entry.message && known.has(entry.message)) || erased.has(entry.chat)) continue;
+            this.#entries.add(entry);
+            const chat = await this.chat(entry.chat);
+            if (!chat.last || chat.last.key < 1) chat.last = entry;
+        }
+        for (const { chat, lifetimeS } of lifetimes) (await this.chat(chat)).lifetimeS ||= lifetimeS;
     }
 
     /** @param {Task} task */

@@ -2,6 +2,7 @@ import { Changes } from "./changes.js";
 import { plainText } from "./entry.js";
 import { openDatabase } from "./schema.js";
 import { completed, result, walk } from "./transaction.js";
+import { readHistory, writeHistory } from "./transfer.js";
 
 // The browser's database: the records of the device with its keys, the conversations, and tasks for the leading tab.
 
@@ -81,6 +82,16 @@ export class Database {
     }
 
     // Files
+
+    async exportHistory() {
+        return writeHistory(await result(this.#store("entries").getAll()), await this.chats());
+    }
+
+    /** @param {Blob} file */
+    async importHistory(file) {
+        const history = await readHistory(file, this.#user);
+        return this.#change((changes) => changes.addHistory(history));
+    }
 
     /** @param {Uint8Array} file @returns {Promise<Entry[]>} */
     entriesWith(file) {

@@ -40,11 +40,11 @@ export class Details extends Pane {
     draw() {
         const { home, name } = this;
         const { lifetimeS, isMuted, isPinned } = home.chats.get(name) ?? {};
-        const { verified, strangers } = home.client.trust;
+        const { verified, strangers, unconfirmed } = home.client.trust;
         const members = home.known.get(name)?.members?.map((/** @type {any} */ { user }) => home.titleOf(user));
         const state = JSON.stringify([
             home.known.get(name), home.presence.get(name), lifetimeS, isMuted, isPinned, this.#link, members,
-            verified, strangers.get(name),
+            verified, strangers.get(name), unconfirmed.get(name),
         ]);
         if (state === this.#state) return;
         this.#state = state;
@@ -137,7 +137,10 @@ export class Details extends Pane {
     #group() {
         const { home, name } = this;
         /** @type {{ members: { user: string, admin: boolean }[], hasLink: boolean }} */
-        const { members, hasLink } = { members: [], hasLink: false, ...home.known.get(name) };
+        const { members: shown, hasLink } = { members: [], hasLink: false, ...home.known.get(name) };
+        // The person agrees to the list that gets the keys, whatever else the server shows.
+        const members = home.client.trust.unconfirmed.get(name)
+            ?.map((user) => ({ user, admin: shown.some((member) => member.user === user && member.admin) })) ?? shown;
         const isAdmin = members.some(({ user, admin }) => user === home.user && admin);
         const title = home.titleOf(name);
         const strangers = home.client.trust.strangers.get(name) ?? [];
@@ -171,13 +174,12 @@ export class Details extends Pane {
     /** @param {boolean} hasLink */
     #invitation(hasLink) {
         const { home, name } = this;
-        const path = `groups/${name}/link`;
         const makeLink = () => this.attempt(() => this.#change(async () => {
             const { secret } = await home.client.openLink(name);
             this.#link = `${location.origin}${location.pathname}${pathTo("join", name, secret)}`;
         }));
         const end = () => this.attempt(() => this.#change(async () => {
-            await home.api.delete(path);
+            await home.client.closeLink(name);
             this.#link = "";
         }));
         const copy = async () => {
@@ -213,7 +215,8 @@ export class Details extends Pane {
             ],
         });
         if (answer === "write") go("chat", user);
-        if (answer === "remove") await this.attempt(() => this.#change(() => api.delete(`${path}/members/${user}`)));
+        const remove = () => this.home.client.removeMember(this.name, user);
+        if (answer === "remove") await this.attempt(() => this.#change(remove));
         if (answer === "role") {
             const method = isTheirs ? "DELETE" : "PUT";
             await this.attempt(() => this.#change(() => api.request(method, `${path}/admins/${user}`)));

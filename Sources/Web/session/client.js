@@ -2,7 +2,7 @@ import { Api, Refusal } from "../account/api.js";
 import { Commands } from "../account/commands.js";
 import { noTrust } from "../device/trust.js";
 import { contentBytesMax, writeContent } from "../encryption/content.js";
-import { loadFile } from "../files/requests.js";
+import { loadFile, uploadQuietly } from "../files/requests.js";
 import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
 import { lead } from "./leader.js";
@@ -12,10 +12,10 @@ import { joinTabs } from "./tabs.js";
 
 /**
  * What the tabs get: actions of the session, changes of the conversations, and the state of the connection for a tab
- * that has just been opened.
+ * that has just been opened. After `history`, conversations have older entries.
  *
  * @typedef {import("./actions.js").Action | ({ type: "changed" } & import("../history/changes.js").Changed) |
- *     { type: "status", isOnline: boolean }} Event
+ *     { type: "status", isOnline: boolean } | { type: "history" }} Event
  */
 
 /**
@@ -63,6 +63,12 @@ export async function openClient({ user, device, token, node, tell, socket, api 
         Object.fromEntries(calls));
     return {
         ...commands,
+        /** @param {string} code As the new device shows it. */
+        async addDevice(code, withHistory = false) {
+            const added = await commands.addDevice(code);
+            if (!withHistory) return;
+            await commands.sendHistory(added, await uploadQuietly(api, await database.exportHistory()));
+        },
         get trust() {
             return told ?? saved;
         },

@@ -1,8 +1,10 @@
+import { Refusal } from "../account/api.js";
 import { Commands } from "../account/commands.js";
 import { Device } from "../device/device.js";
 import { forget } from "../device/repair.js";
 import { compose } from "../device/sending.js";
 import { systemRandomness } from "../encryption/randomness.js";
+import { downloadFile } from "../files/download.js";
 import { answerFileRequest } from "../files/requests.js";
 import { Connection } from "./connection.js";
 
@@ -32,19 +34,31 @@ export async function lead({ account, database, api, node, share, socket }) {
     };
     const device = await Device.open(account, await database.load(), systemRandomness);
     const connection = new Connection({
-        device, api, node, socket, tell: share,
+        device, api, node, socket,
+        tell(action) {
+            if (action.type === "drained") failed.splice(0).forEach(transfer);
+            share(action);
+        },
         save: async (records, updates) => report(await database.save(records, updates)),
     });
     const commands = new Commands(connection, api);
 
     /** The key of the last task that was begun. A task stays in the database until its result is there. */
     let taken = 0;
-    let answering = Promise.resolve();
+    let transfers = Promise.resolve();
+    /** Transfers that have failed. The next connection tries them again. */
+    const failed = /** @type {(() => Promise<void>)[]} */ ([]);
+    const transfer = (/** @type {() => Promise<void>} */ act) => {
+        transfers = transfers.then(act).catch((error) => {
+            failed.push(act);
+            fail(error);
+        });
+    };
     const takeTasks = () => connection.do(async ({ state }) => {
         for (const [key, task] of await database.tasks(taken)) {
             taken = key;
-            if ("file" in task) {
-                answering = answering.then(() => answerFile(key, task)).catch(fail);
+            if ("file" in task || "history" in task) {
+                transfer(() => ("file" in task ? answerFile(key, task) : loadHistory(key, task.history)));
                 continue;
             }
             if ("forget" in task) forget(state, task.forget);
@@ -59,6 +73,17 @@ export async function lead({ account, database, api, node, share, socket }) {
             if (answer) compose(state, request.from, answer);
             state.updates.push({ type: "done", key });
         });
+    };
+    /** @param {number} key @param {import("../history/body.js").NamedFile} file */
+    const loadHistory = async (key, file) => {
+        try {
+            report(await database.importHistory(await downloadFile(api, file)));
+            share({ type: "history" });
+        } catch (error) {
+            if (error instanceof Refusal && error.code !== "MEDIA_GONE") throw error;
+            fail(error);
+        }
+        connection.do(({ state }) => state.updates.push({ type: "done", key }));
     };
     /** @param {{ chat: string, upTo: number }} seen */
     const see = async ({ chat: from, upTo }) => {

@@ -33,17 +33,17 @@ scenario("devices that are killed around any transaction read everything once an
     holds(kills >= 5, `${kills} kills`);
 });
 
-scenario("a first backlog that is longer than any limit arrives", async () => {
+scenario("a first backlog waits on the node until the keys of its author are here", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await bob.close();
-    for (const text of numbers(1100)) alice.say(bob.name, text);
+    for (const text of numbers(250)) alice.say(bob.name, text);
     await rest(alice);
     bob.forgeAnswer = (path, answer) => path.includes(alice.name) && delete answer.identity;
     await bob.start();
     await until("the keys were asked for twice", () => (bob.device.state.link.refetches.get(alice.name) ?? 0) > 1);
     holds(bob.device.state.held.size < 200, "the rest waits on the node");
     bob.forgeAnswer = () => {};
-    await until("everything has arrived", () => bob.texts.length === 1100);
+    await until("everything has arrived", () => bob.texts.length === 250);
 });
 
 scenario("a device that was restored from a backup can still be read", async () => {

@@ -29,7 +29,7 @@ scenario("people enter a group in three ways, and a removed member lacks the nex
     await tell(dave, group, "joined", alice, bob, carol);
     await tell(alice, group, "welcome", bob, carol, dave);
     holds(hasKey(bob, alice), "a member has the key");
-    await alice.api.delete(`groups/${group}/members/${bob.name}`);
+    await alice.commands.removeMember(group, bob.name);
     await tell(alice, group, "without bob", carol, dave);
     holds(!hasKey(bob, alice), "the key is new");
     bob.say(group, "still here?");
@@ -49,6 +49,17 @@ scenario("somebody whom no member has signed into a group gets no key", async ()
     same(eve.trust.held.get(group), "membersUnconfirmed");
     await fails("MEMBERS_UNCONFIRMED", eve.commands.openLink(group));
 }, { hasFaults: true });
+
+scenario("a removal that the server hides from a member is noticed", async () => {
+    const [alice, bob, eve] = await signUp("alice", "bob", "eve");
+    const group = await create(alice, bob, eve);
+    await tell(alice, group, "before", bob);
+    forgeOnce(bob, (message) => (message.kind = "CONTROL"), "GROUP_EVENT");
+    await alice.commands.removeMember(group, eve.name);
+    await tell(alice, group, "after", bob);
+    await bob.skip(31_000);
+    same(bob.events, ["added", "membersDiffer"]);
+});
 
 scenario("a linked device takes part in a group, and its removal changes the keys", async () => {
     const [alice, bob] = await signUp("alice", "bob");

@@ -4,7 +4,7 @@ import { readBody } from "../../../Sources/Web/encryption/body.js";
 import { fromBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { password } from "../person.js";
 import { holds, same } from "../suite.js";
-import { fails, link, logIn, rest, scenario, signUp, tell, until } from "./world.js";
+import { fails, forgeOnce, link, logIn, rest, scenario, signUp, tell, until } from "./world.js";
 
 scenario("a linked device reads and writes, and a removed one gets no slot", async () => {
     const [alice, bob] = await signUp("alice", "bob");
@@ -44,6 +44,23 @@ scenario("a new device does not trust a chain without the answer to its code", a
     await until("the device has logged out", () => tablet.errors.some(({ code }) => code === "STOPPED 4007"));
 });
 
+scenario("a slow new device gets the verified marks, and only from its own account", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await alice.commands.safetyNumber(bob.name);
+    await alice.commands.verify(bob.name);
+    const tablet = await logIn(alice);
+    const { code } = await tablet.commands.startLinking();
+    await tablet.close();
+    await alice.commands.addDevice(code);
+    await alice.skip(20_000);
+    await alice.connection.until((state) => state.link.fetching.size === 0);
+    await tablet.start();
+    await until("the mark arrives", () => tablet.trust.verified.length);
+    bob.say(alice.name, { type: "verified", people: [{ user: "eve", identity: new Uint8Array(32) }] });
+    await tell(bob, alice.name, "hello", tablet);
+    same(tablet.trust.verified, [bob.name]);
+});
+
 scenario("messages for too few devices are encrypted again, and keep their order", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await bob.commands.safetyNumber(alice.name);
@@ -54,9 +71,21 @@ scenario("messages for too few devices are encrypted again, and keep their order
     same([alice.texts, tablet.texts], [["1", "2", "3"], ["1", "2", "3"]]);
 });
 
+scenario("the server cannot move a copy to another conversation through a repair", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const tablet = await link(alice);
+    forgeOnce(tablet, ({ origin }) => (origin.to = "carol"));
+    alice.say(bob.name, { type: "erasure" });
+    await until("it waits", () => tablet.got("waiting").length);
+    await tablet.skip(11_000);
+    await until("it is sent again", () => tablet.got("resent").length);
+    same([tablet.got("erasure"), tablet.got("lost").length], [[], 1]);
+}, { hasFaults: true });
+
 scenario("lost keys mean a new device, and a new identity stops those who have verified the old one", async () => {
     const [alice, bob, carol] = await signUp("alice", "bob", "carol");
     for (const other of [bob, carol]) await tell(alice, other.name, "old", other);
+    for (const other of [bob, carol]) await other.commands.safetyNumber(alice.name);
     await bob.commands.verify(alice.name);
     await alice.close();
     alice.records.clear();
@@ -68,10 +97,13 @@ scenario("lost keys mean a new device, and a new identity stops those who have v
     again.say(bob.name, "new");
     await tell(again, carol.name, "new", carol);
     await until("bob is asked", () => bob.trust.held.get(alice.name) === "newIdentity");
+    await bob.commands.verify(alice.name, false);
     bob.say(alice.name, "is it you?");
     await bob.skip(1000);
     same([bob.sends, bob.texts, bob.events, carol.events], [[], ["old"], ["newIdentity"], ["newIdentity"]]);
-    await bob.commands.agree(alice.name);
+    await fails("CHANGED_MEANWHILE", carol.commands.verify(alice.name));
+    same(await bob.commands.safetyNumber(alice.name), await again.commands.safetyNumber(bob.name));
+    await bob.commands.verify(alice.name);
     await until("both arrive", () => bob.texts.length === 2 && again.texts.length === 1);
-    same(bob.trust.verified, []);
+    same(bob.trust.verified, [alice.name]);
 });

@@ -115,6 +115,23 @@ if (typeof indexedDB !== "undefined") {
         same((await database.entriesWith(theirs.id))[0].fileState, "back");
     }));
 
+    test("a new device gets the history before its own messages, without those that disappear", async () => {
+        let file = new Blob();
+        await withDatabase(async (database) => {
+            await save(database, [received(1), received(2, { lifetimeS: 60 }), received(3), received(4)]);
+            await save(database, [received(5, { type: "lifetime", lifetimeS: 60 })]);
+            file = await database.exportHistory();
+        });
+        await withDatabase(async (database) => {
+            await save(database, [received(4), received(6, { type: "history" })]);
+            same((await database.tasks(0)).size, 0, "tasks after a history from somebody else");
+            for (let i = 0; i < 2; i++) await database.importHistory(file);
+            await save(database, [received(7, { type: "edit", about: idOf(3), text: "edited" })]);
+            same([await texts(database), await unread(database)], [["message 1", "edited", "message 4"], [1]]);
+            same((await database.chats())[0].lifetimeS, 60);
+        });
+    });
+
     test("a database from before the encryption keeps its history and sends no plain body", async () => {
         await Database.delete(account.user);
         const old = await openDatabase("roost mira", 1);

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { request } from "node:http";
+import { join } from "../../../Sources/Web/encryption/bytes.js";
 
 /** The part of a browser's WebSocket that the client uses, for versions of Node that have none. */
 export class NodeSocket {
@@ -69,7 +70,7 @@ export class NodeSocket {
 
     /** @param {Uint8Array} data */
     #read(data) {
-        this.#received = Uint8Array.of(...this.#received, ...data);
+        this.#received = join(this.#received, data);
         for (;;) {
             const frame = this.#received;
             const view = new DataView(frame.buffer);

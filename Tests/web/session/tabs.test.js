@@ -122,6 +122,7 @@ if (typeof document !== "undefined") {
         await first.send("bob", "from the first tab");
         const bodies = () => [...node.streams.values()].flat();
         await until("both are sent", () => bodies().length === 2);
+        await second.safetyNumber("bob");
         await second.verify("bob");
         same([first.told, second.told].map((told) => told.findLast((/** @type {any} */ t) => t.trust).trust.verified),
             [["bob"], ["bob"]], "a call from the tab that does not lead");
