@@ -1,4 +1,2 @@
-// The node generates release.js: see WebFile.swift.
-
-/** The SHA-256 of each file of the client in base64url, by path. */
-export const hashes: Record<string, string>;
+/** The SHA-256 of each file in base64url, by path. The node appends this constant to worker.js: see WebFile.swift. */
+declare const hashes: Record<string, string>;

@@ -17,10 +17,11 @@ const types = /** @type {Record<string, string>} */ ({
 const policy = "default-src 'self'; img-src 'self' blob:; object-src 'none'; base-uri 'none'; "
     + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker";
 
-/** The module that a node generates. */
+/** What a node appends to the service worker. */
 function release() {
-    const hashes = sourceFiles().map(({ path, bytes }) => [path, createHash("sha256").update(bytes).digest("base64url")]);
-    return `export const hashes = ${JSON.stringify(Object.fromEntries(hashes))};`;
+    const hashes = sourceFiles().filter(({ path }) => path !== "/worker.js")
+        .map(({ path, bytes }) => [path, createHash("sha256").update(bytes).digest("base64url")]);
+    return `const hashes = ${JSON.stringify(Object.fromEntries(hashes))};`;
 }
 
 /**
@@ -50,11 +51,11 @@ export async function serve(node, port) {
         }
         try {
             const path = pathname.endsWith("/") ? `${pathname}index.html` : pathname;
-            const content = path === "/release.js" ? release() : await readFile(join(root, normalize(path)));
+            const content = await readFile(join(root, normalize(path)));
             response.writeHead(200, {
                 "Content-Type": types[extname(path)] ?? "application/octet-stream", "Content-Security-Policy": policy,
                 "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cache-Control": "no-store",
-            }).end(content);
+            }).end(path === "/worker.js" ? content + release() : content);
         } catch {
             response.writeHead(404).end();
         }

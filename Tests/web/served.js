@@ -33,9 +33,8 @@ try {
         total += Number(response.headers.get("Content-Length") ?? Infinity);
         return new Uint8Array(await response.arrayBuffer());
     };
-    const release = new TextDecoder().decode(await load("/release.js"));
-    const { hashes } = await import(`data:text/javascript,${encodeURIComponent(release)}`);
-    for (const { path, bytes } of sourceFiles()) {
+    const hashes = JSON.parse(new TextDecoder().decode(await load("/worker.js")).split("const hashes =")[1]);
+    for (const { path, bytes } of sourceFiles().filter(({ path }) => path !== "/worker.js")) {
         const served = await load(path);
         same(meaning(path, served) === meaning(path, bytes), true, `${path} is served as it is in the repository`);
         same(hashes[path], createHash("sha256").update(served).digest("base64url"), `the hash of ${path}`);

@@ -13,6 +13,8 @@ struct WebFile: Sendable {
     /// The SHA-256 of `bytes`, in base64url.
     let hash: String
 
+    private static let workerPath = "/worker.js"
+
     /// Every file of the client.
     static let all: [WebFile] = {
         var files: [WebFile] = []
@@ -20,7 +22,8 @@ struct WebFile: Sendable {
             let content = Array(UnsafeBufferPointer(start: file.bytes, count: file.size))
             files.append(WebFile(path: String(cString: file.path), content: content))
         }
-        return files + [release(of: files)]
+        let page = files.filter { $0.path != workerPath }
+        return files.map { $0.path == workerPath ? $0.listing(page) : $0 }
     }()
 
     private init(path: String, content: [UInt8]) {
@@ -33,11 +36,11 @@ struct WebFile: Sendable {
         hash = Base64URL.encode(SHA256.hash(content))
     }
 
-    /// The module that lists all files with their hashes. The service worker imports it, so browsers install a new
-    /// worker when any file changes.
-    private static func release(of files: [WebFile]) -> WebFile {
-        let lines = files.map { "\"\($0.path)\": \"\($0.hash)\",\n" }
-        return WebFile(path: "/release.js", content: Array("export const hashes = {\n\(lines.joined())};\n".utf8))
+    /// The service worker with the hashes of the other files, so that browsers install it again when any file changes.
+    /// A module of its own would not do: Chromium fails to update a worker of which only an import has changed.
+    private func listing(_ files: [WebFile]) -> WebFile {
+        let entries = files.map { "\"\($0.path)\": \"\($0.hash)\"" }.joined(separator: ",\n")
+        return WebFile(path: path, content: Array(bytes.readableBytesView) + Array("const hashes = {\(entries)}".utf8))
     }
 
     private static func contentType(of path: String) -> String {
