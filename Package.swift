@@ -28,6 +28,7 @@ let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
+let nioHTTP2: Target.Dependency = .product(name: "NIOHTTP2", package: "swift-nio-http2")
 let nioWebSocket: Target.Dependency = .product(name: "NIOWebSocket", package: "swift-nio")
 let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl")
@@ -76,6 +77,7 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
+        .package(url: "https://github.com/apple/swift-nio-http2", from: "1.46.0"),
         .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.2"),
         .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
         .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0"),
@@ -125,28 +127,34 @@ let package = Package(
             "RoostWire",
             ["RoostCore", "RoostSession", "RoostNode", "RoostMembership", "RoostRing", "RoostConsensus", protobuf],
             exclude: ["Client/generate", "Client/roost.proto"]),
+        layer("RoostPush", ["RoostCore", "RoostMailbox", deques, heaps]),
         layer("RoostMedia", ["RoostCore", "RoostFiles"]),
         layer("RoostEncryption", ["RoostCore", "RoostFiles", crypto]),
         layer("RoostDevice", ["RoostCore", "RoostSession", "RoostEncryption"]),
 
         // L3: shells that do the input and output
+        layer("RoostTLS", ["RoostCore", nioCore, nioTLS, nioSSL]),
         layer("RoostStorage", ["RoostCore", "RoostLog", "RoostFiles", "RoostMedia", "COpenSSL", nioCore, logging]),
         layer(
             "RoostTransport",
             [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", nioCore,
                 nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes,
-                nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL", "CZlib",
+                nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL", "CZlib", "RoostPush",
             ]),
         layer(
             "RoostConnection",
             [
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", nioCore, nioPosix, nioHTTP1, nioWebSocket,
-                nioTLS, nioSSL,
+                nioSSL, "RoostTLS",
             ]),
 
         // The only target that knows async-http-client
-        layer("RoostS3", ["RoostCore", nioCore, nioPosix, nioHTTP1, httpClient]),
+        layer("RoostS3", ["RoostCore", "RoostTLS", nioCore, nioPosix, nioHTTP1, nioSSL, httpClient]),
+
+        layer(
+            "RoostPushSender",
+            ["RoostCore", "RoostPush", "RoostTLS", "COpenSSL", nioCore, nioPosix, nioHTTP1, nioHTTP2, crypto]),
 
         // Clients that break the rules, written from the protocol's page: they share no code with ours.
         layer("RoostHostile", ["RoostCore", nioCore, nioPosix]),
@@ -158,7 +166,7 @@ let package = Package(
                 "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostNode",
                 "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus", "RoostFiles", "RoostMedia", "RoostS3",
                 "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals, configuration,
-                hummingbird, hummingbirdCore,
+                hummingbird, hummingbirdCore, "RoostPush", "RoostPushSender",
             ]),
 
         layer("RoostOperator"),
@@ -255,6 +263,8 @@ let package = Package(
                 "RoostTransport", nioCore, nioPosix, logging, lifecycle, hummingbird,
             ]),
         tests("RoostS3Tests", ["RoostCore", "RoostS3", nioCore]),
+        tests("RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),
+        tests("RoostPushSenderTests", ["RoostCore", "RoostPushSender", crypto]),
         tests("RoostServerTests", ["RoostCore", "RoostTransport", "RoostServer", metrics]),
         tests("RoostClientTests", ["RoostCore", "RoostEncryption", "RoostClient"]),
         tests("RoostOperatorTests", ["RoostOperator"]),

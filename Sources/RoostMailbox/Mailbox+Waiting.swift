@@ -1,6 +1,6 @@
 import RoostCore
 
-/// What is worth a notification: unread messages that a device has not stored.
+/// The reasons for a notification: unread messages that a device has not stored.
 extension Mailbox {
     /// The newest such message of each stream. Leaves out message requests and copies of the user's own messages.
     public func unreadMessages(for device: DeviceID) -> [DueMessage] {

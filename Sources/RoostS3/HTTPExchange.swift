@@ -2,6 +2,8 @@ import AsyncHTTPClient
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import NIOSSL
+import RoostTLS
 
 /// Sends requests with async-http-client, on an event loop of its own. No other file knows that library.
 public final class HTTPExchange: Sendable {
@@ -16,8 +18,8 @@ public final class HTTPExchange: Sendable {
 
     private let client: HTTPClient
 
-    /// Creates a client. Call ``close()`` before the last reference goes away.
-    public init() {
+    /// Creates a client for a bucket. Call ``close()`` before the last reference goes away.
+    public init(for bucket: S3Bucket) {
         var configuration = HTTPClient.Configuration()
         // A redirect would need another signature.
         configuration.redirectConfiguration = .disallow
@@ -27,8 +29,23 @@ public final class HTTPExchange: Sendable {
         // The caller repeats requests itself.
         configuration.connectionPool.retryConnectionEstablishment = false
         configuration.httpVersion = .http1Only
+        configuration.tlsConfiguration = ClientTLS.configuration
+        if let name = bucket.certifiedName {
+            // Despite its name, this is the library's only hook between the handshake and the first request.
+            configuration.http1_1ConnectionDebugInitializer = { HTTPExchange.require(name, of: $0) }
+        }
         client = HTTPClient(
             eventLoopGroup: MultiThreadedEventLoopGroup(numberOfThreads: 1), configuration: configuration)
+    }
+
+    /// Fails unless the server's certificate is for this name.
+    private static func require(_ name: String, of channel: any Channel) -> EventLoopFuture<Void> {
+        channel.nioSSL_peerCertificate().flatMapThrowing { certificate in
+            guard certificate?.isFor(name: name) != true else { return }
+            // The library leaves the channel open, and must learn of the failure before the channel closes.
+            channel.eventLoop.execute { channel.close(promise: nil) }
+            throw NIOSSLExtraError.failedToValidateHostname
+        }
     }
 
     /// Sends a request and returns the answer, whatever its status.

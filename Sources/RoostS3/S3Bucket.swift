@@ -1,3 +1,5 @@
+import RoostCore
+
 /// The address of a bucket.
 public struct S3Bucket: Equatable, Sendable {
     /// How a request names the bucket.
@@ -43,6 +45,12 @@ public struct S3Bucket: Equatable, Sendable {
         self.region = region
         self.style = style
         self.host = style == .host ? "\(name).\(host)" : String(host)
+    }
+
+    /// The name that the server's certificate must have; `nil` without TLS, or if the host is an IP address.
+    var certifiedName: String? {
+        let name = String(host.prefix { $0 != ":" })
+        return scheme == "https" && name.first != "[" && IPAddress(name) == nil ? name : nil
     }
 
     /// The path of an object, or of the bucket for an empty key.

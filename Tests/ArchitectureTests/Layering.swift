@@ -42,10 +42,18 @@ enum Layering {
             name: "RoostWire", level: 2,
             needs: ["RoostCore", "RoostSession", "RoostNode", "RoostMembership", "RoostRing", "RoostConsensus"],
             products: ["SwiftProtobuf"]),
+        Layer(
+            name: "RoostPush", level: 2, needs: ["RoostCore", "RoostMailbox"], products: ["DequeModule", "HeapModule"]),
         Layer(name: "RoostMedia", level: 2, needs: ["RoostCore", "RoostFiles"]),
         Layer(name: "RoostEncryption", level: 2, needs: ["RoostCore", "RoostFiles"], products: ["Crypto"]),
         Layer(name: "RoostDevice", level: 2, needs: ["RoostCore", "RoostSession", "RoostEncryption"]),
 
+        Layer(
+            name: "RoostTLS", level: 3, needs: ["RoostCore"], products: ["NIOCore", "NIOTLS", "NIOSSL"],
+            system: platform),
+        Layer(
+            name: "RoostPushSender", level: 3, needs: ["RoostCore", "RoostPush", "RoostTLS", "COpenSSL"],
+            products: ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOHTTP2", "Crypto"], system: platform),
         Layer(
             name: "RoostStorage", level: 3,
             needs: ["RoostCore", "RoostLog", "RoostFiles", "RoostMedia", "COpenSSL"],
@@ -54,7 +62,7 @@ enum Layering {
             name: "RoostTransport", level: 3,
             needs: [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", "COpenSSL",
-                "CZlib",
+                "CZlib", "RoostPush",
             ],
             products: [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging", "Hummingbird", "HummingbirdCore",
@@ -62,11 +70,12 @@ enum Layering {
             ],
             system: platform),
         Layer(
-            name: "RoostConnection", level: 3, needs: ["RoostCore", "RoostFiles", "RoostSession", "RoostWire"],
-            products: ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "NIOTLS", "NIOSSL"], system: platform),
+            name: "RoostConnection", level: 3,
+            needs: ["RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostTLS"],
+            products: ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "NIOSSL"], system: platform),
         Layer(
-            name: "RoostS3", level: 3, needs: ["RoostCore"],
-            products: ["NIOCore", "NIOPosix", "NIOHTTP1", "AsyncHTTPClient"], system: platform),
+            name: "RoostS3", level: 3, needs: ["RoostCore", "RoostTLS"],
+            products: ["NIOCore", "NIOPosix", "NIOHTTP1", "NIOSSL", "AsyncHTTPClient"], system: platform),
         Layer(
             name: "RoostSimulator", level: 3,
             needs: [
@@ -79,7 +88,7 @@ enum Layering {
             needs: [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostNode",
                 "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus", "RoostFiles", "RoostMedia", "RoostS3",
-                "COpenSSL",
+                "COpenSSL", "RoostPush", "RoostPushSender",
             ],
             products: [
                 "NIOCore", "NIOPosix", "Logging", "Metrics", "ServiceLifecycle", "UnixSignals", "Configuration",
@@ -143,12 +152,16 @@ enum Layering {
 
     /// Dependencies within one level, with their reasons.
     static let sameLevel: [String: String] = [
+        "RoostConnection needs RoostTLS": "all outgoing connections check certificates in the same way",
+        "RoostS3 needs RoostTLS": "all outgoing connections check certificates in the same way",
+        "RoostPushSender needs RoostTLS": "all outgoing connections check certificates in the same way",
         "RoostWire needs RoostNode": "RoostNode declares the messages between nodes, RoostWire encodes them",
         "RoostDevice needs RoostEncryption": "RoostDevice joins the encryption to the session with a node",
     ]
 
     /// Targets without a test target of the same name, with their reasons.
     static let untested: [String: String] = [
+        "RoostTLS": "it needs servers with certificates: Tests/security and Tests/push have them",
         "roost": "a thin command: RoostConnectionTests and ClusterTests cover the code behind it",
         "roost-sim": "a thin command over RoostSimulator",
         "roost-bench": "a benchmark tool: Tests/run runs it briefly",

@@ -29,15 +29,15 @@ public struct AccessSettings: Equatable, Sendable {
     }
 
     /// Parses a list of addresses and networks.
-    static func proxies(_ list: [String]) throws(SettingsError) -> TrustedProxies {
+    static func ranges(_ list: [String], of key: String) throws(SettingsError) -> [AddressRange] {
         var ranges: [AddressRange] = []
         for text in list {
             guard let range = AddressRange(text) else {
-                throw .invalid("trusted-proxies", text, "an address or a network, such as 10.0.0.7 or 10.0.0.0/8")
+                throw .invalid(key, text, "an address or a network, such as 10.0.0.7 or 10.0.0.0/8")
             }
             ranges.append(range)
         }
-        return TrustedProxies(ranges)
+        return ranges
     }
 
     /// Parses a list of origins.

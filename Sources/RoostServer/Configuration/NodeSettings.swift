@@ -47,6 +47,7 @@ public struct NodeSettings: Equatable, Sendable {
     public var access: AccessSettings
     /// Days after which a device that has not connected is removed from its account; 0 for never.
     public var deviceIdleDays: Int
+    var push = PushSettings()
 
     /// The default settings.
     public static let defaults = NodeSettings(
@@ -148,7 +149,8 @@ public struct NodeSettings: Equatable, Sendable {
             access: AccessSettings(
                 adminListen: text("admin-listen", AccessSettings.adminListen(besides: listen)),
                 adminHosts: list(text("admin-hosts", "")),
-                trustedProxies: try AccessSettings.proxies(list(text("trusted-proxies", ""))),
+                trustedProxies: TrustedProxies(
+                    try AccessSettings.ranges(list(text("trusted-proxies", "")), of: "trusted-proxies")),
                 allowedOrigins: try AccessSettings.origins(list(text("allowed-origins", ""))),
                 connectionsPerAddress: try number("connections-per-address", 0),
                 servesWeb: try !isSet("no-web")))
@@ -161,6 +163,7 @@ public struct NodeSettings: Equatable, Sendable {
             peerKey: text("peer-key", ""), peerAuthorities: text("peer-ca", ""),
             certificate: text("tls-certificate", ""), key: text("tls-key", ""))
         try tls.check()
+        push = try PushSettings(text)
         guard UserName(name) != nil else { throw .invalid("name", name, "1 to 64 of a-z 0-9 . _ -") }
         guard deviceIdleDays <= NodeSettings.deviceIdleDaysMax else {
             throw .invalid("device-idle-days", "\(deviceIdleDays)", "0 to \(NodeSettings.deviceIdleDaysMax)")

@@ -36,7 +36,7 @@ final class MediaBucket: Sendable {
     private let repeated = Mutex(RepeatedMessageFilter())
 
     init(_ bucket: S3Bucket, credentials: @escaping @Sendable () -> S3Credentials, logger: Logger) {
-        let exchange = HTTPExchange()
+        let exchange = HTTPExchange(for: bucket)
         let surroundings = S3Client.Surroundings(
             credentials: credentials, seconds: { Clock.wallMilliseconds / 1000 },
             pause: { pause in

@@ -9,6 +9,7 @@ import RoostCore
 import RoostLog
 import RoostMembership
 import RoostNode
+import RoostPushSender
 import RoostRing
 import RoostStorage
 import RoostTransport
@@ -25,6 +26,7 @@ public struct NodeServer: Sendable {
     static let reconnectSpreadMilliseconds: UInt32 = 2000
 
     private let settings: NodeSettings
+    private let pushServices: PushSender.Configuration
     private let logger: Logger
     /// Writes log lines.
     private let lines = LineWriter(STDERR_FILENO)
@@ -33,9 +35,10 @@ public struct NodeServer: Sendable {
     /// How long the process waits at its end for readers of its last output.
     private static let lastWordsSeconds = 1.0
 
-    /// Creates a node with these settings; nothing is opened yet.
+    /// Creates a node with these settings; no port or directory is opened yet.
     public init(settings: NodeSettings) throws {
         self.settings = settings
+        pushServices = try settings.push.open()
         guard let level = Logger.Level(rawValue: settings.logLevel) else {
             throw SettingsError.invalid(
                 "log-level", settings.logLevel, Logger.Level.allCases.map(\.rawValue).joined(separator: ", "))
@@ -111,6 +114,7 @@ public struct NodeServer: Sendable {
                 unknownRecipients: settings.rates.requests.lookups)
             machines[shard].setChangeWindows(settings.conversations.changeWindows)
             machines[shard].setDeviceIdleDays(settings.deviceIdleDays)
+            machines[shard].watchWaiting(everybody: pushServices.webhook != nil)
         }
         let logRouter = LogCompletionRouter()
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, logger: logger)
@@ -175,9 +179,11 @@ public struct NodeServer: Sendable {
         let control = ControlShell(
             machine: machine, loop: controlLoop, directory: directory, health: health, log: log, shards: shards,
             peers: peers, media: media, identityGuard: identityGuard, keys: keys, counters: counters, logger: logger)
+        let registers = ShardRegisters(shards: shards, control: control)
+        let push = PushShell(pushServices, delay: settings.push.delay, registers: registers, logger: logger)
         for (shard, peers) in zip(shards, peers) {
             try await shard.loop.submit {
-                shard.join(shards, repairs: repairs) { [weak control] slot, version in
+                shard.join(shards, repairs: repairs, push: push) { [weak control] slot, version in
                     control?.slotMerged(slot: slot, version: version)
                 }
                 peers.join(shards, control: control)
@@ -189,14 +195,13 @@ public struct NodeServer: Sendable {
         let peerListener = try await bindPeers(group: group, peers: peers, media: media)
         let gossip = try await openGossip(controlLoop, control: control)
         let passwords = PasswordHasher(cost: settings.passwordCost)
-        let registers = ShardRegisters(shards: shards, control: control)
         media.registers = registers
         let limits = RequestLimits(settings.rates.requests) { counters.requestLimited($0) }
         let departures = [GroupDeparture(registers: registers, passwords: passwords)]
         let router = ResourceRouter.make(
             registers: registers, mailboxes: ShardMailboxes(shards: shards), passwords: passwords,
             health: health, limits: limits, groupMembersMax: settings.conversations.groupMembers,
-            media: media, departures: departures, allowedOrigins: settings.access.allowedOrigins,
+            media: media, push: push, departures: departures, allowedOrigins: settings.access.allowedOrigins,
             servesWeb: settings.access.servesWeb)
         let admin = ResourceRouter.operators(registers: registers, passwords: passwords)
         AdminResources(control: control, metrics: NodeMetrics(control: control, registry: registry)).add(to: admin)
@@ -250,6 +255,7 @@ public struct NodeServer: Sendable {
         configuration.maximumGracefulShutdownDuration = NodeServer.stopDeadline
         try await ServiceGroup(configuration: configuration).run()
 
+        try await push.stop()
         try await peerListener.close().get()
         try await gossip.close().get()
         for shard in shards { try await shard.loop.submit { shard.closeLinks() }.get() }

@@ -34,6 +34,7 @@ final class ShardShell: @unchecked Sendable {
     private var siblings: [ShardShell] = []
     private var slotMerged: (Slot, UInt64) -> Void = { _, _ in }
     private var repairs: LogRepairs?
+    private var push: PushShell?
     private var clients: [GatewayToken: Client] = [:]
     /// Frames that the machine has not received yet, usually those of the current read.
     private var inbox: [InboundBatch] = []
@@ -79,12 +80,15 @@ final class ShardShell: @unchecked Sendable {
     }
 
     /// Connects the shard with all shards of the node, including itself, and with the receivers of moved and damaged
-    /// slots.
-    func join(_ siblings: [ShardShell], repairs: LogRepairs, slotMerged: @escaping (Slot, UInt64) -> Void) {
+    /// slots and of news about waiting messages.
+    func join(
+        _ siblings: [ShardShell], repairs: LogRepairs, push: PushShell, slotMerged: @escaping (Slot, UInt64) -> Void
+    ) {
         loop.assertInEventLoop()
         self.siblings = siblings
         self.slotMerged = slotMerged
         self.repairs = repairs
+        self.push = push
         siblingMessages = Array(repeating: [], count: siblings.count)
         // The log can reclaim the records that the replay found dead.
         step { machine, actions in machine.replayed(into: &actions) }
@@ -116,6 +120,9 @@ final class ShardShell: @unchecked Sendable {
         }
         swap(&actions, &actionBuffer)
         isStepping = false
+        if let events = machine.takeWaitingEvents(), let ring = machine.ring {
+            push?.receive(events, slotCount: ring.slotCount)
+        }
         schedule()
     }
 

@@ -13,6 +13,8 @@ public struct ErrorAnswer: Codable, Equatable, Sendable {
         case unknownSubprotocol = "UNKNOWN_SUBPROTOCOL"
         /// 426: the resource is a WebSocket only.
         case upgradeRequired = "UPGRADE_REQUIRED"
+        /// 400: the push subscription is invalid, or its service is not set up.
+        case badSubscription = "BAD_SUBSCRIPTION"
         /// 400: the user name is invalid.
         case badUserName = "BAD_USER_NAME"
         /// 400: the e-mail address is invalid; it must be plain ASCII.
@@ -71,6 +73,8 @@ public struct ErrorAnswer: Codable, Equatable, Sendable {
         case noKeys = "NO_KEYS"
         /// 404: no device is waiting to be added to the chain.
         case noLink = "NO_LINK"
+        /// 404: the device has no push subscription.
+        case noSubscription = "NO_SUBSCRIPTION"
         /// 409: the device chain has reached its maximum length.
         case chainFull = "CHAIN_FULL"
         /// 400: the group name is empty or too long, or the list of people is empty, too long or has duplicates.

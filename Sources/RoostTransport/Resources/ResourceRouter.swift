@@ -15,6 +15,7 @@ public enum ResourceRouter {
     ///   - limits: the rate limits.
     ///   - groupMembersMax: the member limit of a group, `Limits.groupMembersMax` or less.
     ///   - media: stores files; `nil` for a node without them.
+    ///   - push: sends push notifications; `nil` for a node without them.
     ///   - departures: the cleanup steps before an account is deleted.
     ///   - allowedOrigins: the web pages of other origins that may use the resources.
     ///   - servesWeb: whether `/` opens the browser client.
@@ -23,7 +24,7 @@ public enum ResourceRouter {
         registers: any RegisterService, mailboxes: any MailboxService, passwords: any PasswordService,
         health: any HealthService, limits: RequestLimits = RequestLimits(),
         groupMembersMax: Int = Limits.groupMembersMax, media: (any MediaService)? = nil,
-        departures: [any AccountDeparture] = [],
+        push: (any PushProvider)? = nil, departures: [any AccountDeparture] = [],
         allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true
     ) -> Router<ResourceContext> {
         let router = Router(context: ResourceContext.self, options: .autoGenerateHeadEndpoints)
@@ -60,6 +61,10 @@ public enum ResourceRouter {
         add("/v1/messages/:id", [(.get, own.message)], to: router)
         add("/v1/conversations/:name", [(.delete, own.erase)], to: router)
         if let media { addMedia(access, media, to: router) }
+        if let push = push.map({ PushResources(access: access, provider: $0) }) {
+            add("/v1/push/key", [(.get, push.key)], to: router)
+            add("/v1/devices/:device/push", [(.get, push.read), (.put, push.put), (.delete, push.remove)], to: router)
+        }
         let health = HealthResources(health: health)
         add("/livez", [(.get, health.check)], to: router)
         add("/readyz", [(.get, health.check)], to: router)

@@ -109,6 +109,32 @@ struct NodeCommand: AsyncParsableCommand {
     var s3Credentials: String?
     @Option(help: "path, or host if the S3 server wants the bucket in its host name. (default: path)")
     var s3Style: String?
+    @Option(help: "Where push services reach you, such as mailto:admin@example.org. Safari and iPhones need it.")
+    var pushContact: String?
+    @Option(help: "Private addresses and networks that push endpoints may have, separated by commas.")
+    var pushPrivate: String?
+    @Option(help: "Wait before a push for messages left by a connection or a restart. (default: 60)")
+    var pushDelaySeconds: String?
+    @Option(help: "URL that gets a signed event when a message waits for a device without a connection.")
+    var webhookUrl: String?
+    @Option(help: "File with one or two secrets that sign these events.")
+    var webhookSecrets: String?
+    @Option(help: "Private addresses and networks that --webhook-url may have, separated by commas.")
+    var webhookPrivate: String?
+    @Option(help: "The .p8 file with your key for Apple's push service.")
+    var apnsKey: String?
+    @Option(help: "The id of --apns-key.")
+    var apnsKeyId: String?
+    @Option(help: "Your team id at Apple.")
+    var apnsTeam: String?
+    @Option(help: "The bundle id of your app.")
+    var apnsTopic: String?
+    @Option(help: "URL of Apple's push service. (default: https://api.push.apple.com)")
+    var apnsUrl: String?
+    @Option(help: "The JSON file of a service account for Firebase Cloud Messaging.")
+    var fcmCredentials: String?
+    @Option(help: "URL of Firebase Cloud Messaging. (default: https://fcm.googleapis.com)")
+    var fcmUrl: String?
     @Option(help: "Remove a device that has not connected for this many days; 0 for never. (default: 30)")
     var deviceIdleDays: String?
     @Option(help: "scrypt cost of a password hash, as a power of two. Lower it only for tests. (default: 15)")
@@ -141,6 +167,19 @@ struct NodeCommand: AsyncParsableCommand {
         flags["allowed-origins"] = allowedOrigins
         flags["connections-per-address"] = connectionsPerAddress
         flags["no-web"] = noWeb ? "true" : nil
+        flags["push-contact"] = pushContact
+        flags["push-private"] = pushPrivate
+        flags["push-delay-seconds"] = pushDelaySeconds
+        flags["webhook-url"] = webhookUrl
+        flags["webhook-secrets"] = webhookSecrets
+        flags["webhook-private"] = webhookPrivate
+        flags["apns-key"] = apnsKey
+        flags["apns-key-id"] = apnsKeyId
+        flags["apns-team"] = apnsTeam
+        flags["apns-topic"] = apnsTopic
+        flags["apns-url"] = apnsUrl
+        flags["fcm-credentials"] = fcmCredentials
+        flags["fcm-url"] = fcmUrl
         flags["seeds"] = seeds
         flags["zone"] = zone
         flags["loops"] = loops

@@ -39,7 +39,7 @@ struct DeviceResources: Sendable {
         return Response(status: .noContent)
     }
 
-    private static func device(of context: ResourceContext) throws(ResourceError) -> DeviceID {
+    static func device(of context: ResourceContext) throws(ResourceError) -> DeviceID {
         guard let device = DeviceID(context.pathPart("device")) else {
             throw .badRequest("device must be a decimal number")
         }

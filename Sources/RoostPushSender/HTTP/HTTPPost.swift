@@ -1,0 +1,39 @@
+import Foundation
+import NIOHTTP1
+import RoostCore
+import RoostPush
+
+/// A request to a push service.
+struct HTTPPost: Sendable {
+    let endpoint: Endpoint
+    /// Replaces the endpoint's path.
+    var path: String?
+    let headers: HTTPHeaders
+    let body: [UInt8]
+}
+
+/// The answer to a request, with the beginning of its body.
+struct HTTPAnswer: Sendable {
+    let head: HTTPResponseHead
+    var body: [UInt8] = []
+    /// Whether all of the body was read, so that the connection can carry another request.
+    var isComplete = false
+
+    var status: Int { Int(clamping: head.status.code) }
+
+    /// Whether the JSON body contains this string. Nothing else of a body reaches a decision or the log.
+    func mentions(_ word: String) -> Bool { body.firstRange(of: "\"\(word)\"".utf8) != nil }
+
+    /// The value of `Retry-After`, which is a number of seconds or a date.
+    func retryAfter(wallMilliseconds: UInt64) -> TimeSpan? {
+        guard let text = head.headers.first(name: "retry-after"), text.utf8.count < 40 else { return nil }
+        if let seconds = UInt32(text) { return .seconds(UInt64(seconds)) }
+        let format = DateFormatter()
+        format.locale = Locale(identifier: "en_US_POSIX")
+        format.timeZone = .gmt
+        format.dateFormat = "EEE, dd MMM yyyy HH:mm:ss 'GMT'"
+        guard let date = format.date(from: text) else { return nil }
+        let seconds = date.timeIntervalSince1970 - Double(wallMilliseconds / 1000)
+        return .seconds(UInt64(min(max(seconds, 0), Double(UInt32.max))))
+    }
+}

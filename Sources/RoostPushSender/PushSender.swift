@@ -1,0 +1,95 @@
+import Crypto
+import Foundation
+import NIOCore
+import RoostCore
+import RoostPush
+
+/// Makes single attempts to push, by any service.
+public struct PushSender: Sendable {
+    /// What the operator has set up. Web Push needs nothing.
+    public struct Configuration: Sendable {
+        /// The allowed addresses of push services. The webhook has a policy of its own.
+        public var policy = AddressPolicy()
+        /// A `mailto:` or `https:` URL at which push services reach the operator.
+        public var contact: String?
+        /// The operator's gateway.
+        public var webhook: Webhook?
+        /// Apple's service.
+        public var apns: APNs?
+        /// Google's service.
+        public var fcm: FCM?
+
+        /// Creates a configuration for Web Push only.
+        public init() {}
+
+        /// The services that can be used.
+        public var services: [PushService] {
+            [.webPush, apns == nil ? nil : .apns, fcm == nil ? nil : .fcm, webhook == nil ? nil : .webhook]
+                .compactMap { $0 }
+        }
+    }
+
+    /// The configuration.
+    public let configuration: Configuration
+    private let values: any ClusterValues
+    private let webPush: WebPush
+    private let apnsPool: HTTPPool
+    private let fcmPool: HTTPPool
+    private let webhookPool: HTTPPool
+
+    /// Creates a sender whose connections run on this loop.
+    public init(_ configuration: Configuration, values: any ClusterValues, loop: any EventLoop) {
+        self.configuration = configuration
+        self.values = values
+        let policy = configuration.policy
+        webPush = WebPush(contact: configuration.contact, values: values, pool: HTTPPool(policy: policy, loop: loop))
+        apnsPool = HTTPPool(policy: policy, usesHTTP2: true, loop: loop)
+        fcmPool = HTTPPool(policy: policy, loop: loop)
+        // With a shared pool, a stranger's endpoint could use a connection that only the webhook may open.
+        webhookPool = HTTPPool(policy: configuration.webhook?.policy ?? policy, loop: loop)
+    }
+
+    /// The cluster's public VAPID key, as an uncompressed point.
+    public func publicKey(wallMilliseconds: UInt64) async throws -> [UInt8] {
+        Array(try await webPush.key(wallMilliseconds: wallMilliseconds).publicKey.x963Representation)
+    }
+
+    /// Makes one attempt. Returns `nil` if the service has accepted the push.
+    public func send(_ push: Push, wallMilliseconds: UInt64) async -> PushFailure? {
+        do {
+            guard let answer = try await answer(to: push, now: wallMilliseconds) else {
+                return PushFailure("the subscription is unusable", outcome: .refused)
+            }
+            let outcome = PushOutcome(status: answer.status, of: push.service)
+            guard outcome != .accepted else { return nil }
+            var failure = PushFailure("the answer has status \(answer.status)", outcome: outcome)
+            failure.retryAfter = answer.retryAfter(wallMilliseconds: wallMilliseconds)
+            return failure
+        } catch {
+            return error as? PushFailure ?? PushFailure("\(error)")
+        }
+    }
+
+    private func answer(to push: Push, now: UInt64) async throws -> HTTPAnswer? {
+        switch push.subscription {
+        case .webPush(let endpoint, let publicKey, let secret):
+            guard let cipher = WebPushCipher(publicKey: publicKey, secret: secret) else { return nil }
+            return try await webPush.send(push, to: endpoint, cipher: cipher, wallMilliseconds: now)
+        case .apns(let token):
+            return try await configuration.apns?.send(
+                push, to: token, pool: apnsPool, values: values, wallMilliseconds: now)
+        case .fcm(let token):
+            return try await configuration.fcm?.send(push, to: token, pool: fcmPool, wallMilliseconds: now)
+        case nil:
+            guard let webhook = configuration.webhook else { return nil }
+            return try await webhookPool.send(webhook.post(push, wallMilliseconds: now))
+        }
+    }
+}
+
+extension Push {
+    /// How long a service should keep the push for a device that is off.
+    func secondsLeft(wallMilliseconds: UInt64) -> UInt64 {
+        lifetime(wallMilliseconds: wallMilliseconds).nanoseconds / 1_000_000_000
+    }
+}

@@ -1,0 +1,78 @@
+import Crypto
+import NIOHTTP1
+import RoostCore
+import RoostPush
+
+/// Apple's push service, with token-based authentication. Tested only against a stub.
+public struct APNs: Sendable {
+    /// Apple wants a new token after 20 to 60 minutes.
+    private static let tokenSeconds: UInt64 = 40 * 60
+    /// The answers that point to a wrong setting. `BadDeviceToken` also means the wrong one of Apple's two servers.
+    private static let settingErrors = [
+        "BadDeviceToken", "BadTopic", "DeviceTokenNotForTopic", "TopicDisallowed", "InvalidProviderToken",
+        "ExpiredProviderToken", "TooManyProviderTokenUpdates",
+    ]
+
+    private let endpoint: Endpoint
+    private let key: P256.Signing.PrivateKey
+    private let keyID: String
+    private let team: String
+    private let topic: String
+    private let cache = Expiring<String>()
+
+    /// Creates the service. `key` is the content of the `.p8` file, and `topic` is the app's bundle id.
+    public init(endpoint: Endpoint, key: String, keyID: String, team: String, topic: String) throws(PushFailure) {
+        do {
+            self.key = try P256.Signing.PrivateKey(pemRepresentation: key)
+        } catch {
+            throw PushFailure("it is not a .p8 file from Apple")
+        }
+        self.endpoint = endpoint
+        self.keyID = keyID
+        self.team = team
+        self.topic = topic
+    }
+
+    func send(
+        _ push: Push, to device: String, pool: HTTPPool, values: any ClusterValues, wallMilliseconds: UInt64
+    ) async throws -> HTTPAnswer {
+        let kind = push.kind.rawValue
+        let headers: HTTPHeaders = [
+            "authorization": "bearer \(try await token(values, now: wallMilliseconds / 1000))",
+            "apns-topic": topic, "apns-push-type": "alert", "apns-priority": "10", "apns-collapse-id": kind,
+            "apns-expiration": String(push.endsAtMilliseconds / 1000),
+        ]
+        let body = """
+            {"aps":{"alert":{"loc-key":"ROOST_\(kind.uppercased())"},"mutable-content":1,"sound":"default"},\
+            "type":"\(kind)"}
+            """
+        let answer = try await pool.send(
+            HTTPPost(endpoint: endpoint, path: "/3/device/\(device)", headers: headers, body: Array(body.utf8)))
+        if answer.status >= 400, let reason = APNs.settingErrors.first(where: answer.mentions) {
+            throw PushFailure("the answer is \(reason)", outcome: PushOutcome(status: answer.status, of: .apns))
+        }
+        return answer
+    }
+
+    /// All nodes use one token, because Apple refuses a provider whose token changes too often.
+    private func token(_ values: any ClusterValues, now: UInt64) async throws -> String {
+        // Corrected settings must not find the token of the wrong ones.
+        let signer = RoostCore.SHA256.hash64(of: "\(team) \(keyID) \(key.publicKey.pemRepresentation)")
+        @Sendable func parse(_ value: [UInt8]) -> Expiring<String>.Entry? {
+            let words = String(decoding: value, as: UTF8.self).split(separator: " ")
+            guard words.count == 3, UInt64(words[0]) == signer, let end = UInt64(words[1]), end > now,
+                end < now + 2 * APNs.tokenSeconds
+            else { return nil }
+            return (String(words[2]), end)
+        }
+        return try await cache.value(atSeconds: now) {
+            let value = try await values.update("apns") { stored in
+                guard parse(stored) == nil else { return stored }
+                let token = try WebToken(iss: team, iat: now).signed(with: key, keyID: keyID)
+                return Array("\(signer) \(now + APNs.tokenSeconds) \(token)".utf8)
+            }
+            guard let entry = parse(value) else { throw PushFailure("the cluster's token is unreadable") }
+            return entry
+        }
+    }
+}

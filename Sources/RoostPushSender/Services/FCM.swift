@@ -1,0 +1,81 @@
+import Foundation
+import NIOHTTP1
+import RoostPush
+
+/// Google's Firebase Cloud Messaging, HTTP v1. Tested only against a stub.
+public struct FCM: Sendable {
+    private struct ServiceAccount: Decodable {
+        let projectId: String
+        let clientEmail: String
+        let privateKey: String
+        let tokenUri: String
+    }
+
+    private struct Grant: Decodable {
+        let accessToken: String
+        let expiresIn: UInt32
+    }
+
+    private let endpoint: Endpoint
+    private let account: ServiceAccount
+    private let key: RSAKey
+    private let tokenEndpoint: Endpoint
+    private let cache = Expiring<String>()
+
+    /// Creates the service. `credentials` is the JSON file of a service account.
+    public init(endpoint: Endpoint, credentials: String) throws(PushFailure) {
+        guard let account: ServiceAccount = FCM.decode(credentials.utf8), let key = RSAKey(pem: account.privateKey),
+            let tokenEndpoint = Endpoint(account.tokenUri),
+            let endpoint = Endpoint("\(endpoint.origin)/v1/projects/\(account.projectId)/messages:send")
+        else { throw PushFailure("it is not the JSON file of a Google service account") }
+        self.endpoint = endpoint
+        self.account = account
+        self.key = key
+        self.tokenEndpoint = tokenEndpoint
+    }
+
+    func send(_ push: Push, to device: String, pool: HTTPPool, wallMilliseconds: UInt64) async throws -> HTTPAnswer {
+        let token = try await token(pool, now: wallMilliseconds / 1000)
+        let body = """
+            {"message":{"token":"\(device)","data":{"type":"\(push.kind.rawValue)"},"android":{"priority":"high",\
+            "collapse_key":"\(push.kind.rawValue)","ttl":"\(push.secondsLeft(wallMilliseconds: wallMilliseconds))s"}}}
+            """
+        let headers: HTTPHeaders = ["authorization": "Bearer \(token)", "content-type": "application/json"]
+        let answer = try await pool.send(HTTPPost(endpoint: endpoint, headers: headers, body: Array(body.utf8)))
+        if answer.status == 401 { await cache.forget() }
+        if answer.status == 404, answer.mentions("UNREGISTERED") {
+            throw PushFailure("the answer is UNREGISTERED", outcome: .gone)
+        }
+        return answer
+    }
+
+    /// An OAuth access token, by RFC 7523.
+    private func token(_ pool: HTTPPool, now: UInt64) async throws -> String {
+        try await cache.value(atSeconds: now) {
+            let claims = WebToken(
+                iss: account.clientEmail, aud: account.tokenUri,
+                scope: "https://www.googleapis.com/auth/firebase.messaging", iat: now, exp: now + 3600)
+            let assertion = try claims.signed(header: ["alg": "RS256", "typ": "JWT"]) { key.signature(of: $0) }
+            let form = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=\(assertion)"
+            let answer = try await pool.send(
+                HTTPPost(
+                    endpoint: tokenEndpoint, headers: ["content-type": "application/x-www-form-urlencoded"],
+                    body: Array(form.utf8)))
+            guard answer.status == 200, let grant: Grant = FCM.decode(answer.body) else {
+                throw PushFailure("the service account gets no access token: status \(answer.status)")
+            }
+            return (grant.accessToken, now + UInt64(grant.expiresIn) / 2)
+        }
+    }
+
+    /// Drops the decoder's error, which may quote a secret.
+    private static func decode<Value: Decodable>(_ json: some Sequence<UInt8>) -> Value? {
+        let decoder = JSONDecoder()
+        decoder.keyDecodingStrategy = .convertFromSnakeCase
+        do {
+            return try decoder.decode(Value.self, from: Data(json))
+        } catch {
+            return nil
+        }
+    }
+}

@@ -1,0 +1,44 @@
+import Crypto
+import Foundation
+import NIOHTTP1
+import RoostCore
+import RoostPush
+
+/// Web Push (RFC 8030) with VAPID (RFC 8292).
+struct WebPush: Sendable {
+    let contact: String?
+    let values: any ClusterValues
+    let pool: HTTPPool
+    private let cache = Expiring<P256.Signing.PrivateKey>()
+
+    /// The cluster's key. The first node that needs it makes it. It changes only if all its owners lose their disks.
+    func key(wallMilliseconds: UInt64) async throws -> P256.Signing.PrivateKey {
+        let now = wallMilliseconds / 1000
+        return try await cache.value(atSeconds: now) {
+            let bytes = try await values.update("vapid") {
+                $0.isEmpty ? Array(P256.Signing.PrivateKey().rawRepresentation) : $0
+            }
+            return (try P256.Signing.PrivateKey(rawRepresentation: bytes), now + 3600)
+        }
+    }
+
+    func send(
+        _ push: Push, to endpoint: Endpoint, cipher: WebPushCipher, wallMilliseconds: UInt64
+    ) async throws -> HTTPAnswer {
+        let key = try await key(wallMilliseconds: wallMilliseconds)
+        // Services allow 24 hours. Half of that tolerates a wrong clock in both directions.
+        let claims = WebToken(sub: contact, aud: endpoint.origin, exp: wallMilliseconds / 1000 + 12 * 3600)
+        let publicKey = Base64URL.encode(key.publicKey.x963Representation)
+        let headers: HTTPHeaders = [
+            "authorization": "vapid t=\(try claims.signed(with: key)), k=\(publicKey)",
+            "content-encoding": "aes128gcm",
+            "content-type": "application/octet-stream",
+            "ttl": String(push.secondsLeft(wallMilliseconds: wallMilliseconds)),
+            "urgency": "high",
+            // The service keeps only the latest push of a topic. Some services decode it as base64url.
+            "topic": Base64URL.encode(push.kind.rawValue.utf8.prefix(6)),
+        ]
+        let body = try cipher.seal(Array(#"{"type":"\#(push.kind.rawValue)"}"#.utf8))
+        return try await pool.send(HTTPPost(endpoint: endpoint, headers: headers, body: body))
+    }
+}

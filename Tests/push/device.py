@@ -1,0 +1,86 @@
+"""A client with a push subscription, written from the protocol's page."""
+
+import contextlib
+import itertools
+import json
+import os
+import urllib.error
+import urllib.request
+
+from services import PATIENCE, encode
+
+import http_ece
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+from websockets.sync.client import connect
+
+NUMBERS = itertools.count()
+
+
+def frame(socket, kind):
+    """Skips to the next frame of this kind."""
+    while kind not in (received := json.loads(socket.recv(PATIENCE))):
+        assert "error" not in received, received
+    return received[kind]
+
+
+class Device:
+    """The first device of a new account, or with `name` a further one."""
+
+    def __init__(self, node, name=None, **login):
+        self.node, self.token, self.name = node, "", name or f"user{next(NUMBERS)}"
+        body = {"name": self.name, "password": "correct horse", "session": True, **login}
+        answer = self.request("POST", "/v1/sessions" if name else "/v1/users", body)
+        self.token, self.id = answer["token"], answer["device"]
+        self.resource, self.path = f"/v1/devices/{self.id}/push", f"/{self.name}/{self.id}"
+        self.key, self.secret = ec.generate_private_key(ec.SECP256R1()), os.urandom(16)
+
+    def request(self, method, path, body=None):
+        """Returns the answer's JSON, None if it has none, or the code of an error."""
+        request = urllib.request.Request(
+            self.node.url + path, body and json.dumps(body).encode(), {"Authorization": f"Bearer {self.token}"},
+            method=method)
+        try:
+            with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
+                return json.loads(answer.read() or "null")
+        except urllib.error.HTTPError as error:
+            return json.load(error)["error"]["code"]
+
+    def subscription(self, origin, **changes):
+        point = self.key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
+        fields = {"endpoint": origin + self.path, "p256dh": encode(point), "auth": encode(self.secret)}
+        return {"webPush": {**fields, **changes}}
+
+    def subscribe(self, origin=None, **body):
+        answer = self.request("PUT", self.resource, body or self.subscription(origin))
+        assert answer is None, answer
+        return self
+
+    def is_unsubscribed(self):
+        return self.request("GET", self.resource) == "NO_SUBSCRIPTION"
+
+    def decrypt(self, request):
+        return json.loads(http_ece.decrypt(request.body, private_key=self.key, auth_secret=self.secret))
+
+    @contextlib.contextmanager
+    def session(self):
+        url = self.node.url.replace("http", "ws") + "/v1/connect"
+        with connect(url, subprotocols=["roost.v1.json"], proxy=None, max_queue=None) as socket:
+            socket.send(json.dumps({"hello": {"token": self.token}}))
+            frame(socket, "welcome")
+            yield socket
+
+    def send(self, *recipients, **fields):
+        with self.session() as socket:
+            for to in recipients:
+                socket.send(json.dumps({"send": {"to": to, "body": "aGk=", **fields}}))
+                frame(socket, "sent")
+
+
+def take(socket, read=False):
+    """Acks the next message."""
+    message = frame(socket, "message")
+    place = {"device": message["device"], "stream": message["stream"], "upTo": message["n"]}
+    socket.send(json.dumps({"ack": place}))
+    if read:
+        socket.send(json.dumps({"read": {"from": message["from"], **place}}))
