@@ -55,6 +55,34 @@ extension ClusterProcessTests {
         }
 
         @Test(.timeLimit(.minutes(1)))
+        func `of two changes signed for one version, one wins and reaches the members`() async throws {
+            try await TestCluster.run(3) { cluster in
+                var users: [TestClient] = []
+                for name in ["ada", "bob", "cleo"] { users.append(try await cluster.user(name)) }
+                let ada = users[0]
+                let group = try await group(of: [ada], at: cluster[1])
+                let signature = Data(repeating: 7, count: 64).base64EncodedString()
+                let signed = #""version":"2","signature":"\#(signature)","invitations":["\#(signature)"]"#
+                let requests = [1, 2].map { index in
+                    let (address, token) = (cluster[index].address, ada.credentials.token)
+                    let json = Array(#"{"members":["\#(users[index].name)"],\#(signed)}"#.utf8)
+                    return Task {
+                        try await NodeResources(address)
+                            .request(.POST, "/v1/groups/\(group)/members", token: token, json: json).status
+                    }
+                }
+                let statuses = [try await requests[0].value, try await requests[1].value]
+                #expect(statuses.sorted() == [200, 409])
+                let winner = users[statuses[0] == 200 ? 1 : 2]
+                try await winner.connect(to: cluster[3])
+                _ = try await hear(1, in: group, by: [winner])
+                let event = String(decoding: await winner.shown[0].content.parts.body, as: UTF8.self)
+                #expect(event.contains(#""device":"\#(ada.credentials.device)","signature":"\#(signature)""#))
+                #expect(event.contains(#""list":["\#(ada.name)","\#(winner.name)"]"#))
+            }
+        }
+
+        @Test(.timeLimit(.minutes(1)))
         func `offline members get everything in the same order, through any node`() async throws {
             try await TestCluster.run(3) { cluster in
                 var users: [TestClient] = []
