@@ -118,6 +118,30 @@ import Testing
         #expect(world.sent.map(\.user) == [bob])
     }
 
+    @Test func `a retry keeps its id although a newer message waits`() {
+        world.answer = { _ in .failed }
+        for _ in 0..<3 {
+            world.message(to: bob)
+            world.pass(seconds: 10)
+        }
+        #expect(world.sent.count == 3 && Set(world.sent.map(\.id)).count == 1)
+    }
+
+    @Test func `a new subscription starts without silence`() throws {
+        world.message(to: bob)
+        world.message(to: try world.user(at: "new.example"), as: .accountChanged)
+        #expect(world.sent.map(\.server) == ["https://push.example", "https://new.example"])
+    }
+
+    @Test func `a push that changes its server while it waits gives its turn back`() throws {
+        world.answer = { _ in nil }
+        for number in 0..<33 { world.message(to: try world.user("u\(number)")) }
+        world.message(to: bob)
+        world.message(to: try world.user("u32", at: "new.example"), as: .accountChanged)
+        world.finishOldest()
+        #expect(world.sent.suffix(2).map(\.user.text) == ["u32", "bob"])
+    }
+
     @Test func `an idle device is warned once`() {
         world.reports[bob]?.devices[0].warnedAtMilliseconds = world.wall
         for _ in 0..<3 {
