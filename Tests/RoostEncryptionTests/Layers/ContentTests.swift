@@ -49,7 +49,8 @@ import Testing
         for length in numbers {
             for from in numbers {
                 _ = session.connected(now: 0, random: &random)
-                _ = session.apply(try answer(length, from), now: 0, random: &random)
+                let keys = try answer(length, from)
+                _ = session.answered(.fetchKeys(keys.user, from: 0), with: .keys(keys), now: 0, random: &random)
                 #expect(session.keys.ownChain.entries.isEmpty)
             }
         }
