@@ -33,7 +33,7 @@ extension RoostClient {
         return groups
     }
 
-    /// A group with its members.
+    /// A group with its members, including everybody for whom this device still encrypts.
     public func group(_ id: String) async throws(Failure) -> Group {
         try remember(try await request(.GET, try path(id)))
     }
@@ -74,13 +74,18 @@ extension RoostClient {
             }
             rest.removeAll { done.contains($0.text) }
         }
+        // Otherwise the next message could leave without keys for them.
+        let added = try users.filter { !invited.contains($0) }.map(RoostClient.userName)
+        try await waitForList(of: id) { Set($0.members).isSuperset(of: added) }
         group.invited = invited
         return group
     }
 
     /// Removes a member, who cannot read what is written afterwards.
     public func remove(_ user: String, from group: String) async throws(Failure) {
-        try await request(.DELETE, "\(try path(group))/members/\(try RoostClient.userName(user))")
+        let name = try RoostClient.userName(user)
+        try await request(.DELETE, "\(try path(group))/members/\(name)")
+        try await waitForList(of: group) { !$0.members.contains(name) }
     }
 
     /// Leaves a group. Its history stays.
@@ -112,6 +117,7 @@ extension RoostClient {
     /// Ends the link of a group.
     public func revokeLink(to group: String) async throws(Failure) {
         try await request(.DELETE, "\(try path(group))/link")
+        try await waitForList(of: group) { !$0.isLinkOpen }
     }
 
     /// Joins a group with the secret of its link.
@@ -139,14 +145,27 @@ extension RoostClient {
         "/v1/groups/\(try RoostClient.groupAddress(group))"
     }
 
+    /// Waits until a change has reached the list for which this device encrypts. The node's answer does not prove that.
+    private func waitForList(of group: String, toShow change: (MemberList) -> Bool) async throws(Failure) {
+        let address = try RoostClient.groupAddress(group)
+        try await wait(to: "confirm the change of the group") {
+            machine.map { $0.encryption.keys.members(of: address).map(change) ?? true } ?? false
+        }
+    }
+
     private func remember(_ json: [UInt8]) throws(Failure) -> Group {
         let answer = try RoostClient.decode(GroupAnswer.self, from: json)
         let address = try RoostClient.groupAddress(answer.group)
         try step { try $0.history.setTitle(answer.name, of: address.text) }
+        // The server must not hide a reader, least of all from a person who is asked to trust the list.
+        let list = machine?.encryption.keys.members(of: address)
+        let shown = Set(answer.members.map(\.user))
+        let hidden = (list?.members ?? []).map(\.text).filter { !shown.contains($0) }
         return Group(
             id: answer.group, name: answer.name, avatar: answer.avatar,
-            members: answer.members.map { Group.Member(user: $0.user, isAdmin: $0.admin) },
-            invited: answer.invited ?? [], hasLink: answer.hasLink)
+            members: answer.members.map { Group.Member(user: $0.user, isAdmin: $0.admin) }
+                + hidden.map { Group.Member(user: $0, isAdmin: false) },
+            invited: answer.invited ?? [], hasLink: answer.hasLink || list?.isLinkOpen == true)
     }
 
     /// Signs the member list as this device knows it. If that is out of date, it waits for the missing changes.

@@ -54,7 +54,7 @@ struct UnreadMessage: Equatable, Sendable {
     static let pause: UInt64 = 3600 * 1000
     /// The delay from `drained` to the first try, in milliseconds: the sender may be resending already.
     static let firstTryDelay: UInt64 = 10 * 1000
-    /// The maximum number of such messages. Further ones are lost.
+    /// The maximum number of such messages, and again of those that wait for a chain. Further ones are lost.
     static let countMax = 1000
     /// The maximum number from one person, so that nobody can use up the whole limit.
     static let ofPersonMax = 200

@@ -204,6 +204,7 @@ extension EncryptedSession {
 
     mutating func forgetIdentity(of user: UserName) {
         keys.forget(user)
+        link.groups.claims[user] = nil
         // The server can make a new identity, so it must not be able to ask for what the old one got.
         for index in copies.indices where copies[index].readers.contains(where: { $0.user == user }) {
             copies[index].readers.removeAll { $0.user == user }

@@ -4,6 +4,8 @@ extension EncryptedSession {
     /// The minimum time between two answers that this device gives by itself, in milliseconds. Otherwise silent
     /// messages could be used to observe it.
     private static let answerPause: UInt64 = 3600 * 1000
+    /// How many differing views of one person are checked in ten minutes.
+    private static let comparisonsMax = 10
 
     /// A message has arrived. Acknowledge it after the transaction.
     public mutating func receive(
@@ -37,7 +39,7 @@ extension EncryptedSession {
             } else {
                 opened = try keys.open(
                     incoming.body, route: incoming.route, lifetimeSeconds: incoming.lifetimeSeconds, now: now)
-                compare(opened, incoming.place)
+                compare(opened, incoming.place, now: now)
             }
             if opened.needsAnswer { answer(incoming.writer, now: now) }
             apply(opened.content, opened.id, incoming, now: now)
@@ -67,7 +69,7 @@ extension EncryptedSession {
             if !incoming.isControl { output.transaction.append(.waiting(incoming.place, message)) }
         case .format where !incoming.isControl && ![PersonBody.format, GroupBody.format].contains(incoming.body.first):
             let id = MessageID(
-                ofPayload: [UInt8](joining: .u64(incoming.place.key.stream), .u64(incoming.place.number)))
+                ofPayload: [UInt8](joining: incoming.route.bytes, .u64(incoming.place.key.stream), .u64(incoming.place.number)))
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: .unknown)))
         case .device, .members:
             // The author may have written it in good faith, just before its removal.
@@ -79,8 +81,10 @@ extension EncryptedSession {
     }
 
     mutating func keep(_ incoming: Incoming, as message: MessageID?, nextTryAt: UInt64? = nil) {
-        let ofPerson = unread.count { $0.incoming.place.from == incoming.place.from }
-        guard unread.count < UnreadMessage.countMax, ofPerson < UnreadMessage.ofPersonMax else {
+        // Unreadable messages stay for hours. They must leave room for those that only wait for a chain.
+        let alike = unread.lazy.filter { ($0.message == nil) == (message == nil) }
+        let ofPerson = alike.count { $0.incoming.place.from == incoming.place.from }
+        guard alike.count < UnreadMessage.countMax, ofPerson < UnreadMessage.ofPersonMax else {
             if !incoming.isControl, let message = message ?? incoming.id {
                 output.transaction.append(.lost(incoming.place, message))
             }
@@ -105,7 +109,7 @@ extension EncryptedSession {
         case .groupKeys(let groupKeys):
             apply(groupKeys, from: incoming.writer, now: now)
         case .resend(let ids): resend(ids, to: incoming.writer, in: nil, now: now)
-        case .resent(let id, let json): replace(id, json, from: incoming.place.from, in: nil, now: now)
+        case .resent(let id, let json, let to): replace(id, json, to: to, from: incoming.place.from, in: nil, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .fileRequest, .fileAnswer, .unknown:
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: content)))
             noteTalk(incoming.place, now: now)
@@ -137,11 +141,13 @@ extension EncryptedSession {
     }
 
     /// The author of an unread message has sent it again; `nil` if it is gone.
-    mutating func replace(_ id: MessageID, _ json: [UInt8]?, from user: UserName, in group: Address?, now: UInt64) {
+    mutating func replace(_ id: MessageID, _ json: [UInt8]?, to: Address?, from user: UserName, in group: Address?, now: UInt64) {
         guard let waiting = unread.first(where: { $0.message == id && $0.incoming.place.from == user }) else { return }
         let incoming = waiting.incoming
         guard incoming.place.to.ifGroup == group else { return }
         if let json {
+            // Only the server has said to whom another own device wrote. It could move an erasure to another person.
+            guard user != self.user || group != nil || to == incoming.place.to else { return count(.tampered) }
             do throws(Refused) {
                 let content = try Content(json, lifetimeSeconds: incoming.lifetimeSeconds)
                 // A message that was sent again cannot send others again.
@@ -170,13 +176,18 @@ extension EncryptedSession {
         write(.answer, to: reader.user, only: [reader.device])
     }
 
-    private mutating func compare(_ opened: KeyStore.Opened, _ place: Incoming.Place) {
+    private mutating func compare(_ opened: KeyStore.Opened, _ place: Incoming.Place, now: UInt64) {
         if opened.agreement == .same {
             if people[place.from]?.mismatch != nil { changePerson(place.from) { $0.mismatch = nil } }
             return
         }
         guard people[place.from]?.mismatch?.isReported != true, let recipient = place.to.user else { return }
-        changePerson(place.from) { $0.mismatch = PersonState.Mismatch(view: opened.view, to: recipient) }
+        let mismatch = PersonState.Mismatch(view: opened.view, to: recipient)
+        // Nothing is sent while the own chain is fetched, so a flood of false views would stop all messages.
+        let budget = Budget(limit: place.from == user ? .max : EncryptedSession.comparisonsMax)
+        guard mismatch != people[place.from]?.mismatch, link.comparisons[place.from, default: budget].take(1, now: now) > 0
+        else { return }
+        changePerson(place.from) { $0.mismatch = mismatch }
         // The missing entries may be new.
         for user in Set([place.from, recipient]).sorted() { fetchKeys(of: user) }
     }

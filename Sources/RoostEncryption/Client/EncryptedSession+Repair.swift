@@ -34,6 +34,9 @@ extension EncryptedSession {
 
     private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {
         let user = peer.reader.user
+        // Somebody who lets the own mailbox fill up must not fill this outbox too.
+        let address = peer.group ?? Address(user)
+        guard drafts.count(where: { $0.to == address && !$0.isComposed }) < 2 * Content.listMax else { return }
         guard let group = peer.group else { return write(content, to: user, only: only, renews: renews) }
         write(content, toGroup: group, slots: only.map { Reader(user: user, device: $0) }, renews: renews)
     }
@@ -50,17 +53,20 @@ extension EncryptedSession {
 
     /// Sends messages again to a device that could not read them, if it was meant to.
     mutating func resend(_ ids: [MessageID], to reader: Reader, in group: Address?, now: UInt64) {
+        // A stranger has got nothing from this device. An answer would accept it, and show that the device is online.
+        guard group != nil || reader.user == user || people[reader.user]?.isAccepted == true else { return }
         let peer = RepairPeer(reader: reader, group: group)
-        let ids = ids.prefix(link.resent[peer, default: RepairBudget()].take(ids.count, now: now))
+        let ids = ids.prefix(link.resent[peer, default: Budget(limit: Content.listMax)].take(ids.count, now: now))
         guard !ids.isEmpty else { return }
         for (index, id) in ids.enumerated() where !ids[..<index].contains(id) {
-            let content =
-                copies.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to) }?.content
-                ?? drafts.first { $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to) }?
-                .content
+            let copy = copies.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to) }
+            let draft = drafts.first {
+                $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to)
+            }
+            let content = copy?.content ?? draft?.content
             // In base64, a long message can exceed the limit of a body.
-            let fits = (content?.bytes.count ?? 0) <= EncryptedSession.contentBytesMax * 3 / 4 - 100
-            write(.resent(id, fits ? content?.bytes : nil), to: peer, only: [reader.device])
+            let fits = (content?.bytes.count ?? 0) <= EncryptedSession.contentBytesMax * 3 / 4 - 200
+            write(.resent(id, fits ? content?.bytes : nil, to: copy?.to ?? draft?.to), to: peer, only: [reader.device])
         }
         if let group { resendSenderKey(of: group, to: reader) }
     }

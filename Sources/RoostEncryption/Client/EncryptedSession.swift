@@ -63,7 +63,9 @@ public struct EncryptedSession: Equatable, Sendable {
         /// People to whom the person wants to write although the server's chain does not fit.
         var agreed: Set<UserName> = []
         /// How many messages were sent again to a device, and since when.
-        var resent: [RepairPeer: RepairBudget] = [:]
+        var resent: [RepairPeer: Budget] = [:]
+        /// How often the views of a person have made this device fetch chains.
+        var comparisons: [UserName: Budget] = [:]
         /// When a repair last began a session with a device.
         var repairedAt: [Reader: UInt64] = [:]
         var hasRetiredSessions = false

@@ -16,22 +16,6 @@ struct RepairPeer: Hashable, Comparable, Sendable {
     }
 }
 
-/// Limits the messages that are sent again to one device.
-struct RepairBudget: Equatable, Sendable {
-    private static let span: UInt64 = 10 * 60 * 1000
-
-    private var since: UInt64 = 0
-    private var used = 0
-
-    /// Returns how many of `count` messages may be sent now.
-    mutating func take(_ count: Int, now: UInt64) -> Int {
-        if now.elapsed(since: since) >= RepairBudget.span { (since, used) = (now, 0) }
-        let allowed = min(count, Content.listMax - used)
-        used += allowed
-        return allowed
-    }
-}
-
 extension Incoming {
     var repairPeer: RepairPeer { RepairPeer(reader: writer, group: place.to.ifGroup) }
 }

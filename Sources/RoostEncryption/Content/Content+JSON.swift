@@ -36,7 +36,7 @@ private struct ContentFields: Codable {
 
     enum Field: String, CodingKey {
         case type, text, about, forwarded, lifetimeS, id, ids, key, size, name, mediaType, preview, durationMs, waveform
-        case keys, lists, content, gone
+        case keys, lists, content, gone, to
         case group, user, device, chain, n, `public`, version, hash
     }
 
@@ -75,7 +75,8 @@ private struct ContentFields: Codable {
             case .resent:
                 .resent(
                     try fields.message(.id),
-                    fields.contains(.content) ? try fields.bytes(.content, upTo: 65_536) : nil)
+                    fields.contains(.content) ? try fields.bytes(.content, upTo: 65_536) : nil,
+                    to: fields.contains(.to) ? Address(try fields.text(.to, max: 64)) : nil)
             }
     }
 
@@ -122,8 +123,9 @@ private struct ContentFields: Codable {
         case .resend(let ids):
             try write(.resend)
             try fields.encode(ids.map { Data($0.bytes) }, forKey: .ids)
-        case .resent(let id, let content):
+        case .resent(let id, let content, let to):
             try write(.resent)
+            try fields.encodeIfPresent(to?.text, forKey: .to)
             try fields.encode(Data(id.bytes), forKey: .id)
             if let content {
                 try fields.encode(Data(content), forKey: .content)

@@ -30,8 +30,8 @@ public enum Content: Equatable, Sendable {
     case fileAnswer(FileID, isThere: Bool)
     /// Asks for messages that could not be read.
     case resend([MessageID])
-    /// A message once more; `nil` if it is gone.
-    case resent(MessageID, [UInt8]?)
+    /// A message once more, and its recipient; `nil` if it is gone.
+    case resent(MessageID, [UInt8]?, to: Address? = nil)
     /// Made by a newer app, or invalid.
     case unknown
 

@@ -30,6 +30,9 @@ extension EncryptedSession {
         link.groups.chains[member]?.answered = asked
         if hasNewKeys(member), people[member]?.keysChangedAt ?? 0 < asked {
             changePerson(member) { $0.keysChangedAt = 0 }
+            if let claim = link.groups.claims.removeValue(forKey: member), claim.length > keys[member].chain.entries.count {
+                tell(.membersDiffer(claim.group, member))
+            }
         }
     }
 
@@ -92,7 +95,10 @@ extension EncryptedSession {
         let asked = link.groups.lists[group]?.asked ?? 0
         link.groups.lists[group]?.answered = asked
         link.groups.followed.remove(group)
-        link.groups.lags[group] = nil
+        let lag = link.groups.lags.removeValue(forKey: group)
+        if isMember, let witness = lag?.witness, keys.members(of: group)?.version == lag?.version {
+            tell(.membersDiffer(group, witness))
+        }
         let own = user
         if !isMember { keys[group]?.leave(own) }
         // `STALE_KEYS` can name a version that was never decided.

@@ -96,7 +96,7 @@ extension EncryptedSession {
             case .groupKeys(let sent):
                 apply(GroupKeys(keys: sent.keys.filter { $0.group == group }), from: incoming.writer, now: now)
             case .resend(let ids): resend(ids, to: incoming.writer, in: group, now: now)
-            case .resent(let id, let json): replace(id, json, from: incoming.place.from, in: group, now: now)
+            case .resent(let id, let json, let to): replace(id, json, to: to, from: incoming.place.from, in: group, now: now)
             default: break
             }
         } catch {
@@ -127,7 +127,9 @@ extension EncryptedSession {
         case .hidden:
             if let list = keys.members(of: place.to), opened.view.other > list.version {
                 expectEvent(after: list, now: now)
+                link.groups.lags[place.to]?.witness = place.from
             } else {
+                link.groups.claims[place.from] = GroupLookups.Claim(group: place.to, length: opened.view.own)
                 expectNewKeys(of: place.from)
             }
         case .fork: tell(.membersDiffer(place.to, place.from))

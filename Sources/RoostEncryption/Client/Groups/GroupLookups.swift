@@ -18,6 +18,14 @@ struct GroupLookups: Equatable, Sendable {
 
         let version: UInt32
         let since: UInt64
+        /// A member whose view has the newer version.
+        var witness: UserName?
+    }
+
+    /// A member's view of its own chain that is longer than this device's.
+    struct Claim: Equatable, Sendable {
+        let group: Address
+        let length: UInt32
     }
 
     /// How many chains, and how many lists, are fetched at a time.
@@ -33,4 +41,5 @@ struct GroupLookups: Equatable, Sendable {
     /// Groups of the account for which this device may lack a list.
     var followed: Set<Address> = []
     var lags: [Address: Lag] = [:]
+    var claims: [UserName: Claim] = [:]
 }

@@ -1,0 +1,20 @@
+/// Limits the work that somebody else can cause on this device in ten minutes.
+struct Budget: Equatable, Sendable {
+    private static let span: UInt64 = 10 * 60 * 1000
+
+    private let limit: Int
+    private var since: UInt64 = 0
+    private var used = 0
+
+    init(limit: Int) {
+        self.limit = limit
+    }
+
+    /// Returns how much of `count` is allowed now.
+    mutating func take(_ count: Int, now: UInt64) -> Int {
+        if now.elapsed(since: since) >= Budget.span { (since, used) = (now, 0) }
+        let allowed = min(count, limit - used)
+        used += allowed
+        return allowed
+    }
+}
