@@ -1,3 +1,7 @@
+import RoostCore
+import RoostDevice
+import RoostEncryption
+
 extension RoostClient {
     /// The sequence of a client's events. It ends when the client is closed or the reading task is cancelled.
     public struct Events: AsyncSequence, AsyncIteratorProtocol, Sendable {
@@ -35,7 +39,11 @@ extension RoostClient {
 
     /// The notices that the person has not dismissed, oldest first. Show them at the start: events are not stored.
     public func notices() throws(Failure) -> [Notice] {
-        try read { try $0.notices() }
+        try read { try $0.notices() }.filter { notice in
+            // A member can confirm the list without the person.
+            guard case .membersUnconfirmed(let group) = notice, let address = Address(group) else { return true }
+            return machine?.encryption.keys.members(of: address)?.isAgreed != true
+        }
     }
 
     /// The person has seen a notice.

@@ -69,7 +69,8 @@ extension EncryptedSession {
             if !incoming.isControl { output.transaction.append(.waiting(incoming.place, message)) }
         case .format where !incoming.isControl && ![PersonBody.format, GroupBody.format].contains(incoming.body.first):
             let id = MessageID(
-                ofPayload: [UInt8](joining: incoming.route.bytes, .u64(incoming.place.key.stream), .u64(incoming.place.number)))
+                ofPayload: [UInt8](
+                    joining: incoming.route.bytes, .u64(incoming.place.key.stream), .u64(incoming.place.number)))
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: .unknown)))
         case .device, .members:
             // The author may have written it in good faith, just before its removal.
@@ -141,7 +142,9 @@ extension EncryptedSession {
     }
 
     /// The author of an unread message has sent it again; `nil` if it is gone.
-    mutating func replace(_ id: MessageID, _ json: [UInt8]?, to: Address?, from user: UserName, in group: Address?, now: UInt64) {
+    mutating func replace(
+        _ id: MessageID, _ json: [UInt8]?, to: Address?, from user: UserName, in group: Address?, now: UInt64
+    ) {
         guard let waiting = unread.first(where: { $0.message == id && $0.incoming.place.from == user }) else { return }
         let incoming = waiting.incoming
         guard incoming.place.to.ifGroup == group else { return }
@@ -185,7 +188,8 @@ extension EncryptedSession {
         let mismatch = PersonState.Mismatch(view: opened.view, to: recipient)
         // Nothing is sent while the own chain is fetched, so a flood of false views would stop all messages.
         let budget = Budget(limit: place.from == user ? .max : EncryptedSession.comparisonsMax)
-        guard mismatch != people[place.from]?.mismatch, link.comparisons[place.from, default: budget].take(1, now: now) > 0
+        guard mismatch != people[place.from]?.mismatch,
+            link.comparisons[place.from, default: budget].take(1, now: now) > 0
         else { return }
         changePerson(place.from) { $0.mismatch = mismatch }
         // The missing entries may be new.

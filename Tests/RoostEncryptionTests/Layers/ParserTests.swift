@@ -48,7 +48,8 @@ import Testing
                 for _ in 0...dice.below(4) {
                     let start = dice.below(bytes.count)
                     let end = min(bytes.count, start + [0, 1, 4, 8, 32][dice.below(5)])
-                    let filling = [UInt8](repeating: [0, 255, 1, UInt8(ascii: "9")][dice.below(4)], count: dice.below(9))
+                    let filling = [UInt8](
+                        repeating: [0, 255, 1, UInt8(ascii: "9")][dice.below(4)], count: dice.below(9))
                     bytes.replaceSubrange(start..<end, with: filling)
                     if bytes.isEmpty { bytes = [1] }
                 }

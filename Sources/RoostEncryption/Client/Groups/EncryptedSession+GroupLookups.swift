@@ -30,7 +30,9 @@ extension EncryptedSession {
         link.groups.chains[member]?.answered = asked
         if hasNewKeys(member), people[member]?.keysChangedAt ?? 0 < asked {
             changePerson(member) { $0.keysChangedAt = 0 }
-            if let claim = link.groups.claims.removeValue(forKey: member), claim.length > keys[member].chain.entries.count {
+            if let claim = link.groups.claims.removeValue(forKey: member),
+                claim.length > keys[member].chain.entries.count
+            {
                 tell(.membersDiffer(claim.group, member))
             }
         }

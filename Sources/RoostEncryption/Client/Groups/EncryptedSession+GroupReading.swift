@@ -96,7 +96,8 @@ extension EncryptedSession {
             case .groupKeys(let sent):
                 apply(GroupKeys(keys: sent.keys.filter { $0.group == group }), from: incoming.writer, now: now)
             case .resend(let ids): resend(ids, to: incoming.writer, in: group, now: now)
-            case .resent(let id, let json, let to): replace(id, json, to: to, from: incoming.place.from, in: group, now: now)
+            case .resent(let id, let json, let to):
+                replace(id, json, to: to, from: incoming.place.from, in: group, now: now)
             default: break
             }
         } catch {
