@@ -221,15 +221,15 @@ extension SharedFile {
         if fields.contains(.durationMs) {
             voice = Voice(
                 milliseconds: try fields.number(.durationMs, max: .max),
-                waveform: fields.contains(.waveform) ? try fields.bytes(.waveform, upTo: 256) : [])
+                waveform: fields.contains(.waveform) ? try fields.bytes(.waveform, upTo: SharedFile.waveformBytesMax) : [])
         }
         self.init(
             id: try fields.file(),
             key: try fields.require(FileKey(try fields.bytes(.key, count: FileKey.keyBytes)), .key),
             layout: try fields.require(Int(exactly: size).flatMap { FileLayout(size: $0) }, .size),
-            name: fields.contains(.name) ? try fields.text(.name, max: 255) : "",
-            mediaType: fields.contains(.mediaType) ? try fields.text(.mediaType, max: 255) : "",
-            preview: fields.contains(.preview) ? try fields.bytes(.preview, upTo: 16 * 1024) : [],
+            name: fields.contains(.name) ? try fields.text(.name, max: SharedFile.textLengthMax) : "",
+            mediaType: fields.contains(.mediaType) ? try fields.text(.mediaType, max: SharedFile.textLengthMax) : "",
+            preview: fields.contains(.preview) ? try fields.bytes(.preview, upTo: SharedFile.previewBytesMax) : [],
             voice: voice)
     }
 
