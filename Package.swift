@@ -183,8 +183,8 @@ let package = Package(
         .executableTarget(
             name: "roost",
             dependencies: [
-                "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostSession", "RoostWire",
-                "RoostDevice", "RoostConnection", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix,
+                "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostClient",
+                "RoostConnection", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix,
                 nioHTTP1,
             ],
             // Commands only parse and print. They compile last, while the other cores are idle.

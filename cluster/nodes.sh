@@ -97,9 +97,14 @@ start_ticks() {
     say "${stat[19]}"
 }
 
-# live_pid NUMBER: the process id of the node if it runs. Detects reused process ids.
+# live_pid NUMBER: the process id of the node if it runs.
 live_pid() {
-    local directory=$run_dir/n$1 pid ticks
+    pid_in "$run_dir/n$1"
+}
+
+# pid_in DIRECTORY: the id of the process that detach has started there, if it runs. Detects reused process ids.
+pid_in() {
+    local directory=$1 pid ticks
     read -r pid ticks 2>/dev/null <"$directory/pid" || return 1
     [[ $(start_ticks "$pid") == "$ticks" ]] || return 1
     [[ $(tr '\0' ' ' <"/proc/$pid/cmdline" 2>/dev/null) == *" --data $directory/data "* ]] || return 1
@@ -121,9 +126,9 @@ first_answering() {
     return 1
 }
 
-# launch NUMBER SEED…: starts the node in a new session, so that Ctrl-C does not stop it.
+# launch NUMBER SEED…: starts the node.
 launch() {
-    local number=$1 directory=$run_dir/n$1 pid tries
+    local number=$1 directory=$run_dir/n$1
     shift
     mkdir -p "$directory"
     local listen=127.0.0.1 command=("$roost")
@@ -137,20 +142,29 @@ launch() {
     [[ -n $network ]] || port_is_free "$(client_port "$number")" ||
         fail "Another program uses port $(client_port "$number") of n$number. To use other ports: ROOST_CLUSTER_PORT=$((first_port + 1000)) ./cluster/up"
     [[ -e $run_dir/cluster.key ]] || "$roost" key new "$run_dir/cluster.key" >/dev/null
+    detach "$directory" "${command[@]}" node --name "n$number" --data "$directory/data" \
+        --listen "$listen:$(client_port "$number")" --peer-listen "$listen:$(($(client_port "$number") + 1))" \
+        --cluster-key "$run_dir/cluster.key" --seeds "$(seeds "$@")"
+}
+
+# detach DIRECTORY COMMAND…: starts a roost whose data is in DIRECTORY/data. It gets a new session, so that Ctrl-C does
+# not stop it.
+detach() {
+    local directory=$1 pid tries
+    shift
+    mkdir -p "$directory"
     # A node with many sockets needs more open files than the shell's usual 1024.
     (
         ulimit -Sn "$(ulimit -Hn)" 2>/dev/null || true
         close_descriptors
-        exec setsid "${command[@]}" node --name "n$number" --data "$directory/data" \
-            --listen "$listen:$(client_port "$number")" --peer-listen "$listen:$(($(client_port "$number") + 1))" \
-            --cluster-key "$run_dir/cluster.key" --seeds "$(seeds "$@")" >>"$directory/log" 2>&1 </dev/null
+        exec setsid "$@" >>"$directory/log" 2>&1 </dev/null
     ) &
     pid=$!
     disown "$pid"
     printf '%s %s\n' "$pid" "$(start_ticks "$pid" || say 0)" >"$directory/pid"
-    # live_pid recognizes the process only after exec has made it roost.
+    # pid_in recognizes the process only after exec has made it roost.
     for ((tries = 0; tries < 100; tries++)); do
-        is_live "$number" && return
+        pid_in "$directory" >/dev/null && return
         kill -0 "$pid" 2>/dev/null || return 0
         sleep 0.02
     done

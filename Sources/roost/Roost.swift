@@ -27,7 +27,8 @@ struct Roost: AsyncParsableCommand {
             NodeCommand.self, InitCommand.self, StatusCommand.self, RingCommand.self, AddCommand.self,
             RemoveCommand.self, ReplaceCommand.self, ForgetCommand.self, RebalanceCommand.self, UserCommand.self,
             UpgradeCommand.self,
-            QueueCommand.self, GroupCommand.self, ChatCommand.self, MediaCommand.self, LogCommand.self,
+            QueueCommand.self, GroupCommand.self, ChatCommand.self, SendCommand.self, ListenCommand.self,
+            MediaCommand.self, LogCommand.self,
             KeyCommand.self, DemoCommand.self,
         ])
 }

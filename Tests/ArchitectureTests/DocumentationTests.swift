@@ -39,9 +39,9 @@ import Testing
 
     @Test func `the page for users lists every command of the chat`() throws {
         let page = try Repository.text("Sources/RoostCore/RoostCore.docc/Using.md")
-        let source = try Repository.text("Sources/roost/Chat/ChatCommands.swift")
-        let help = try #require(source.firstMatch(of: /static let help = \[[^\]]+\]/)).output
-        let commands = Set(help.matches(of: /\/([a-z]+)/).map(\.output.1))
+        let folder = "Sources/roost/Chat/Commands"
+        let source = try Repository.entries(folder).map { try Repository.text("\(folder)/\($0)") }.joined()
+        let commands = Set(source.matches(of: /SlashCommand\(\s*"\/([a-z-]+)/).map(\.output.1))
         #expect(commands.count > 10)
         for command in commands { #expect(page.contains(try Regex("`/\(command)\\b")), "/\(command)") }
     }

@@ -110,8 +110,8 @@ enum Layering {
         Layer(
             name: "roost", level: 5,
             needs: [
-                "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostSession", "RoostWire",
-                "RoostDevice", "RoostConnection", "RoostServer", "RoostOperator",
+                "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostClient",
+                "RoostConnection", "RoostServer", "RoostOperator",
             ],
             products: ["ArgumentParser", "NIOCore", "NIOPosix", "NIOHTTP1"], system: platform),
         Layer(

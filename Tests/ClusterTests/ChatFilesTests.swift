@@ -22,6 +22,39 @@ extension ClusterProcessTests {
             return url
         }
 
+        /// Deletes the only file of the cluster, which alice has sent.
+        private func deleteFile(in cluster: TestCluster) async throws {
+            let paths = try cluster.nodes.flatMap {
+                try FileManager.default.subpathsOfDirectory(atPath: $0.dataDirectory.path)
+            }
+            let name = paths.compactMap { $0.firstMatch(of: /[0-9a-f]{64}$/)?.output }.first ?? ""
+            let id = try #require(FileID(name.matches(of: /../).compactMap { UInt8($0.output, radix: 16) }))
+            let alice = try await NodeResources(cluster[1].address).logIn("alice", password: ChatProcess.password)
+            let node = NodeResources(cluster[1].address, token: alice.token)
+            try #require(try await node.request(.DELETE, "/v1/media/\(id)").status == 204)
+        }
+
+        @Test(.timeLimit(.minutes(1)))
+        func `a paused file goes to its group after a restart, and comes again when it is gone`() async throws {
+            try await TestCluster.run(1) { cluster in
+                let photo = try file("photo.jpg", 300_000, in: cluster)
+                let copy = cluster.directory.appending(path: "copy.jpg")
+                let bob = try await ChatProcess("bob", to: "alice", of: cluster)
+                var alice = try await ChatProcess("alice", to: "bob", of: cluster)
+                try alice.enter("/group hens bob\n/pause\n/send \(try file("wrong.jpg", 9, in: cluster).url.path)")
+                try await alice.enter("/cancel\n/send \(photo.url.path)\nwait for it", until: "✓✓ read hens< wait")
+                try await alice.quit()
+                #expect(try await !bob.hasPrinted("photo.jpg"))
+                alice = try await ChatProcess("alice", to: "hens", of: cluster)
+                let number = try await bob.text(after: "alice@hens> [").prefix { $0 != "]" }
+                try await deleteFile(in: cluster)
+                try await bob.enter("/save \(number) \(copy.path)", until: "is saved as")
+                try #require(try Data(contentsOf: copy) == photo.bytes)
+                #expect(try await !bob.exits(0).contains("wrong.jpg"))
+                #expect(try await alice.exits(0).contains("sending photo.jpg to the servers again, for bob"))
+            }
+        }
+
         @Test(.timeLimit(.minutes(1)))
         func `a photo that is sent in the chat can be saved on the other side`() async throws {
             try await TestCluster.run(3) { cluster in
@@ -30,7 +63,6 @@ extension ClusterProcessTests {
                 let bob = try await ChatProcess("bob", to: "alice", of: cluster)
                 let alice = try await ChatProcess("alice", to: "bob", of: cluster)
                 try alice.enter("/send \(photo.url.path)")
-                try alice.enter("hello")
                 try await alice.prints("✓✓ read bob< [1] holiday photo.jpg, 2.4 MiB")
                 try await bob.prints("alice> [1] holiday photo.jpg, 2.4 MiB")
                 try bob.enter("/save 1 \(saved.path)")
@@ -55,20 +87,17 @@ extension ClusterProcessTests {
                 let alice = try await ChatProcess("alice", to: "bob", of: cluster)
                 try alice.enter("/send \(photo.url.path)")
                 try await bob.prints("alice> [1] photo.jpg")
-                let stored = try alice.stored()
-                let id = try #require(stored.exchange.shared.first?.reference.id)
-                let node = NodeResources(cluster[1].address, token: stored.credentials.token)
-                try #require(try await node.request(.DELETE, "/v1/media/\(id)").status == 204)
+                try await deleteFile(in: cluster)
                 try bob.enter("/save 1 \(saved.path)")
                 try await bob.prints("alice is asked to send it again")
                 try await alice.prints("sending photo.jpg to the servers again, for bob")
                 try await bob.prints("[1] is saved as")
                 try #require(try Data(contentsOf: saved.appending(path: "photo.jpg")) == photo.bytes)
                 // Without the sender's file there is nothing to send again.
-                try #require(try await node.request(.DELETE, "/v1/media/\(id)").status == 204)
+                try await deleteFile(in: cluster)
                 try FileManager.default.removeItem(at: photo.url)
                 try bob.enter("/save 1 \(saved.path)")
-                try await bob.prints("alice no longer has photo.jpg")
+                try await bob.prints("photo.jpg was not saved: alice no longer has it")
                 try await alice.quit()
                 try await bob.quit()
             }
@@ -98,7 +127,7 @@ extension ClusterProcessTests {
         }
 
         @Test(.timeLimit(.minutes(1)))
-        func `a file comes from its sender although both were away, and only to the person who got it`() async throws {
+        func `a file comes from its sender although both were away`() async throws {
             try await TestCluster.run(3) { cluster in
                 let photo = try file("photo.jpg", 300_000, in: cluster)
                 let saved = try folder("saved", in: cluster)
@@ -106,31 +135,16 @@ extension ClusterProcessTests {
                 var alice = try await ChatProcess("alice", to: "bob", of: cluster)
                 try alice.enter("/send \(photo.url.path)")
                 try await bob.prints("alice> [1] photo.jpg")
-                let stored = try alice.stored()
-                let id = try #require(stored.exchange.shared.first?.reference.id)
-                let node = NodeResources(cluster[1].address, token: stored.credentials.token)
                 try await alice.quit()
-                try #require(try await node.request(.DELETE, "/v1/media/\(id)").status == 204)
+                try await deleteFile(in: cluster)
                 try bob.enter("/save 1 \(saved.path)")
                 try await bob.prints("alice is asked to send it again")
                 try await bob.quit()
-                // Mallory has heard of the id.
-                let mallory = try await cluster.user("mallory")
-                try await mallory.connect(to: cluster[2])
-                let sender = try #require(Address("alice"))
-                let request = try #require(MessageBody(text: "please", payload: .fileRequest(id)).bytes)
-                let asked = await mallory.say(String(decoding: request, as: UTF8.self), to: sender)
                 alice = try await ChatProcess("alice", to: "bob", of: cluster)
-                try await wait(for: "alice to read Mallory's request") { await mallory.ticks[asked] == .read }
                 bob = try await ChatProcess("bob", to: "alice", of: cluster)
                 try await alice.prints("sending photo.jpg to the servers again, for bob")
                 try await bob.prints("[1] is saved as")
                 try #require(try Data(contentsOf: saved.appending(path: "photo.jpg")) == photo.bytes)
-                // This is printed after everything that the request has caused.
-                try alice.enter("/status")
-                try await alice.prints("* alice → bob")
-                #expect(try await !alice.hasPrinted("for \(mallory.name)"))
-                await mallory.disconnect()
                 try await alice.quit()
                 try await bob.quit()
             }

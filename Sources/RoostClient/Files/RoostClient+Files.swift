@@ -1,14 +1,123 @@
+import Foundation
+import RoostConnection
 import RoostCore
-import RoostEncryption
-
-struct FileState {}
+import RoostFiles
 
 extension RoostClient {
-    /// The progress or the end of a transfer.
-    public struct Transfer: Equatable, Sendable {}
+    /// Encrypts and uploads a file, and then sends a message that names it. Returns at once, also without a network.
+    ///
+    /// The file must stay unchanged until the upload has ended. If it stays longer, readers can get it even after the
+    /// nodes have deleted it. The media type follows from the name unless you give one. The preview is a picture of at
+    /// most 16 KiB.
+    @discardableResult
+    public func sendFile(
+        at url: URL, to conversation: String, mediaType: String = "", preview: Data = Data()
+    ) throws(Failure) -> Transfer {
+        try enqueue(url, as: .message(mediaType: mediaType, preview: preview), to: conversation)
+    }
 
-    func filesConnected() {}
-    func filesStopped() {}
-    func filesReceived(_ content: Content, from user: UserName, in step: Step) throws {}
-    func filesRemoved(_ messages: [Message.ID], in step: Step) throws {}
+    /// Sends a recording as a voice message. A 16-bit WAV file is measured. For other formats, give the length and up
+    /// to 256 values of loudness.
+    @discardableResult
+    public func sendVoice(
+        at url: URL, to conversation: String, milliseconds: UInt32? = nil, waveform: [UInt8] = []
+    ) throws(Failure) -> Transfer {
+        let voice = milliseconds.map { SharedFile.Voice(milliseconds: $0, waveform: waveform) }
+        return try enqueue(url, as: .voiceMessage(voice), to: conversation)
+    }
+
+    /// Loads, checks and decrypts the file of a message. Returns at once, also without a network.
+    ///
+    /// The destination is an existing folder, or the path of a new file. Nothing is overwritten. If the nodes no longer
+    /// have the file, the client asks its sender.
+    @discardableResult
+    public func saveFile(of id: Message.ID, to destination: URL) throws(Failure) -> Transfer {
+        guard files.running[.download(id)] == nil else { throw .invalid(reason: "this file is being saved already") }
+        let path = destination.absoluteURL.path
+        var isFolder: ObjCBool = false
+        let exists = FileManager.default.fileExists(atPath: path, isDirectory: &isFolder)
+        return try step { step in
+            guard let message = try step.history.message(id) else { throw Failure.unknownMessage }
+            guard let file = try step.history.file(of: id) else {
+                throw Failure.invalid(reason: "this message has no file")
+            }
+            let wanted = WantedFile(
+                file, of: id, by: message.author, isFromThisDevice: message.isFromThisDevice,
+                to: exists && isFolder.boolValue ? .folder(path) : .file(path))
+            guard try changeFiles(in: step, { $0.save(wanted) }) else { throw Self.tooManyTransfers }
+            return Transfer(wanted)
+        }
+    }
+
+    /// Waits until the nodes have a file. Returns its message, which is then sent like any other.
+    @discardableResult
+    public func waitForUpload(_ transfer: Transfer) async throws(Failure) -> Message.ID {
+        guard case .sent(let message) = try await end(of: transfer) else { throw .cancelled }
+        return message
+    }
+
+    /// Waits until a file is saved, and returns where it is.
+    @discardableResult
+    public func waitForDownload(_ transfer: Transfer) async throws(Failure) -> URL {
+        guard case .saved(let url) = try await end(of: transfer) else { throw .cancelled }
+        return url
+    }
+
+    /// The transfers that have not ended, including those from before a restart.
+    public func pendingTransfers() throws(Failure) -> [Transfer] {
+        try read { try $0.fileExchange() }.transfers.map { transfer in
+            var transfer = transfer
+            if let running = files.running[transfer.id] { transfer.state = .running(percent: running.percent) }
+            return transfer
+        }
+    }
+
+    /// Stops all transfers, until they are resumed or the client is opened again.
+    public func pauseTransfers() {
+        files.isPaused = true
+        files.stopTasks()
+    }
+
+    /// Continues all transfers where they were.
+    public func resumeTransfers() {
+        files.isPaused = false
+        if files.isActive { filesConnected() }
+    }
+
+    /// Gives up a transfer, unless it has ended.
+    public func cancel(_ transfer: Transfer) throws(Failure) {
+        try step { step in
+            try dropTransfers(in: step) { exchange in
+                switch transfer.id {
+                case .upload(let number): exchange.cancelUpload(number)
+                case .download(let message): exchange.cancelDownload(of: message)
+                }
+            }
+        }
+    }
+
+    private static let tooManyTransfers = Failure.transferFailed(reason: "too many files wait: try again later")
+
+    private func enqueue(_ url: URL, as purpose: OutgoingFile.Purpose, to name: String) throws(Failure) -> Transfer {
+        guard state != .loggedOut else { throw .notLoggedIn }
+        let target = try conversation(Self.address(name).text)
+        return try step { step in
+            let file = try changeFiles(in: step) {
+                $0.send(url.absoluteURL.path, as: purpose, to: target.id, lifetimeSeconds: target.lifetimeSeconds)
+            }
+            guard let file else { throw Self.tooManyTransfers }
+            return Transfer(file)
+        }
+    }
+
+    private func end(of transfer: Transfer) async throws(Failure) -> Transfer.State? {
+        while try pendingTransfers().contains(where: { $0.id == transfer.id }) {
+            guard state != .loggedOut else { throw .notLoggedIn }
+            guard !Task.isCancelled else { throw .cancelled }
+            await nextChange()
+        }
+        let last = files.lastState(of: transfer.id)
+        if case .failed(let reason) = last { throw .transferFailed(reason: reason) }
+        return last
+    }
 }

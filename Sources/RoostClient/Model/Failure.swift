@@ -39,6 +39,8 @@ extension RoostClient {
         case outboxFull
         /// An argument breaks a rule.
         case invalid(reason: String)
+        /// A file was not sent or not saved.
+        case transferFailed(reason: String)
         /// No node has answered.
         case unreachable(reason: String)
         /// The nodes have refused the request, with a code of the client protocol.
@@ -64,7 +66,8 @@ extension RoostClient {
             case .notYours: "you can change only your own messages"
             case .tooLate: "too late: messages can be edited for 15 minutes and deleted for 48 hours"
             case .outboxFull: "too many messages wait to be sent: try again when the device is connected"
-            case .storage(let reason), .invalid(let reason), .unreachable(let reason): reason
+            case .storage(let reason), .invalid(let reason), .unreachable(let reason), .transferFailed(let reason):
+                reason
             case .refused(let code, let text): "\(text) (\(code))"
             }
         }

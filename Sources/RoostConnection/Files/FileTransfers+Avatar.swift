@@ -1,5 +1,4 @@
 import Foundation
-import Glibc
 import NIOCore
 import NIOHTTP1
 import RoostFiles

@@ -8,7 +8,7 @@ extension FileTransfers {
     ///
     /// Nothing is overwritten. The file appears in its place only when it is complete.
     public func load(
-        _ reference: FileReference, to place: SavePlace,
+        _ reference: SharedFile, to place: SavePlace,
         progress: @escaping @Sendable (Progress) -> Void = { _ in }
     ) async throws(TransferFailure) -> String {
         let size = reference.layout.storedSize
@@ -41,7 +41,7 @@ extension FileTransfers {
     }
 
     private func read(
-        _ reference: FileReference, from offset: Int, of node: NodeAddress, into file: PartialFile,
+        _ reference: SharedFile, from offset: Int, of node: NodeAddress, into file: PartialFile,
         progress: @Sendable (Progress) -> Void
     ) async throws(TransferFailure) -> DownloadMachine.Outcome {
         let size = reference.layout.storedSize

@@ -11,7 +11,7 @@ extension FileTransfers {
     ///
     /// The id covers only the whole file. Here the tag of each chunk proves that it belongs to the file and to its
     /// place.
-    public func read(_ range: Range<Int>, of reference: FileReference) async throws(TransferFailure) -> [UInt8] {
+    public func read(_ range: Range<Int>, of reference: SharedFile) async throws(TransferFailure) -> [UInt8] {
         let layout = reference.layout
         let wanted = range.prefix(FileTransfers.readBytesMax).clamped(to: 0..<layout.size)
         guard let first = layout.chunks(ofPlain: wanted).first, let last = layout.chunks(ofPlain: wanted).last else {
@@ -36,7 +36,7 @@ extension FileTransfers {
     }
 
     private func storedBytes(
-        _ range: Range<Int>, of reference: FileReference
+        _ range: Range<Int>, of reference: SharedFile
     ) async throws(TransferFailure) -> [UInt8] {
         let path = FileTransfers.path(reference.id)
         let answer = try await firstAnswer(

@@ -10,7 +10,7 @@ extension FileTransfers {
     /// `changed` gets the upload whenever its state changes: store it, to continue after a restart, and to send the
     /// same file again when it has expired. The nodes keep the file for `days`, or as long as they keep any file.
     public func send(
-        _ upload: FileUpload, days: Int? = nil, changed: @escaping @Sendable (FileUpload) -> Void = { _ in },
+        _ upload: FileUpload, days: Int? = nil, changed: @escaping @Sendable (FileUpload) async -> Void = { _ in },
         progress: @escaping @Sendable (Progress) -> Void = { _ in }
     ) async throws(TransferFailure) {
         let size = upload.reference.layout.storedSize
@@ -32,7 +32,7 @@ extension FileTransfers {
                 // An upload that has ended cannot bring the file back.
                 upload.uploadPath = nil
                 upload.wasStored = true
-                return changed(upload)
+                return await changed(upload)
             case .failed(let failure): throw failure
             case .wait(let span):
                 try await FileTransfers.wait(span)
@@ -51,7 +51,7 @@ extension FileTransfers {
             step = machine.next(after: outcome)
             if machine.path != upload.uploadPath {
                 upload.uploadPath = machine.path
-                changed(upload)
+                await changed(upload)
             }
         }
     }
@@ -65,7 +65,7 @@ extension FileTransfers {
     /// The path of a file on every node.
     static func path(_ id: FileID) -> String { "/v1/media/\(id)" }
 
-    private static func creation(_ reference: FileReference, days: Int?) -> HTTPHeaders {
+    private static func creation(_ reference: SharedFile, days: Int?) -> HTTPHeaders {
         func encoded(_ text: String) -> String { Data(text.utf8).base64EncodedString() }
         let lifetime = days.map { ",days \(encoded("\($0)"))" } ?? ""
         return [

@@ -29,7 +29,7 @@ public struct FileTransfers: Sendable {
     /// would refuse fails here, before it is read.
     public func prepare(
         _ path: String, name: String, mediaType: String = "", preview: [UInt8] = [],
-        voice: FileReference.Voice? = nil, limits: FileLimits? = nil
+        voice: SharedFile.Voice? = nil, limits: FileLimits? = nil
     ) async throws(TransferFailure) -> FileUpload {
         try await FileTransfers.blocking { () throws(TransferFailure) in
             let key = FileTransfers.randomKey()
@@ -40,7 +40,7 @@ public struct FileTransfers: Sendable {
             }
             var hasher = FileHasher()
             for chunk in 0..<file.cipher.layout.chunkCount { hasher.update(try file.chunk(chunk)) }
-            let reference = FileReference(
+            let reference = SharedFile(
                 id: hasher.id(), key: key, layout: file.cipher.layout, name: name, mediaType: mediaType,
                 preview: preview, voice: voice)
             guard reference.isWithinLimits else { throw .descriptionTooLong(path: path) }

@@ -6,7 +6,7 @@ public struct FileUpload: Codable, Equatable, Sendable {
     /// The local file.
     public let path: String
     /// What the message will say about the file. Send the message only after the upload is complete.
-    public internal(set) var reference: FileReference
+    public internal(set) var reference: SharedFile
     /// SHA-256 of each part of the encrypted bytes. The key must encrypt nothing else, so a file that has changed
     /// meanwhile must not be sent.
     let partDigests: Data

@@ -1,4 +1,4 @@
-import Glibc
+import Foundation
 
 /// An open file of this machine. All calls block.
 final class LocalFile: Sendable {
@@ -8,7 +8,7 @@ final class LocalFile: Sendable {
     /// Opens an ordinary file. `flags` are those of `open(2)`.
     init(_ path: String, _ flags: Int32) throws(TransferFailure) {
         // A pipe must not block here.
-        let descriptor = Glibc.open(path, flags | O_CLOEXEC | O_NONBLOCK, 0o600)
+        let descriptor = Foundation.open(path, flags | O_CLOEXEC | O_NONBLOCK, 0o600)
         guard descriptor >= 0 else { throw .system(path) }
         self.path = path
         self.descriptor = descriptor
@@ -16,7 +16,7 @@ final class LocalFile: Sendable {
     }
 
     deinit {
-        Glibc.close(descriptor)
+        Foundation.close(descriptor)
     }
 
     func size() throws(TransferFailure) -> Int {

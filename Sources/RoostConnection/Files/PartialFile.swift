@@ -1,11 +1,11 @@
-import Glibc
+import Foundation
 import RoostFiles
 
 /// The encrypted bytes of a file that is being loaded, in a hidden file beside its later place. All calls block.
 ///
 /// A later download into the same folder continues with these bytes.
 final class PartialFile: Sendable {
-    private let reference: FileReference
+    private let reference: SharedFile
     private let place: SavePlace
     private let file: LocalFile
 
@@ -13,7 +13,7 @@ final class PartialFile: Sendable {
     private static let namesMax = 1000
 
     /// Opens the hidden file, or creates it.
-    init(_ reference: FileReference, to place: SavePlace) throws(TransferFailure) {
+    init(_ reference: SharedFile, to place: SavePlace) throws(TransferFailure) {
         if case .file(let path) = place, access(path, F_OK) == 0 { throw .exists(path: path) }
         self.reference = reference
         self.place = place

@@ -1,4 +1,4 @@
-import Glibc
+import Foundation
 import RoostFiles
 
 /// A local file that is encrypted while it is read. All calls block.

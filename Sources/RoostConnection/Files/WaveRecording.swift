@@ -1,4 +1,5 @@
-import Glibc
+import Foundation
+import RoostFiles
 
 /// The head of a WAV file: where the sound is, and how it is written. Only PCM with 16 bits is known, which `arecord -f
 /// cd` and the recorders of telephones write.
@@ -71,7 +72,7 @@ struct WaveRecording: Equatable {
 
 extension FileTransfers {
     /// Measures a recording, to send it as a voice message. It must be a WAV file of 16 bits.
-    public func voice(_ path: String) async throws(TransferFailure) -> FileReference.Voice {
+    public func voice(_ path: String) async throws(TransferFailure) -> SharedFile.Voice {
         try await FileTransfers.blocking { () throws(TransferFailure) in
             let file = try LocalFile(path, O_RDONLY)
             let head = try file.read(0..<WaveRecording.headBytesMax)
@@ -80,7 +81,7 @@ extension FileTransfers {
             }
             var waveform: [UInt8] = []
             for part in recording.measured { waveform.append(WaveRecording.loudness(of: try file.read(part))) }
-            return FileReference.Voice(milliseconds: recording.milliseconds, waveform: waveform)
+            return SharedFile.Voice(milliseconds: recording.milliseconds, waveform: waveform)
         }
     }
 }

@@ -221,7 +221,8 @@ extension SharedFile {
         if fields.contains(.durationMs) {
             voice = Voice(
                 milliseconds: try fields.number(.durationMs, max: .max),
-                waveform: fields.contains(.waveform) ? try fields.bytes(.waveform, upTo: SharedFile.waveformBytesMax) : [])
+                waveform: fields.contains(.waveform)
+                    ? try fields.bytes(.waveform, upTo: SharedFile.waveformBytesMax) : [])
         }
         self.init(
             id: try fields.file(),

@@ -28,7 +28,7 @@ actor FileWorkload {
     private let directory: URL
     private var nodes: [NodeAddress]
     private var random: SeededRandom
-    private var kept: [FileReference] = []
+    private var kept: [SharedFile] = []
     private var totals = Totals()
     private var task: Task<Void, Never>?
 
@@ -94,7 +94,7 @@ actor FileWorkload {
     }
 
     /// Loads a file. This checks its hash, and that its key opens it.
-    private func check(_ reference: FileReference) async {
+    private func check(_ reference: SharedFile) async {
         let file = directory.appending(path: "\(reference.id)")
         do {
             let path = try await FileTransfers(nodes: nodes, token: user.token).load(reference, to: .file(file.path))
@@ -108,7 +108,7 @@ actor FileWorkload {
     }
 
     /// A file that stays after a lost answer does no harm.
-    private func delete(_ reference: FileReference) async {
+    private func delete(_ reference: SharedFile) async {
         guard let node = nodes.first else { return }
         do {
             _ = try await NodeResources(node, token: user.token).request(.DELETE, "/v1/media/\(reference.id)")

@@ -1,66 +1,73 @@
 import ArgumentParser
 import Foundation
-import RoostConnection
-import RoostCore
-import RoostSession
+import RoostClient
 
-/// `roost demo`: a short real conversation over real sockets, with every tick. `./cluster/up` runs it.
+/// `roost demo`: the demonstrations of `./cluster/up`.
 struct DemoCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "demo", abstract: "Run a short conversation between two new users and show every tick.",
-        shouldDisplay: false)
+        commandName: "demo", abstract: "Demonstrate a cluster.", shouldDisplay: false,
+        subcommands: [Talk.self, Host.self], defaultSubcommand: Talk.self)
 
-    @Option(help: "Client URLs of the nodes, separated by commas.")
-    var nodes = "http://127.0.0.1:7400"
-    @Option(help: "A user for whom some messages wait afterwards.")
-    var guest: String?
+    struct Nodes: ParsableArguments {
+        @Option(help: "Client URLs of the nodes, separated by commas.")
+        var nodes = DeviceDirectory.defaultNode
 
-    private static let greeting = [
-        "Hello! These messages have waited for you on the disks of the nodes.",
-        "Now that you have them, the nodes delete them.",
-        "I am offline by now. Answer all the same: your message waits for me, whichever node dies.",
-        "To talk to somebody who answers, create a second account in a private window.",
-    ]
+        /// Never empty.
+        var urls: [String] { nodes.components(separatedBy: ",") }
+    }
 
-    func run() async throws {
-        let addresses = try nodes.split(separator: ",").map { try NodeAddress(String($0)) }
-        guard let first = addresses.first, let last = addresses.last else {
-            throw ValidationError("--nodes needs at least one URL")
+    struct Talk: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Run a short conversation between two new users.")
+
+        @OptionGroup var nodes: Nodes
+
+        func run() async throws {
+            let suffix = String(UInt32.random(in: 0...UInt32.max), radix: 36)
+            let folder = FileManager.default.temporaryDirectory.appending(path: "roost-demo-\(UUID().uuidString)")
+            try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
+            let result = await Task { try await ChatFailure.escaping { try await talk(suffix, in: folder) } }.result
+            try FileManager.default.removeItem(at: folder)
+            try result.get()
         }
-        let suffix = String(UInt32.random(in: 0...UInt32.max), radix: 36)
-        let alice = Speaker(name: "alice-\(suffix)", nodes: addresses)
-        let bob = Speaker(name: "bob-\(suffix)", nodes: addresses)
-        print("Two users register. scrypt hashes their passwords, which takes a moment.")
-        try await alice.register(at: first)
-        try await bob.register(at: last)
-        try await alice.connect(to: first)
-        try await bob.connect(to: last)
 
-        print("\nBoth are connected: alice to \(first.authority), bob to \(last.authority).")
-        await alice.send("Hi bob, are you up?", to: bob.name)
-        try await bob.hear(1, readingThem: true)
-        try await alice.see(1, .read)
+        private func talk(_ suffix: String, in folder: URL) async throws {
+            let urls = nodes.urls
+            let alice = try await Speaker("alice-\(suffix)", at: urls[0], in: folder)
+            var bob = try await Speaker("bob-\(suffix)", at: urls[urls.count - 1], in: folder)
+            print("Two new users talk, end-to-end encrypted: alice at \(alice.node), bob at \(bob.node).")
+            let question = try await alice.client.send("Hi bob, are you up?", to: bob.name)
+            try await bob.read(question.text)
+            try await alice.show(question, once: .read)
 
-        print("\nbob disconnects. Messages from alice now wait in bob's mailbox, on the disks of several nodes.")
-        await bob.disconnect()
-        for line in ["I leave the key under the stone.", "Not the red one.", "The other one."] {
-            await alice.send(line, to: bob.name)
+            print("bob disconnects. The next message waits on the disks of the nodes, which cannot read it.")
+            await bob.client.close()
+            let secret = try await alice.client.send("I leave the key under the stone.", to: bob.name)
+            try await alice.show(secret, once: .sent)
+
+            bob = try await Speaker(bob.name, at: urls[urls.count / 2], in: folder)
+            print("bob comes back at \(bob.node). He gets the message, and the nodes delete it.")
+            try await bob.read(secret.text)
+            try await alice.show(secret, once: .read)
+            await alice.client.close()
+            await bob.client.close()
         }
-        try await alice.see(4, .sent)
+    }
 
-        let other = addresses.count > 1 ? addresses[addresses.count / 2] : first
-        print("\nbob comes back through \(other == last ? "the same node" : "another node"), \(other.authority).")
-        try await bob.connect(to: other)
-        try await bob.hear(3, readingThem: true)
-        try await alice.see(4, .read)
-        print("\nEvery message was delivered in order, and the nodes have deleted them all.")
-        if let guest {
-            print("\nbob writes to \(guest), who has not logged in yet.")
-            try await bob.introduce(as: "Bob", at: last)
-            for line in DemoCommand.greeting { await bob.send(line, to: guest) }
-            try await bob.see(StreamNumber(DemoCommand.greeting.count), .sent)
+    struct Host: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Greet a user as soon as they have logged in, and answer messages until stopped.")
+
+        @Argument(help: "The user to greet.")
+        var guest: String
+        @Option(help: "The directory for the keys and the history of the host.")
+        var data: String
+        @OptionGroup var nodes: Nodes
+
+        func run() async throws {
+            try await ChatFailure.escaping {
+                let client = try await RoostClient.open(directory: URL(userPath: data), nodes: nodes.urls)
+                try await client.closing { try await DemoHost(client: client, guest: guest).run() }
+            }
         }
-        await alice.disconnect()
-        await bob.disconnect()
     }
 }

@@ -67,9 +67,9 @@ struct MediaCommand: AsyncParsableCommand {
 
 /// The name of a stored file for scripts, `ID#KEY.LENGTH`.
 struct FileName {
-    let reference: FileReference
+    let reference: SharedFile
 
-    init(_ reference: FileReference) {
+    init(_ reference: SharedFile) {
         self.reference = reference
     }
 
@@ -78,7 +78,7 @@ struct FileName {
         guard parts.count == 3, let id = FileID(parts[0]), let key = FileKey(text: parts[1]),
             let layout = Int(parts[2]).flatMap({ FileLayout(size: $0) })
         else { return nil }
-        reference = FileReference(id: id, key: key, layout: layout, name: "")
+        reference = SharedFile(id: id, key: key, layout: layout, name: "")
     }
 
     var text: String { "\(reference.id)#\(reference.key.text).\(reference.layout.size)" }

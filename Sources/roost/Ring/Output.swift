@@ -8,10 +8,15 @@ enum Output {
         write(text.escapedForTerminal + "\n")
     }
 
+    /// Writes one line to standard error. Escapes control characters.
+    static func warning(_ text: String) {
+        write(text.escapedForTerminal + "\n", to: .standardError)
+    }
+
     /// Writes control sequences of our own. Callers must escape foreign text first.
-    static func write(_ text: String) {
+    static func write(_ text: String, to file: FileHandle = .standardOutput) {
         do {
-            try FileHandle.standardOutput.write(contentsOf: Data(text.utf8))
+            try file.write(contentsOf: Data(text.utf8))
         } catch {
             // The reader is gone, as after `roost status | head -3`: there is nobody left to tell.
             exit(EXIT_FAILURE)

@@ -1,26 +1,31 @@
 import Foundation
 import RoostConnection
-import RoostCore
+import RoostFiles
+import Testing
 
-/// A `roost chat` that reads lines from the test. It keeps its state in a directory of its own.
+/// A `roost chat`, `send` or `listen` that reads lines from the test. Each device has a directory of its own.
 struct ChatProcess {
     let name: String
-    private let process: RoostProcess
+    let process: RoostProcess
     private let input = Pipe()
-    private let state: URL
 
-    /// Starts the chat of a user, who talks to `other`. The account is created unless an earlier chat did that.
-    init(_ name: String, to other: String, of cluster: TestCluster) async throws {
-        self.name = name
-        state = cluster.directory.appending(path: "state-\(name)")
+    static let password = "correct horse"
+
+    /// Starts a command on a device.
+    init(_ arguments: [String], on device: String, of cluster: TestCluster) throws {
+        name = device
+        let state = cluster.directory.appending(path: "state-\(device)")
         process = try RoostProcess(
-            [
-                "chat", name, "--register", "--password", "correct horse", "--to", other, "--node",
-                cluster.nodes.map(\.address.description).joined(separator: ","),
-            ],
-            output: cluster.directory.appending(path: "chat-\(name).txt"),
-            prefix: ["/usr/bin/env", "XDG_STATE_HOME=\(state.path)"], input: input)
-        try await prints("connected to")
+            arguments, output: cluster.directory.appending(path: "\(device)-\(UUID().uuidString).txt"),
+            prefix: ["/usr/bin/env", "XDG_STATE_HOME=\(state.path)", "ROOST_PASSWORD=\(ChatProcess.password)"],
+            input: input)
+    }
+
+    /// Starts the chat of a user, who talks to `other`. The first device creates the account; others have a name.
+    init(_ name: String, to other: String, on device: String? = nil, of cluster: TestCluster) async throws {
+        let arguments = ["chat", name, "--to", other, "--node", cluster.urls] + (device == nil ? ["--register"] : [])
+        try self.init(arguments, on: device ?? name, of: cluster)
+        try await prints("* connected to")
     }
 
     /// Enters a line.
@@ -31,7 +36,9 @@ struct ChatProcess {
     /// Waits until the chat has printed this text.
     func prints(_ text: String) async throws {
         do {
-            try await wait(for: "\(name) to print “\(text)”") { try await process.printed().contains(text) }
+            try await wait(for: "\(name) to print “\(text)”", seconds: 30) {
+                try await process.printed().contains(text)
+            }
         } catch {
             throw Silent(name: name, missing: text, printed: try await process.printed())
         }
@@ -42,9 +49,31 @@ struct ChatProcess {
         try await process.printed().contains(text)
     }
 
+    /// Waits for a line with this text, and returns the rest of the last such line.
+    func text(after start: String) async throws -> String {
+        try await prints(start)
+        return String(try await process.printed().components(separatedBy: start).last?.prefix { $0 != "\n" } ?? "")
+    }
+
+    /// Enters a line and waits for an answer.
+    func enter(_ line: String, until text: String) async throws {
+        try enter(line)
+        try await prints(text)
+    }
+
     func quit() async throws {
         try enter("/quit")
-        _ = try await process.exitCode()
+        try await exits(0)
+    }
+
+    /// Ends the input and waits for the exit code. Returns the output.
+    @discardableResult
+    func exits(_ expected: Int32) async throws -> String {
+        try input.fileHandleForWriting.close()
+        let code = try await process.exitCode(seconds: 40)
+        let printed = try await process.printed()
+        try #require(code == expected, "\(name): \(printed)")
+        return printed
     }
 
     struct Silent: Error {
@@ -52,28 +81,9 @@ struct ChatProcess {
         let missing: String
         let printed: String
     }
+}
 
-    // MARK: State
-
-    /// The part of the chat's file that tests need.
-    struct Stored: Decodable {
-        struct Exchange: Decodable {
-            struct File: Decodable {
-                let reference: FileReference
-            }
-
-            let shared: [File]
-        }
-
-        let credentials: Credentials
-        let exchange: Exchange
-    }
-
-    /// What the chat has stored.
-    func stored() throws -> Stored {
-        let directory = state.appending(path: "roost")
-        let files = try FileManager.default.contentsOfDirectory(at: directory, includingPropertiesForKeys: nil)
-        guard let file = files.first(where: { $0.pathExtension == "json" }) else { throw CocoaError(.fileNoSuchFile) }
-        return try JSONDecoder().decode(Stored.self, from: Data(contentsOf: file))
-    }
+extension TestCluster {
+    /// The value of `--node`.
+    var urls: String { nodes.map(\.address.description).joined(separator: ",") }
 }

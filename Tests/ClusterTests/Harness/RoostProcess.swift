@@ -30,6 +30,11 @@ actor RoostProcess {
         try handle.close()
     }
 
+    /// A test that fails must leave no process behind.
+    deinit {
+        if process.isRunning { kill(process.processIdentifier, SIGKILL) }
+    }
+
     var isRunning: Bool { process.isRunning }
 
     func signal(_ number: Int32) {

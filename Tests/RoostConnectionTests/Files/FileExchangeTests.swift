@@ -1,222 +1,147 @@
 import Foundation
 import RoostConnection
-import RoostCore
 import RoostFiles
 import Testing
 
-private let alice = name("alice")
-private let mallory = name("mallory")
-private let hens = Address(group: 0x5f0c_2a91_d3e4_b687)
-private let place = "\(hens):6848895939137287815:1:57"
+private let hens = "~5f0c2a91d3e4b687"
 
 /// Tests what devices do when the nodes no longer have a file, and who may ask for it.
 @Suite struct FileExchangeTests {
-    private struct Device {
-        var exchange: FileExchange
+    private final class Device {
+        var exchange = FileExchange()
 
-        init(of user: Address) {
-            exchange = FileExchange(user: user.text)
-        }
-
-        /// Returns what the exchange asks for after an event.
-        mutating func after(
-            _ event: (inout FileExchange, inout [FileExchange.Action]) -> Void
-        ) -> [FileExchange.Action] {
-            var actions: [FileExchange.Action] = []
-            event(&exchange, &actions)
-            return actions
-        }
-
-        mutating func restart() throws {
+        func restart() throws {
             exchange = try JSONDecoder().decode(FileExchange.self, from: JSONEncoder().encode(exchange))
         }
 
-        /// Uploads a file and returns what its message says about it.
-        mutating func send(_ byte: UInt8 = 1, to conversation: Address) throws -> FileReference {
-            _ = exchange.send("/home/photo.jpg", to: conversation, lifetimeSeconds: 0)
-            let upload = try fileUpload(byte)
-            exchange.uploading(upload)
-            let number = (exchange.shared.last?.number ?? 0) + 1
-            #expect(after { $0.uploaded(into: &$1) } == [.name(upload.reference, number: number, in: conversation)])
-            return upload.reference
+        /// Somebody asks for the file of a message of alice.
+        func asked(by reader: String, for message: UInt8 = 1, sentTo: String) throws -> [FileExchange.Action] {
+            let upload = try fileUpload(message)
+            let request = FileRequest(by: reader, for: upload.reference.id, of: Int64(message), upload: upload)
+            return exchange.requested(request, sentBy: "alice", to: sentTo)
         }
 
-        /// The user wants the first file.
-        mutating func saves(to place: SavePlace) {
-            let isKnown = exchange.save(1, to: place)
-            #expect(isKnown)
+        func save(_ message: Int64 = 1) throws -> Bool {
+            let file = try fileUpload(1).reference
+            return exchange.save(WantedFile(file, of: message, by: "alice", isFromThisDevice: false, to: .folder("/")))
         }
 
-        mutating func hears(_ payload: MessageBody.Payload, from author: Address) -> [FileExchange.Action] {
-            after { _ = $0.received(payload, by: author, isCopy: false, into: &$1) }
+        func send() -> OutgoingFile? {
+            exchange.send("/home/photo.jpg", as: .voiceMessage(nil), to: "bob", lifetimeSeconds: 0)
         }
+    }
+
+    private let device = Device()
+    private let photo: FileID
+
+    init() throws {
+        photo = try fileUpload(1).reference.id
     }
 
     // MARK: Who may ask
 
-    @Test func `the person who got a file may ask for it again`() throws {
-        var device = Device(of: alice)
-        let photo = try device.send(to: bob)
-        let received = device.hears(.fileRequest(photo.id), from: bob)
+    @Test(arguments: ["bob", "alice"])
+    func `the reader and the sender's other devices may ask for a file again`(reader: String) throws {
+        let received = try device.asked(by: reader, sentTo: "bob")
         let again = try #require(device.exchange.outgoing.first)
-        #expect(received == [.tell(.sendingAgain(again))])
-        #expect(again.upload?.reference.id == photo.id && again.path == "/home/photo.jpg")
+        #expect(received == [.tell(.sendingAgain(again))] && again.path == "/home/photo.jpg")
         // A second request changes nothing while the first is being answered.
-        #expect(device.hears(.fileRequest(photo.id), from: bob) == [])
-        #expect(device.exchange.outgoing.count == 1)
+        #expect(try device.asked(by: reader, sentTo: "bob") == [])
         try device.restart()
-        #expect(
-            device.after { $0.uploaded(into: &$1) } == [.answer(photo, to: bob, isThere: true)])
-        #expect(device.exchange.outgoing.isEmpty)
+        let ended = device.exchange.uploadEnded(again.number, failure: nil)
+        #expect(ended.last == .answer(photo, to: reader, isThere: true) && device.exchange.outgoing.isEmpty)
     }
 
     @Test func `a stranger who knows the id gets nothing`() throws {
-        var device = Device(of: alice)
-        let photo = try device.send(1, to: bob)
-        let groupPhoto = try device.send(2, to: hens)
-        // Mallory knows Alice, and got another file from her.
-        _ = try device.send(3, to: mallory)
-        #expect(device.hears(.fileRequest(photo.id), from: mallory) == [])
-        #expect(device.exchange.outgoing.isEmpty)
-        _ = device.after { $0.placed(groupPhoto.id, at: place, into: &$1) }
-        #expect(
-            device.hears(.fileRequest(groupPhoto.id), from: mallory)
-                == [.findReaders(ofMessage: place)])
-        #expect(device.after { $0.found(["bob"], ofMessage: place, into: &$1) } == [])
-        #expect(device.exchange.outgoing.isEmpty)
+        #expect(try device.asked(by: "mallory", sentTo: "bob") == [])
+        #expect(try device.asked(by: "mallory", sentTo: hens) == [.findReaders(ofMessage: 1)])
+        #expect(device.exchange.found(["mallory"], ofMessage: 2) == [])
+        #expect(device.exchange.found(["bob"], ofMessage: 1) == [])
         // The question is answered: a later list does not let her in.
-        #expect(device.after { $0.found(["mallory"], ofMessage: place, into: &$1) } == [])
+        #expect(device.exchange.found(["mallory"], ofMessage: 1) == [])
         #expect(device.exchange.outgoing.isEmpty)
     }
 
     @Test func `a member of the group gets the file as soon as the nodes confirm it`() throws {
-        var device = Device(of: alice)
-        let photo = try device.send(to: hens)
-        // The request is faster than the device's own message.
-        #expect(device.hears(.fileRequest(photo.id), from: bob) == [])
-        let question = [FileExchange.Action.findReaders(ofMessage: place)]
-        #expect(device.after { $0.placed(photo.id, at: place, into: &$1) } == question)
-        // No node answers, then the device starts again.
-        #expect(device.after { $0.found(nil, ofMessage: place, into: &$1) } == [])
+        _ = try device.asked(by: "bob", sentTo: hens)
         try device.restart()
-        #expect(device.after { $0.connected(into: &$1) } == question)
-        let found = device.after { $0.found(["bob", "carol"], ofMessage: place, into: &$1) }
-        let again = try #require(device.exchange.outgoing.first)
-        #expect(found == [.tell(.sendingAgain(again))] && again.to == "bob")
-        #expect(device.after { $0.connected(into: &$1) } == [])
+        #expect(device.exchange.connected() == [.findReaders(ofMessage: 1)])
+        #expect(device.exchange.found(["bob", "carol"], ofMessage: 1).count == 1)
+        #expect(device.exchange.outgoing.map(\.to) == ["bob"])
+        #expect(device.exchange.connected() == [])
     }
 
-    @Test func `another device of the sender may ask, and only the one that has the file answers`() throws {
-        var device = Device(of: alice)
-        var other = Device(of: alice)
-        let photo = try device.send(to: hens)
-        _ = other.after { _ = $0.received(.file(photo), by: alice, isCopy: true, into: &$1) }
-        #expect(other.hears(.fileRequest(photo.id), from: alice) == [])
-        #expect(other.exchange.outgoing.isEmpty)
-        #expect(device.hears(.fileRequest(photo.id), from: alice).count == 1)
-        #expect(device.exchange.outgoing.first?.to == "alice")
-    }
-
-    @Test func `requests cannot pile up`() throws {
-        var device = Device(of: alice)
-        for byte in 0...FileExchange.requestsMax {
-            let photo = try device.send(UInt8(byte), to: hens)
-            #expect(device.hears(.fileRequest(photo.id), from: mallory) == [])
-            let place = "\(hens):1:1:\(byte + 1)"
-            // The last request was ignored, so nobody needs to be asked about it.
-            #expect(device.after { $0.placed(photo.id, at: place, into: &$1) }.count == (byte < 32 ? 1 : 0))
-        }
-        #expect(FileExchange.requestsMax == 32)
-    }
-
-    @Test func `requests for files that are forgotten do not keep others out`() throws {
-        var device = Device(of: alice)
-        for byte in 0..<FileExchange.requestsMax {
-            let photo = try device.send(UInt8(byte), to: hens)
-            _ = device.hears(.fileRequest(photo.id), from: mallory)
-        }
-        let newer = try fileUpload(200).reference
-        for _ in 0..<FileExchange.sharedMax { _ = device.hears(.file(newer), from: bob) }
-        let photo = try device.send(100, to: bob)
-        #expect(device.hears(.fileRequest(photo.id), from: bob).count == 1)
+    @Test func `nothing can pile up`() throws {
+        #expect(try (0..<40).flatMap { try device.asked(by: "mallory", for: $0, sentTo: hens) }.count == 32)
+        #expect((0..<300).compactMap { _ in device.send() }.count == 256)
+        #expect(try (0..<300).count { try device.save($0) } == 256)
     }
 
     // MARK: Asking
 
-    @Test func `a file that is gone comes from its sender, also after restarts`() throws {
-        var device = Device(of: bob)
-        let photo = try fileUpload(1).reference
-        let saved = SavePlace.folder("/home/bob")
-        #expect(device.hears(.file(photo), from: alice) == [])
-        device.saves(to: saved)
-        #expect(device.exchange.shared.first?.dueAt == saved)
-        let asked = device.after { $0.loadFailed(1, .gone, into: &$1) }
-        let file = try #require(device.exchange.shared.first)
-        #expect(asked == [.request(photo, from: alice), .tell(.asked(file))])
-        #expect(file.dueAt == nil)
+    @Test func `a device asks the sender for a file that is gone, but only once`() throws {
+        _ = try device.save()
+        let asked = device.exchange.downloadEnded(of: 1, .failure(.gone))
         try device.restart()
-        // Others cannot say what happened to a file of Alice.
-        #expect(device.hears(.fileAnswer(photo.id, isThere: false), from: mallory) == [])
-        #expect(device.hears(.fileAnswer(photo.id, isThere: true), from: alice) == [])
-        try device.restart()
-        #expect(device.exchange.shared.first?.dueAt == saved)
-        let loaded = device.after { $0.loaded(1, as: "/home/bob/photo.jpg", into: &$1) }
-        #expect(loaded.count == 1 && device.exchange.shared.first?.wish == nil)
-    }
-
-    @Test func `two devices do not ask and answer for ever`() throws {
-        var device = Device(of: bob)
-        let photo = try fileUpload(1).reference
-        _ = device.hears(.file(photo), from: alice)
-        device.saves(to: .folder("/"))
-        _ = device.after { $0.loadFailed(1, .gone, into: &$1) }
-        _ = device.hears(.fileAnswer(photo.id, isThere: true), from: alice)
-        let failed = device.after { $0.loadFailed(1, .gone, into: &$1) }
-        let file = try #require(device.exchange.shared.first)
-        #expect(failed == [.tell(.notSaved(file, .gone))] && file.wish == nil)
+        let waiting = try #require(device.exchange.wanted.first)
+        #expect(asked == [.request(waiting)] && waiting.isWaitingForSender)
+        // Others cannot say what happened to a file of alice.
+        #expect(device.exchange.answered(photo, by: "mallory", isThere: false) == [])
+        #expect(device.exchange.answered(photo, by: "alice", isThere: true) == [])
+        let due = try #require(device.exchange.wanted.first)
+        #expect(!due.isWaitingForSender)
+        #expect(device.exchange.downloadEnded(of: 1, .failure(.gone)) == [.tell(.notSaved(due, .gone))])
+        #expect(device.exchange.wanted.isEmpty)
     }
 
     @Test func `an interrupted transfer changes nothing`() throws {
-        var device = Device(of: bob)
-        _ = device.hears(.file(try fileUpload(1).reference), from: alice)
-        device.saves(to: .folder("/"))
-        _ = device.exchange.send("/photo.jpg", to: alice, lifetimeSeconds: 0)
+        _ = try device.save()
+        let file = try #require(device.send())
         let before = device.exchange
         for failure in [TransferFailure.paused, .interrupted(.connectionLost(url: "http://n1"))] {
-            #expect(device.after { $0.loadFailed(1, failure, into: &$1) } == [])
-            #expect(device.after { $0.uploadFailed(failure, into: &$1) } == [])
+            #expect(device.exchange.downloadEnded(of: 1, .failure(failure)) == [])
+            #expect(device.exchange.uploadEnded(file.number, failure: failure) == [])
         }
         #expect(device.exchange == before)
-        let isKnown = device.exchange.save(2, to: .folder("/"))
-        #expect(!isKnown)
+    }
+
+    @Test func `a cancelled upload sends no message, and leaves the next one alone`() throws {
+        let cancelled = try #require(device.send())
+        let next = try #require(device.send())
+        device.exchange.cancelUpload(cancelled.number)
+        device.exchange.uploading(cancelled.number, try fileUpload(1))
+        #expect(device.exchange.uploadEnded(cancelled.number, failure: nil) == [])
+        #expect(device.exchange.outgoing == [next])
     }
 
     // MARK: Answers
 
     @Test func `a quota delays an answer, and a lost file ends it`() throws {
-        var device = Device(of: alice)
-        let photo = try device.send(to: bob)
-        _ = device.hears(.fileRequest(photo.id), from: bob)
+        _ = try device.asked(by: "bob", sentTo: "bob")
         let again = try #require(device.exchange.outgoing.first)
-        let quota = TransferFailure.refused(code: "MEDIA_QUOTA", text: "too much in a day")
-        #expect(device.after { $0.uploadFailed(quota, into: &$1) } == [.tell(.notSent(again, quota))])
-        // Meanwhile other files can be sent.
-        #expect(device.exchange.outgoing.isEmpty)
-        try device.restart()
-        #expect(device.after { $0.connected(into: &$1) } == [])
+        #expect(device.exchange.uploadEnded(again.number, failure: .refused(code: "MEDIA_QUOTA", text: "")).count == 1)
+        #expect(device.exchange.outgoing.map(\.isPostponed) == [true])
+        #expect(device.exchange.connected() == [])
         #expect(device.exchange.outgoing == [again])
-        let changed = TransferFailure.changed(path: again.path)
-        #expect(
-            device.after { $0.uploadFailed(changed, into: &$1) }
-                == [.tell(.notSent(again, changed)), .answer(photo, to: bob, isThere: false)])
+        let ended = device.exchange.uploadEnded(again.number, failure: .changed(path: again.path))
+        #expect(ended.last == .answer(photo, to: "bob", isThere: false))
+    }
+
+    @Test func `a device that has only forwarded a file says that it is gone`() {
+        let request = FileRequest(by: "bob", for: photo, of: 1, upload: nil)
+        let answer = device.exchange.requested(request, sentBy: "alice", to: "bob")
+        #expect(answer == [.answer(photo, to: "bob", isThere: false)])
     }
 
     @Test func `a message that disappears takes the key of its file with it`() throws {
-        var device = Device(of: alice)
-        let photo = try device.send(to: bob)
+        _ = try device.asked(by: "alice", sentTo: hens)
+        _ = try device.asked(by: "bob", sentTo: hens)
+        _ = try device.save()
+        let key = try fileUpload(1).reference.key.text
+        func stored() throws -> String { String(decoding: try JSONEncoder().encode(device.exchange), as: UTF8.self) }
+        #expect(try stored().ranges(of: key).count == 3)
         device.exchange.forget([1])
-        #expect(device.exchange.shared.isEmpty)
-        #expect(device.hears(.fileRequest(photo.id), from: bob) == [])
+        #expect(try !stored().contains(key))
     }
 }
 
@@ -224,11 +149,11 @@ private let place = "\(hens):6848895939137287815:1:57"
 private func fileUpload(_ byte: UInt8) throws -> FileUpload {
     struct Stored: Encodable {
         let path = "/home/photo.jpg"
-        let reference: FileReference
+        let reference: SharedFile
         let partDigests = Data(count: 32)
         let wasStored = true
     }
-    let reference = FileReference(
+    let reference = SharedFile(
         id: try #require(FileID([UInt8](repeating: byte, count: 32))),
         key: try #require(FileKey([UInt8](repeating: 2, count: 32))), layout: try #require(FileLayout(size: 5)),
         name: "photo.jpg")

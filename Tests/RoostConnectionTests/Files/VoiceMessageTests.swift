@@ -1,5 +1,6 @@
 import Foundation
 import RoostConnection
+import RoostFiles
 import Testing
 
 /// Tests how a recording becomes a voice message.
@@ -27,7 +28,7 @@ import Testing
         return Array("RIFF".utf8) + little(body.count, 4) + body
     }
 
-    private func voice(_ bytes: [UInt8]) async throws -> FileReference.Voice {
+    private func voice(_ bytes: [UInt8]) async throws -> SharedFile.Voice {
         try Data(bytes).write(to: URL(fileURLWithPath: path))
         return try await transfers.voice(path)
     }
@@ -64,7 +65,7 @@ import Testing
 
     @Test func `a wave form of any length becomes a short text`() {
         func bars(_ waveform: [UInt8], _ columns: Int) -> String {
-            FileReference.Voice(milliseconds: 1, waveform: waveform).bars(columns: columns)
+            SharedFile.Voice(milliseconds: 1, waveform: waveform).bars(columns: columns)
         }
         #expect(bars([], 8) == "" && bars([0, 255], 8) == "▁█")
         #expect(bars(Array(0...255), 8) == "▁▂▃▄▅▆▇█")

@@ -1,129 +1,105 @@
-import RoostCore
 import RoostFiles
 
-/// The files in a device's conversations: those that messages name, and those that wait to be sent.
+/// The files that a device has yet to send or to save.
 ///
 /// Nodes delete a file after some time. Its reader then asks the sender's device in a message, and that one uploads the
 /// file again, but only for people who got it.
 ///
-/// Pure. The shell runs the transfers, carries out the ``Action``s in order, and stores this value together with the
-/// `ClientSession.State`. So requests and unfinished transfers continue after a restart.
+/// Pure. The shell runs the transfers, and stores this value in one transaction with the messages that the actions
+/// send. So requests and unfinished transfers continue after a restart.
 public struct FileExchange: Codable, Equatable, Sendable {
-    /// Somebody who asks for a file that went to a group. Only the nodes know who was in the group at that time.
-    struct Question: Codable, Equatable, Sendable {
-        let reader: String
-        /// The number of the file.
-        let file: Int
-    }
-
-    private let user: String
-    private var nextNumber = 1
-    /// The files that messages name, oldest first.
-    public internal(set) var shared: [NumberedFile] = []
-    /// Files to upload. If an upload is running, it is that of the first one.
+    private var lastNumber = 0
+    /// Files to upload, in the order in which they were chosen.
     public internal(set) var outgoing: [OutgoingFile] = []
-    /// Files that the nodes refuse now, because of a quota or a full disk. The next connection tries again.
-    var postponed: [OutgoingFile] = []
-    var questions: [Question] = []
+    /// Files to save.
+    public internal(set) var wanted: [WantedFile] = []
+    /// Requests for files that went to a group. Only the nodes know who was in the group at that time.
+    var questions: [FileRequest] = []
 
-    /// How many files are remembered. Older ones can neither be saved nor sent again.
-    public static let sharedMax = 500
+    /// How many uploads can wait, and how many downloads.
+    public static let waitingMax = 256
 
-    /// The files of a new device of this user.
-    public init(user: String) {
-        self.user = user
-    }
+    /// The files of a new device.
+    public init() {}
 
     // MARK: What the user wants
 
-    /// Sends a file. When the nodes have it, a message to `conversation` names it.
+    /// Sends a file. When the nodes have it, a message to `conversation` names it. Returns `nil` if too many wait.
     public mutating func send(
-        _ path: String, isVoice: Bool = false, to conversation: Address, lifetimeSeconds: UInt32
-    ) -> OutgoingFile {
+        _ path: String, as purpose: OutgoingFile.Purpose, to conversation: String, lifetimeSeconds: UInt32
+    ) -> OutgoingFile? {
+        guard outgoing.count < FileExchange.waitingMax else { return nil }
         // A message waits for at most its lifetime, and is then shown for as long.
         let days = lifetimeSeconds == 0 ? nil : Int(lifetimeSeconds) * 2 / 86_400 + 1
-        let file = OutgoingFile(
-            path: path, to: conversation.text, purpose: isVoice ? .voiceMessage : .message, days: days)
-        outgoing.append(file)
-        return file
+        return add(path, to: conversation, purpose, days: days, nil)
     }
 
-    /// Saves a file. Returns false if there is none of this number.
-    public mutating func save(_ number: Int, to place: SavePlace) -> Bool {
-        guard let index = index(of: number) else { return false }
-        shared[index].wish = .load(place)
+    /// Saves a file. Returns false if too many wait.
+    public mutating func save(_ file: WantedFile) -> Bool {
+        cancelDownload(of: file.message)
+        guard wanted.count < FileExchange.waitingMax else { return false }
+        wanted.append(file)
         return true
     }
 
-    /// Gives up everything that was to be saved or sent. Stop the transfers first.
-    public mutating func cancel() {
-        for index in shared.indices { shared[index].wish = nil }
-        outgoing = []
-        postponed = []
+    /// Gives up an upload.
+    public mutating func cancelUpload(_ number: Int) {
+        outgoing.removeAll { $0.number == number }
     }
 
-    /// Forgets files whose messages have disappeared. Their keys must not stay on the disk.
-    public mutating func forget(_ numbers: [Int]) {
-        shared.removeAll { numbers.contains($0.number) }
-        questions.removeAll { numbers.contains($0.file) }
+    /// Gives up a download.
+    public mutating func cancelDownload(of message: Int64) {
+        wanted.removeAll { $0.message == message }
+    }
+
+    /// Forgets the files of messages that are gone. Their keys must not stay on the disk.
+    public mutating func forget(_ messages: Set<Int64>) {
+        wanted.removeAll { messages.contains($0.message) }
+        questions.removeAll { messages.contains($0.message) }
+        outgoing.removeAll { $0.answeredMessage.map(messages.contains) == true }
     }
 
     // MARK: Uploads
 
     /// The device is connected: what waited for that continues.
-    public mutating func connected(into actions: inout [Action]) {
-        outgoing += postponed
-        postponed = []
-        findReaders(into: &actions)
+    public mutating func connected() -> [Action] {
+        for index in outgoing.indices { outgoing[index].isPostponed = false }
+        return Set(questions.map(\.message)).sorted().map { .findReaders(ofMessage: $0) }
     }
 
-    /// The running upload has a key, and perhaps a path on the nodes.
-    public mutating func uploading(_ upload: FileUpload) {
-        if !outgoing.isEmpty { outgoing[0].upload = upload }
+    /// An upload has a key, and perhaps a path on the nodes.
+    public mutating func uploading(_ number: Int, _ upload: FileUpload) {
+        if let index = outgoing.firstIndex(where: { $0.number == number }) { outgoing[index].upload = upload }
     }
 
-    /// The nodes have stored the file that was being uploaded.
-    public mutating func uploaded(into actions: inout [Action]) {
-        guard let file = outgoing.first, let upload = file.upload, let recipient = Address(file.to) else { return }
-        outgoing.removeFirst()
-        switch file.purpose {
-        case .message, .voiceMessage:
-            let sending = NumberedFile.Sending(upload: upload, conversation: file.to)
-            let number = add(upload.reference, from: user, sending)
-            actions.append(.name(upload.reference, number: number, in: recipient))
-        case .answer: actions.append(.answer(upload.reference, to: recipient, isThere: true))
+    /// An upload has ended. Without a failure, the nodes have stored the file.
+    public mutating func uploadEnded(_ number: Int, failure: TransferFailure?) -> [Action] {
+        guard failure?.canContinue != true, let index = outgoing.firstIndex(where: { $0.number == number }) else {
+            return []
         }
-    }
-
-    /// The upload has ended without success.
-    public mutating func uploadFailed(_ failure: TransferFailure, into actions: inout [Action]) {
-        guard !failure.canContinue, let file = outgoing.first else { return }
-        outgoing.removeFirst()
-        actions.append(.tell(.notSent(file, failure)))
-        guard file.purpose == .answer, let upload = file.upload, let reader = Address(file.to) else { return }
-        if failure.isAboutSpace {
-            postponed.append(file)
-        } else {
-            actions.append(.answer(upload.reference, to: reader, isThere: false))
+        var file = outgoing.remove(at: index)
+        guard let message = file.answeredMessage, let id = file.upload?.reference.id else {
+            if let failure { return [.tell(.notSent(file, failure))] }
+            return file.upload.map { [.name(file, $0)] } ?? []
         }
+        guard let failure else {
+            return [.tell(.sentAgain(file, message: message)), .answer(id, to: file.to, isThere: true)]
+        }
+        guard failure.isAboutSpace else {
+            return [.tell(.notSent(file, failure)), .answer(id, to: file.to, isThere: false)]
+        }
+        file.isPostponed = true
+        outgoing.append(file)
+        return [.tell(.notSent(file, failure))]
     }
 
-    // MARK: Files by number
-
-    /// Adds a file that a message names. Returns its number.
-    mutating func add(_ reference: FileReference, from author: String, _ sending: NumberedFile.Sending? = nil) -> Int {
-        var file = NumberedFile(number: nextNumber, reference: reference, author: author, sending: sending)
-        // The conversation has the preview. Here it would only make each save longer.
-        file.reference.preview = []
-        file.sending?.upload.reference.preview = []
-        nextNumber += 1
-        shared.append(file)
-        if shared.count > FileExchange.sharedMax { forget([shared[0].number]) }
-        return file.number
-    }
-
-    func index(of number: Int) -> Int? {
-        shared.firstIndex { $0.number == number }
+    mutating func add(
+        _ path: String, to: String, _ purpose: OutgoingFile.Purpose, days: Int?, _ upload: FileUpload?
+    ) -> OutgoingFile {
+        lastNumber += 1
+        let file = OutgoingFile(number: lastNumber, path: path, to: to, purpose: purpose, days: days, upload: upload)
+        outgoing.append(file)
+        return file
     }
 }
 

@@ -1,0 +1,122 @@
+import Foundation
+import RoostConnection
+import RoostCore
+import RoostEncryption
+import RoostFiles
+
+/// Stores the file exchange, and carries out its actions in the same transaction.
+extension RoostClient {
+    /// A file request or a file answer has arrived.
+    func filesReceived(_ content: Content, from sender: UserName, in step: Step) throws {
+        switch content {
+        case .fileRequest(let id):
+            // Only the device that has sent the file can upload it again. The user's other devices stay silent.
+            let messages = try step.history.messages(withFile: id).filter(\.isFromThisDevice)
+            let upload = try messages.compactMap { try step.history.upload(of: $0.id) }.first
+            for message in messages {
+                let request = FileRequest(by: sender.text, for: id, of: message.id, upload: upload)
+                try exchangeFiles(in: step) { $0.requested(request, sentBy: message.author, to: message.conversation) }
+            }
+        case .fileAnswer(let id, let isThere):
+            try exchangeFiles(in: step) { $0.answered(id, by: sender.text, isThere: isThere) }
+        default: break
+        }
+    }
+
+    /// These messages are deleted or have disappeared.
+    func filesRemoved(_ messages: [Message.ID], in step: Step) throws {
+        guard !messages.isEmpty else { return }
+        for message in messages { try step.history.setUpload(nil, of: message) }
+        try dropTransfers(in: step) { $0.forget(Set(messages)) }
+    }
+
+    /// Changes the exchange, and starts the transfers that are due afterwards.
+    func changeFiles<Value>(in step: Step, _ change: (inout FileExchange) -> Value) throws -> Value {
+        let before = try step.history.fileExchange()
+        var exchange = before
+        let value = change(&exchange)
+        if exchange != before { try step.history.setFileExchange(exchange) }
+        step.afterCommit { self.startTransfers() }
+        return value
+    }
+
+    /// Makes a change that cancels transfers.
+    func dropTransfers(in step: Step, _ change: (inout FileExchange) -> Void) throws {
+        let before = try step.history.fileExchange()
+        let kept = try changeFiles(in: step) { exchange in
+            change(&exchange)
+            return Set(exchange.transfers.map(\.id))
+        }
+        for file in before.wanted where !kept.contains(.download(file.message)) {
+            report(Transfer(file, .cancelled), in: step)
+        }
+        for file in before.outgoing where !kept.contains(.upload(file.number)) {
+            report(Transfer(file, .cancelled), in: step)
+            if let upload = file.upload { step.afterCommit { Task { try await self.transfers().giveUp(upload) } } }
+        }
+    }
+
+    func exchangeFiles(in step: Step, _ event: (inout FileExchange) -> [FileExchange.Action]) throws {
+        for action in try changeFiles(in: step, event) {
+            switch action {
+            case .name(let file, let upload):
+                guard let message = try post(.file(upload.reference), to: Self.address(file.to), in: step) else {
+                    break
+                }
+                try step.history.setUpload(upload, of: message.id)
+                report(Transfer(file, .sent(message.id)), in: step)
+            case .request(let wanted):
+                try post(.fileRequest(wanted.file.id), to: Self.address(wanted.author), in: step)
+                report(Transfer(wanted), in: step)
+            case .answer(let id, let reader, let isThere):
+                do {
+                    try post(.fileAnswer(id, isThere: isThere), to: Self.address(reader), in: step)
+                } catch Failure.outboxFull {
+                    // A request must not hold up the messages behind it. The reader can ask again.
+                }
+            case .findReaders(let message): step.afterCommit { Task { try await self.findReaders(of: message) } }
+            case .tell(let notice): report(Transfer(notice), in: step)
+            }
+        }
+    }
+
+    private func report(_ transfer: Transfer, in step: Step) {
+        step.history.emit(.transfer(transfer))
+        if transfer.hasEnded { step.afterCommit { self.files.end(transfer) } }
+    }
+
+    /// If this keeps failing, the next connection tries again.
+    private func findReaders(of message: Message.ID) async throws {
+        for seconds in [1, 5, 30, 0] {
+            var readers: [String] = []
+            do {
+                readers = try await receipts(of: message).map(\.user)
+            } catch .refused("UNKNOWN_GROUP", _) {
+                // This user has left the group, so nobody can prove anything.
+            } catch {
+                // The request may be here before the message has its place in the order of the group.
+                try await Task.sleep(for: .seconds(seconds))
+                continue
+            }
+            return try step { try exchangeFiles(in: $0) { $0.found(readers, ofMessage: message) } }
+        }
+    }
+}
+
+extension RoostClient.Transfer {
+    fileprivate init(_ notice: FileExchange.Notice) {
+        switch notice {
+        case .saved(let file, let path): self.init(file, .saved(URL(fileURLWithPath: path)))
+        case .notSaved(let file, let failure): self.init(file, .failed(reason: "\(failure)"))
+        case .lost(let file): self.init(file, .failed(reason: "\(file.author) no longer has it"))
+        case .notSent(let file, let failure):
+            self.init(file, file.isPostponed ? .delayed(reason: "\(failure)") : .failed(reason: "\(failure)"))
+        case .sendingAgain(let file): self.init(file, .requested(by: file.to))
+        case .sentAgain(let file, let message): self.init(file, .sent(message))
+        }
+    }
+}
+
+extension FileExchange {
+    var transfers: [RoostClient.Transfer] { outgoing.map { .init($0) } + wanted.map { .init($0) } }
+}

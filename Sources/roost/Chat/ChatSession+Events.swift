@@ -1,0 +1,108 @@
+import Foundation
+import RoostClient
+
+extension ChatSession {
+    /// Shows what the user must see first: the last messages, the unread ones, and open notices.
+    func showStart() async throws {
+        let recent = view.isInteractive ? try await client.messages(in: nil, limit: 100) : []
+        let unread = try await client.conversations().filter { $0.unreadCount > 0 }
+        try await showUnread(with: recent)
+        if view.isInteractive, recent.isEmpty {
+            note("Welcome! Your messages are end-to-end encrypted.")
+            note("/to NAME chooses whom to write to, and /help lists the other commands.")
+        }
+        if !unread.isEmpty {
+            note("unread: " + unread.map { "\($0.title) \($0.unreadCount)" }.joined(separator: ", "))
+        }
+        for notice in try await client.notices() { try await show(notice) }
+        await showState()
+        try await refreshStatus()
+    }
+
+    func handle(_ event: RoostClient.Event) async throws {
+        switch event {
+        case .message(let message):
+            if loaded.remove(message.id) == nil { try await show(message) }
+        case .tick(let message), .changed(let message):
+            view.update(try await ShownMessage(message, of: client))
+            try await refreshStatus()
+        case .removed(let messages, _):
+            view.remove(Set(messages))
+            try await refreshStatus()
+        case .conversation(let conversation): if conversation.id == peer { status.peer = conversation.title }
+        case .typing(let user, let conversation, let isRecording, let end):
+            guard conversation == peer else { return }
+            status.standing.typing = (user == conversation ? nil : user, isRecording)
+            typingTimer?.cancel()
+            typingTimer = Task {
+                try await Task.sleep(for: .seconds(end.timeIntervalSinceNow))
+                status.standing.typing = nil
+            }
+        case .presence(let user, let presence): if user == peer { status.standing.presence = presence }
+        case .request(let sender, nil): note("\(sender) wants to write to you: /requests")
+        case .request(let sender, _): note("\(sender) invites you to a group: /requests")
+        case .notice(let notice): try await show(notice)
+        case .transfer(let transfer):
+            status.transfer = transfer.progress
+            if let sentence = transfer.sentence { note(sentence) }
+        case .connection(.stopped): try await client.failIfStopped()
+        case .connection(let connection):
+            if case .offline = connection { status.standing = PeerOnScreen() }
+            status.connection = connection
+        case .state: await showState()
+        case .overflow:
+            try await showUnread(with: [])
+            status.connection = await client.connection
+        }
+    }
+
+    private func showUnread(with recent: [RoostClient.Message]) async throws {
+        loaded = []
+        let messages = try await client.unreadMessages(limit: .max) + recent.filter { !$0.isUnread }
+        for message in messages.sorted(by: { $0.id < $1.id }) {
+            if message.body != .waiting { loaded.insert(message.id) }
+            try await show(message)
+        }
+    }
+
+    private func show(_ message: RoostClient.Message) async throws {
+        if message.isUnread, peer == nil, !hasChosen { try await talk(to: message.conversation) }
+        view.add(.message(try await ShownMessage(message, of: client)))
+        guard !message.isOwn else { return try await refreshStatus() }
+        if message.conversation == peer { status.standing.typing = nil }
+        if message.isUnread { try await client.markRead(message.conversation, upTo: message.id) }
+    }
+
+    private func show(_ notice: RoostClient.Notice) async throws {
+        if notice.isAboutLogin, await client.state != .loggedOut { return }
+        var text = notice.description
+        if let group = notice.group {
+            text = text.replacingOccurrences(of: group, with: try await client.conversation(group).title)
+        }
+        note(text)
+        if let advice = notice.advice { note(advice) }
+        // While messages wait for the user's decision, each start shows the reason again.
+        if notice.awaitsTrust == nil, !notice.isAboutLogin { try await client.dismiss(notice) }
+        try await refreshStatus()
+    }
+
+    private func showState() async {
+        let state = await client.state
+        if state == .ready, status.needsLink {
+            status.needsLink = false
+            note("this device is linked: it can read and write now")
+        } else if state == .needsLink, !status.needsLink {
+            status.needsLink = true
+            await attempt { try await showLinkCode() }
+        }
+    }
+
+    func showLinkCode() async throws {
+        let code = try await client.startLinking()
+        note("This device is new. Add it on one of your other devices:")
+        note("    /add-device \(code)")
+        note("In a browser, enter the code in the settings, under Devices.")
+        note("It is valid for 10 minutes; /code makes a new one.")
+        note("If you have lost all other devices: /new-identity")
+    }
+}

@@ -1,0 +1,68 @@
+import RoostClient
+
+extension SlashCommand {
+    static var groups: [SlashCommand] {
+        [
+            SlashCommand("/group NAME [PEOPLE]", "create a group with these people") { chat, arguments in
+                let name = try arguments.word()
+                chat.leaveConversation()
+                try await chat.talk(in: chat.client.createGroup(name: name, members: arguments.words))
+            },
+            SlashCommand("/groups", "list your groups") { chat, _ in
+                let groups = try await chat.client.groups()
+                if groups.isEmpty { chat.note("no groups: create one with /group NAME PEOPLE") }
+                for group in groups { chat.note("\(group.name): \(group.memberCount) members, \(group.id)") }
+            },
+            SlashCommand("/members", "list the members of this group") { chat, _ in
+                chat.note(try await chat.client.group(chat.currentGroup()).words)
+            },
+            SlashCommand("/add PEOPLE", "add people to this group") { chat, arguments in
+                guard !arguments.isEmpty else { throw arguments.misuse }
+                chat.note(try await chat.client.add(arguments.words, to: chat.currentGroup()).words)
+            },
+            SlashCommand("/remove NAME", "remove a member") { chat, arguments in
+                try await chat.client.remove(arguments.text(), from: chat.currentGroup())
+                chat.note("\(try arguments.text()) was removed")
+            },
+            SlashCommand("/admin NAME", "make a member an admin") { chat, arguments in
+                try await chat.client.setAdmin(arguments.text(), in: chat.currentGroup())
+            },
+            SlashCommand("/leave", "leave this group") { chat, _ in
+                try await chat.client.leave(chat.currentGroup())
+                chat.note("you left the group")
+            },
+            SlashCommand("/who [#N]", "show who has received and read your last message") { chat, arguments in
+                let message = try await chat.message(arguments.isEmpty ? nil : arguments.number() as Int64, isOwn: true)
+                let receipts = try await chat.client.receipts(of: message.id)
+                func names(_ condition: (RoostClient.Receipt) -> Bool) -> String {
+                    let names = receipts.filter(condition).map(\.user)
+                    return names.isEmpty ? "nobody" : names.joined(separator: ", ")
+                }
+                chat.note("delivered to: \(names(\.isDelivered)); read by: \(names(\.isRead))")
+            },
+            SlashCommand("/link [off]", "create an invite link, or revoke it") { chat, arguments in
+                let group = try chat.currentGroup()
+                if arguments.rest == "off" { return try await chat.client.revokeLink(to: group) }
+                guard arguments.isEmpty else { throw arguments.misuse }
+                chat.note("anybody can join with: /join \(group) \(try await chat.client.makeLink(to: group))")
+                chat.note("while the link is open, the server could add readers too: /link off revokes it")
+            },
+            SlashCommand("/join GROUP SECRET", "join a group with its invite link") { chat, arguments in
+                let group = try arguments.word()
+                chat.leaveConversation()
+                try await chat.talk(in: chat.client.join(group, secret: arguments.text()))
+            },
+            SlashCommand("/group-picture FILE", "set the picture of this group; not encrypted") { chat, arguments in
+                try await chat.client.setAvatar(arguments.path(), ofGroup: chat.currentGroup())
+                chat.note("the picture of the group is changed")
+            },
+        ]
+    }
+}
+
+extension ChatSession {
+    func talk(in group: RoostClient.Group) async throws {
+        try await talk(to: group.id)
+        note(group.words)
+    }
+}

@@ -1,0 +1,123 @@
+import RoostClient
+
+extension SlashCommand {
+    static var security: [SlashCommand] {
+        [
+            SlashCommand("/safety [NAME]", "show the number that proves whom you talk to") { chat, arguments in
+                try await chat.showSafetyNumber(with: arguments.rest ?? chat.currentPerson())
+            },
+            SlashCommand("/verify [NAME]", "record that you both see the same number") { chat, arguments in
+                let user = try arguments.rest ?? chat.currentPerson()
+                // The identity may have changed since the user saw the number.
+                guard try await chat.client.safetyNumber(with: user) == chat.comparedNumber else {
+                    return try await chat.showSafetyNumber(with: user)
+                }
+                try await chat.client.setVerified(user)
+                try await chat.refreshStatus()
+                chat.note("\(user) is verified: if their identity changes, messages wait for your decision")
+            },
+            SlashCommand("/devices", "list the devices of your account") { chat, _ in
+                for device in try await chat.client.devices() {
+                    let facts = [
+                        device.name.isEmpty ? nil : device.name,
+                        device.addedAt.map { "since \($0.words)" } ?? "logged out",
+                        device.isLinked ? nil : "not linked", device.isCurrent ? "this device" : nil,
+                    ]
+                    chat.note("\(device.id): \(facts.compactMap(\.self).joined(separator: ", "))")
+                }
+                chat.note("to add one, log in there. To remove one: /remove-device N")
+            },
+            SlashCommand("/add-device CODE", "link a new device, which shows the code") { chat, arguments in
+                let code = try arguments.text()
+                try await chat.confirm("That device will read all your messages. Add it only if it is yours.") {
+                    chat.note("device \(try await chat.client.linkDevice(code: code)) is linked")
+                }
+            },
+            SlashCommand("/remove-device N", "remove a device; asks for your password") { chat, arguments in
+                let device: UInt64 = try arguments.number()
+                chat.askForPassword { password in
+                    try await chat.client.removeDevice(device, password: password)
+                    chat.note("device \(device) is removed: it cannot read new messages")
+                }
+            },
+            SlashCommand("/code", "show a new code for linking this device") { chat, _ in
+                guard chat.status.needsLink else { throw ChatFailure("this device is linked already") }
+                try await chat.showLinkCode()
+            },
+            SlashCommand("/new-identity", "start again after losing all other devices") { chat, _ in
+                chat.note("This logs out all your other devices, and warns your contacts.")
+                chat.askForPassword { password in
+                    try await chat.client.startNewIdentity(password: password)
+                    chat.note("you have a new identity: compare safety numbers with your contacts again")
+                }
+            },
+            SlashCommand("/trust [NAME]", "send the messages that wait after a warning") { chat, arguments in
+                let other =
+                    if let name = arguments.rest { try await chat.conversation(named: name) } else {
+                        try chat.currentConversation()
+                    }
+                try await chat.client.trust(other)
+                try await chat.refreshStatus()
+                chat.note("messages to \(try await chat.client.conversation(other).title) no longer wait for you")
+            },
+            SlashCommand("/unverify [NAME]", "take /verify back") { chat, arguments in
+                let user = try arguments.rest ?? chat.currentPerson()
+                try await chat.client.setVerified(user, false)
+                try await chat.refreshStatus()
+                chat.note("\(user) is no longer verified")
+            },
+            SlashCommand("/logout", "delete the keys and the history of this device") { chat, _ in
+                let isLast = try await chat.client.devices().allSatisfy { $0.isCurrent == $0.isLinked }
+                if isLast {
+                    chat.note("This is your last device: you will need a new identity. /quit keeps your keys.")
+                }
+                try await chat.confirm("This deletes the keys and all messages on this device.") {
+                    // The end of the connection is no failure now.
+                    chat.isQuitting = true
+                    do {
+                        try await chat.client.logOut(evenIfLastDevice: isLast)
+                    } catch {
+                        chat.isQuitting = false
+                        throw error
+                    }
+                }
+            },
+        ]
+    }
+}
+
+extension ChatSession {
+    /// Asks a person before a step that cannot be undone. A script is not asked.
+    func confirm(_ warning: String, _ step: @escaping @MainActor () async throws -> Void) async throws {
+        note(warning)
+        guard view.isInteractive else { return try await step() }
+        note("Type yes to continue.")
+        answer = { [self] in
+            if ["yes", "y"].contains($0.lowercased()) { try await step() } else { note("cancelled") }
+        }
+    }
+
+    fileprivate func askForPassword(_ step: @escaping @MainActor (String) async throws -> Void) {
+        note("Type your password, or an empty line to cancel.")
+        view.expectPassword()
+        answer = { [self] password in
+            guard !password.isEmpty else { return note("cancelled") }
+            do {
+                try await step(password)
+            } catch RoostClient.Failure.wrongCredentials {
+                // People type it again at once. That line must not become a message.
+                note("wrong password")
+                askForPassword(step)
+            }
+        }
+    }
+
+    fileprivate func showSafetyNumber(with user: String) async throws {
+        let number = try await client.safetyNumber(with: user)
+        let isVerified = await client.isVerified(user)
+        comparedNumber = number
+        note("your safety number with \(user)\(isVerified ? ", verified" : ""):")
+        note(number)
+        if !isVerified { note("Compare it in person or in a call. If it is the same: /verify \(user)") }
+    }
+}

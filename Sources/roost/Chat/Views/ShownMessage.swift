@@ -1,0 +1,81 @@
+import Foundation
+import RoostClient
+import RoostCore
+import RoostOperator
+
+/// A message with all that is needed to show it in one line.
+struct ShownMessage {
+    var message: RoostClient.Message
+    /// The message that it answers.
+    var quoted: RoostClient.Message?
+    /// The name of the other person or of the group.
+    private let title: String
+
+    private static let quoteLengthMax = 40
+
+    init(_ message: RoostClient.Message, of client: RoostClient) async throws {
+        self.message = message
+        title = try await client.conversation(message.conversation).title
+        if let id = message.replyTo { quoted = try await client.message(id) }
+    }
+
+    /// The line for scripts.
+    var plainText: String {
+        if case .groupChanged = message.body { return "* \(title): \(text)" }
+        guard message.isOwn else { return "\(sender)> \(text)" }
+        if let failure = message.failure { return "! not sent to \(title): \(text) (\(failure))" }
+        return "\(message.isFromThisDevice ? "#\(message.id)" : "elsewhere") \(mark) \(title)< \(text)"
+    }
+
+    /// The line for people, with the time and the number by which commands name the message.
+    var fullText: String {
+        if case .groupChanged = message.body { return "\(message.time.words) * \(title): \(text)" }
+        let head = "\(message.time.words) #\(message.id)"
+        guard message.isOwn else { return "\(head) \(sender): \(text)" }
+        return "\(head) → \(title): \(text)  \(mark)\(message.isFromThisDevice ? "" : "  (from another device)")"
+    }
+
+    private var sender: String { message.conversation.hasPrefix("~") ? "\(message.author)@\(title)" : message.author }
+
+    private var mark: String {
+        switch message.status {
+        case nil: ""
+        case .waiting: "…"
+        case .sent: "✓"
+        case .delivered: "✓✓"
+        case .read: "✓✓ read"
+        case .expired: "expired undelivered"
+        case .failed: "✗ \(message.failure ?? "")"
+        }
+    }
+
+    private var text: String {
+        var parts: [String] = []
+        if message.isForwarded { parts.append("(forwarded)") }
+        if let quoted {
+            let more = quoted.text.count > Self.quoteLengthMax ? "…" : ""
+            parts.append("(re \(quoted.author): “\(quoted.text.prefix(Self.quoteLengthMax))\(more)”)")
+        }
+        if message.isEdited { parts.append("(edited)") }
+        parts.append(body)
+        parts += message.reactions.sorted { $0.key < $1.key }.map { "[\($0.value) \($0.key)]" }
+        // The views escape all other control characters.
+        return parts.joined(separator: " ").map { $0.isNewline ? " ↵ " : $0 == "\t" ? " " : String($0) }.joined()
+    }
+
+    private var body: String {
+        switch message.body {
+        case .text, .groupChanged: message.text
+        case .file(let file): "[\(message.id)] \(Self.text(of: file))"
+        case .lifetimeChanged(let seconds) where seconds > 0: "(new messages disappear after \(Lifetime.text(seconds)))"
+        case .unknown: "(made by a newer app: update roost)"
+        default: "(\(message.text))"
+        }
+    }
+
+    private static func text(of file: RoostClient.File) -> String {
+        guard let milliseconds = file.voiceMilliseconds else { return "\(file.safeName), \(ByteCount.text(file.size))" }
+        let length = String(format: "%d:%02d", milliseconds / 60_000, milliseconds / 1000 % 60)
+        return "voice message, \(length) \(file.waveformText(columns: 16))"
+    }
+}

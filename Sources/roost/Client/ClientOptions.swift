@@ -1,0 +1,126 @@
+import ArgumentParser
+import Foundation
+import RoostClient
+
+/// The options that `roost chat`, `roost send` and `roost listen` share.
+struct ClientOptions: ParsableArguments {
+    @Option(
+        help: """
+            URL of a node, or several separated by commas. If one fails, the next is tried. (default: those of the \
+            last time, or \(DeviceDirectory.defaultNode))
+            """)
+    var node: String?
+
+    @Option(help: "Your password, needed once per device. (default: ROOST_PASSWORD, or a prompt)")
+    var password: String?
+
+    @Flag(help: "Create the account, unless this device is logged in already.")
+    var register = false
+
+    @Option(help: "Number of a device to log out, if you have too many.")
+    var replace: UInt64?
+
+    /// The help for `--user`.
+    static var userHelp: ArgumentHelp { "Your user name. (default: ROOST_USER, or the only account on this machine)" }
+
+    func directory(of user: String?) async throws -> DeviceDirectory {
+        try await DeviceDirectory.find(
+            user: user ?? ProcessInfo.processInfo.environment["ROOST_USER"],
+            nodes: node?.split(separator: ",").map(String.init))
+    }
+
+    /// Opens the client, and logs in if necessary. Returns `nil` if another process has opened it.
+    func openIfFree(_ directory: DeviceDirectory) async throws -> RoostClient? {
+        let client: RoostClient
+        do {
+            client = try await RoostClient.open(directory: directory.url, nodes: directory.nodes)
+        } catch RoostClient.Failure.directoryInUse {
+            return nil
+        }
+        do {
+            if await client.state == .loggedOut { try await logIn(client, directory) }
+            try directory.remember()
+        } catch {
+            await client.close()
+            throw error
+        }
+        return client
+    }
+
+    /// Runs a command that keeps the client for long. Meanwhile it also sends the messages of `roost send`.
+    func serve(_ user: String?, _ body: @Sendable (RoostClient, _ user: String) async throws -> Void) async throws {
+        let directory = try await directory(of: user)
+        // A `roost send` holds the directory only for a moment.
+        for _ in 0..<30 {
+            guard let client = try await openIfFree(directory) else {
+                try await Task.sleep(for: .milliseconds(100))
+                continue
+            }
+            return try await client.closing {
+                let server = try await SendSocket(in: directory).serve(client)
+                defer { server.cancel() }
+                try await body(client, directory.user)
+            }
+        }
+        throw ChatFailure("another roost chat, listen or send of \(directory.user) is running here: quit it first")
+    }
+
+    private func logIn(_ client: RoostClient, _ directory: DeviceDirectory) async throws {
+        let user = directory.user
+        for notice in try await client.notices() where notice.isAboutLogin {
+            Output.warning("\(notice)")
+            try await client.dismiss(notice)
+        }
+        if let path = directory.formerStateFile {
+            Output.warning(
+                "\(path) is from a version without end-to-end encryption. Its history and unsent messages stay in "
+                    + "that file and are not imported. You log in as a new device: remove the old one with /devices.")
+        }
+        let password = try Password.find(password, prompt: "Password of \(user): ")
+        let name = "Terminal"
+        do {
+            if register, !directory.wasLoggedIn, directory.formerStateFile == nil {
+                try await client.register(name: user, password: password, deviceName: name)
+            } else {
+                try await client.logIn(name: user, password: password, deviceName: name, replacing: replace)
+            }
+        } catch {
+            switch error {
+            case .nameTaken: throw ChatFailure("\(user) already has an account: to log in, leave out --register")
+            case .wrongCredentials where !register: throw ChatFailure("\(error): to create the account, add --register")
+            case .tooManyDevices: throw ChatFailure("\(error). Add --replace and its number")
+            default: throw error
+            }
+        }
+    }
+}
+
+extension RoostClient {
+    /// Throws if the client has given up. An event that says so may be from before the login.
+    func failIfStopped() throws {
+        guard case .stopped(let reason) = connection else { return }
+        throw ChatFailure(try notices().last(where: \.isAboutLogin)?.description ?? reason)
+    }
+
+    /// Closes the client after `body`, however that ends.
+    nonisolated func closing<Value>(_ body: () async throws -> Value) async throws -> Value {
+        do {
+            let value = try await body()
+            await close()
+            return value
+        } catch {
+            await close()
+            throw error
+        }
+    }
+}
+
+extension RoostClient.Notice {
+    /// Whether it says why the person must log in again.
+    var isAboutLogin: Bool {
+        switch self {
+        case .loggedOut, .databaseRestored, .databaseLost: true
+        default: false
+        }
+    }
+}

@@ -1,0 +1,55 @@
+import ArgumentParser
+import Foundation
+import RoostClient
+
+struct ListenCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "listen", abstract: "Print the messages that arrive, for scripts.",
+        discussion: """
+            Prints all unread messages, then each new one, a line for each. A message counts as read once it is \
+            printed. After a crash, the last one may be printed again, with the same id. The command reconnects by \
+            itself, and writes warnings to standard error. A bot that answers:
+
+              roost listen --json |
+                jq --unbuffered -r 'select(.event == "message" and .text == "ping")
+                                    | .conversation' |
+                while read -r to; do roost send "$to" pong; done
+
+            Fields of --json:
+              event         message; changed, after an edit, a deletion or a reaction;
+                            saved, when a file is in the folder of --save
+              id            the number of the message on this device
+              from          the author
+              conversation  where to answer: a user, or the id of a group
+              time          when it was sent, in ISO 8601
+              type          text, file, deleted or info
+              text          the text, the name of the file, or a description
+            Where they apply: replyTo, edited, reactions, size, mediaType, path.
+            """)
+
+    @Flag(help: "Print one JSON object for each line.")
+    var json = false
+
+    @Option(help: "Exit after this many messages.")
+    var count: UInt32?
+
+    @Option(help: "Save the files that arrive in this folder.", completion: .directory)
+    var save: String?
+
+    @Option(help: ClientOptions.userHelp)
+    var user: String?
+
+    @OptionGroup var options: ClientOptions
+
+    func run() async throws {
+        let folder = save.map { URL(userPath: $0) }
+        if let folder { try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true) }
+        try await ChatFailure.escaping {
+            try await options.serve(user) { client, _ in
+                let left = count.map(Int.init) ?? .max
+                var listener = Listener(client: client, isJSON: json, folder: folder, messagesLeft: left)
+                try await listener.run()
+            }
+        }
+    }
+}
