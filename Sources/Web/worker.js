@@ -1,5 +1,5 @@
 // The service worker: opens the page without the server, and shows notifications. It is at the top, because a worker
-// controls only the paths below its own. The node appends the constant `hashes`.
+// controls only the paths below its own. The node appends the constant `release`.
 
 import { loadAccount } from "./account/account.js";
 import { fetchUnread } from "./session/background.js";
@@ -21,11 +21,11 @@ const tabs = async () => (await worker.clients.matchAll({ type: "window", includ
 const notify = (unread) => navigator.locks.request("roost: notifications", async () =>
     showUnread(worker.registration, unread, (await tabs()).some(({ focused }) => focused)));
 
-on("install", () => keepRelease(hashes));
-on("activate", () => Promise.all([deleteOtherReleases(hashes), worker.clients.claim()]));
+on("install", () => keepRelease(release));
+on("activate", () => Promise.all([deleteOtherReleases(release), worker.clients.claim()]));
 
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
-    const response = answer(event.request, hashes);
+    const response = answer(event.request, release);
     if (response) event.respondWith(response);
 });
 

@@ -2,12 +2,11 @@
 //
 // For development only: it serves the files as they are on the disk, to this machine.
 
-import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createServer, request as forward } from "node:http";
 import { extname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
-import { root, sourceFiles } from "./source-files.js";
+import { releaseOf, root, sourceFiles } from "./source-files.js";
 
 const types = /** @type {Record<string, string>} */ ({
     ".css": "text/css", ".html": "text/html; charset=utf-8", ".js": "text/javascript", ".svg": "image/svg+xml",
@@ -18,11 +17,7 @@ const policy = "default-src 'self'; img-src 'self' blob:; object-src 'none'; bas
     + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker";
 
 /** What a node appends to the service worker. */
-function release() {
-    const hashes = sourceFiles().filter(({ path }) => path !== "/worker.js")
-        .map(({ path, bytes }) => [path, createHash("sha256").update(bytes).digest("base64url")]);
-    return `const hashes = ${JSON.stringify(Object.fromEntries(hashes))};`;
-}
+const release = () => `const release = ${JSON.stringify(releaseOf(sourceFiles()))}`;
 
 /**
  * @param {string} node Such as `http://127.0.0.1:7400`.

@@ -1,8 +1,7 @@
 // Checks the browser client as a node serves it, and prints its size: node Tests/web/served.js PATH-OF-ROOST
 
-import { createHash } from "node:crypto";
 import { createRequire } from "node:module";
-import { sourceFiles } from "./source-files.js";
+import { releaseOf, sourceFiles } from "./source-files.js";
 import { same } from "./suite.js";
 import { TestNode } from "./test-node.js";
 
@@ -33,16 +32,18 @@ try {
         total += Number(response.headers.get("Content-Length") ?? Infinity);
         return new Uint8Array(await response.arrayBuffer());
     };
-    const hashes = JSON.parse(new TextDecoder().decode(await load("/worker.js")).split("const hashes =")[1]);
-    for (const { path, bytes } of sourceFiles().filter(({ path }) => path !== "/worker.js")) {
-        const served = await load(path);
-        same(meaning(path, served) === meaning(path, bytes), true, `${path} is served as it is in the repository`);
-        same(hashes[path], createHash("sha256").update(served).digest("base64url"), `the hash of ${path}`);
+    const release = JSON.parse(new TextDecoder().decode(await load("/worker.js")).split("const release =")[1]);
+    const served = [];
+    for (const path of release.paths) served.push({ path, bytes: await load(path) });
+    same(release, releaseOf(served), "the service worker's list");
+    for (const { path, bytes } of sourceFiles()) {
+        const file = served.find((file) => file.path === path);
+        same(file && meaning(path, file.bytes) === meaning(path, bytes), true, `${path} is as in the repository`);
     }
     for (const [encodings, chosen] of Object.entries({ identity: null, "gzip; q=0": null, "GZIP;q=0.5": "gzip" })) {
         same((await get("/", encodings)).headers.get("Content-Encoding"), chosen, encodings);
     }
-    console.log(`All ${Object.keys(hashes).length + 1} files: ${total} bytes compressed (limit ${compressedBytesMax})`);
+    console.log(`All ${served.length + 1} files: ${total} bytes compressed (limit ${compressedBytesMax})`);
     same(total <= compressedBytesMax, true, "the client is small enough");
 } finally {
     await node.close();

@@ -15,7 +15,7 @@ const contents = [
 
 /** @param {string} symbol @param {string} text @param {string} hint */
 const fact = (symbol, text, hint) => make("p", { class: "row" }, icon(symbol),
-    make("span", { class: "grow" }, text, make("br"), make("span", { class: "hint" }, hint)));
+    make("span", { class: "grow" }, text, make("span", { class: "hint" }, hint)));
 
 /** @param {import("./notifier.js").Notifier} notifier @param {() => void} reload */
 export async function notificationsPage(notifier, reload) {
@@ -33,7 +33,7 @@ export async function notificationsPage(notifier, reload) {
         : "Only while a tab is open: the push service or the server has not agreed.";
     return [section("", [
         choice({
-            text: "Tell me in this browser", hint: state === "on" ? reach : "Off.", isOn: state === "on",
+            text: "Tell me in this browser", hint: state === "on" ? reach : "", isOn: state === "on",
             change: (isOn) => (isOn ? notifier.turnOn() : notifier.turnOff()).then(reload),
         }),
         selection({

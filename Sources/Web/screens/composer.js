@@ -32,6 +32,8 @@ const isLong = (text) => text.length > textBytesMax || utf8(JSON.stringify(text)
 export class Composer {
     /** @type {{ kind: "reply" | "edit", entry: Entry } | null} */
     #above = null;
+    /** What was in the field when an edit began. */
+    #interrupted = "";
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #draftTimer;
     #field = make("textarea", { id: "write", rows: 1, placeholder: "Message", dir: "auto" });
@@ -98,6 +100,7 @@ export class Composer {
 
     /** @param {Entry} entry */
     edit(entry) {
+        if (this.#above?.kind !== "edit") this.#interrupted = this.#field.value;
         this.#field.value = entry.text;
         this.#set({ kind: "edit", entry });
         this.#field.setSelectionRange(entry.text.length, entry.text.length);
@@ -117,7 +120,7 @@ export class Composer {
 
     /** @param {{ kind: "reply" | "edit", entry: Entry } | null} above */
     #set(above) {
-        if (this.#above?.kind === "edit" && above?.kind !== "edit") this.#field.value = "";
+        if (this.#above?.kind === "edit" && above?.kind !== "edit") this.#field.value = this.#interrupted;
         this.#above = above;
         this.#draw();
         this.focus();
@@ -187,7 +190,7 @@ export class Composer {
         if (isLong(text)) return this.#refuse(reasonOf("BODY_TOO_LARGE"));
         const draft = { to: this.#chat, body: { text }, about: this.#above?.entry.message };
         const files = isEdit ? [] : this.#tray.take();
-        this.#field.value = "";
+        this.#field.value = isEdit ? this.#interrupted : "";
         clearTimeout(this.#draftTimer);
         this.#above = null;
         this.#emoji.close();

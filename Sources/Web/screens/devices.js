@@ -1,7 +1,7 @@
 import { drawSteps, scanner } from "./codes.js";
 import { askPassword, openForm, toast } from "./dialogs.js";
 import { icon, make } from "./make.js";
-import { button, field, section } from "./parts.js";
+import { button, choice, field, section } from "./parts.js";
 import { fullDate } from "./words.js";
 
 /** @typedef {import("./home.js").Home} Home */
@@ -40,7 +40,7 @@ function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
         act: (password) => home.client.removeDevice(device, password).then(reload),
     });
     return make("div", { class: "row" }, icon(symbol),
-        make("span", { class: "grow" }, current ? "This browser" : title, make("br"),
+        make("span", { class: "grow" }, current ? "This browser" : title,
             make("span", { class: "hint" }, current && name ? `${name}, ${since}` : since)),
         home.client.trust.newDevices.includes(device) && make("span", { class: "count" }, "New"),
         !current && make("button", { class: "text-btn small", "aria-label": `Remove ${title}`, click }, "Remove"));
@@ -52,6 +52,7 @@ function addDevice(home) {
         id: "code", class: "code", autocomplete: "off", autocapitalize: "characters", spellcheck: "false",
         required: true, maxlength: 40,
     });
+    let withHistory = true;
     // A scan only fills in the field: the person reads the warning and decides.
     const camera = scanner((text) => (code.value = text));
     openForm({
@@ -60,9 +61,10 @@ function addDevice(home) {
             drawSteps(["Open ", make("b", {}, location.host), " on the new device and log in"],
                 [`It shows a code. ${camera ? "Scan it, or type it here" : "Type it here"}`]),
             camera?.view, field("Code of the new device", code),
+            choice({ text: "Bring my chats along", isOn: withHistory, change: (isOn) => (withHistory = isOn) }),
             make("p", { class: "hint" }, "The new device will read all your messages. Add only one that is in your own "
                 + "hands. Nobody from Roost will ever ask you for this."),
         ],
-        save: () => home.client.addDevice(code.value).then(() => toast("Device added")),
+        save: () => home.client.addDevice(code.value, withHistory).then(() => toast("Device added")),
     });
 }

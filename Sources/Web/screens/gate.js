@@ -139,7 +139,7 @@ export class Gate extends HTMLElement {
         return new Promise((resolve) => {
             const rows = devices.map(({ device, name, addedAtMs }) =>
                 make("button", { class: "row", type: "button", click: () => resolve(device) }, icon("laptop"),
-                    make("span", { class: "grow" }, name || "A device without a name", make("br"),
+                    make("span", { class: "grow" }, name || "A device without a name",
                         make("span", { class: "hint" }, `since ${fullDate(Number(addedAtMs))}`)),
                     make("span", { class: "val" }, "Replace")));
             const keep = () => this.#show("login");

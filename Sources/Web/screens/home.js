@@ -14,6 +14,7 @@ import { Uploads } from "./uploads.js";
 const awayAfterMs = 2000;
 /** How long an answer about a person or a group is good enough. */
 const knownForMs = 24 * 3600 * 1000;
+const typingMs = 5000;
 const watchedMax = 250;
 /** Errors that can last for hours. The message waits and goes out by itself. */
 const delays = ["MAILBOX_FULL", "DISK_FULL"];
@@ -22,8 +23,8 @@ const delays = ["MAILBOX_FULL", "DISK_FULL"];
 export const isGroup = (name) => name.startsWith("~");
 
 /**
- * Tells `change` when something on the screen may be different, `entries` when conversations have changed, and `online`
- * when there is a connection.
+ * Tells `change` when something on the screen may be different, `entries` when conversations have changed, `history`
+ * when another device has sent older messages, and `online` when there is a connection.
  */
 export class Home extends EventTarget {
     /** @type {Map<string, Chat>} */
@@ -185,6 +186,7 @@ export class Home extends EventTarget {
      * @param {string} name
      */
     show(name) {
+        if (name !== this.#open) this.#meet(name, true);
         this.#open = name;
         this.#watch();
     }
@@ -239,6 +241,7 @@ export class Home extends EventTarget {
             case "online":
                 this.endingDevices = event.welcome.endingDevices ?? [];
                 return this.#setOnline(true);
+            case "history": return void this.dispatchEvent(new Event("history"));
             case "trust": return this.note();
             case "drained": return void this.#catchUp();
             case "reconnect": return this.#setOnline(false);
@@ -267,6 +270,10 @@ export class Home extends EventTarget {
         if (request) void this.refreshRequests().catch(() => {});
         if (typing) {
             const { from, group, recording, forMs = 0 } = typing;
+            // The nodes repeat what is left of a notice for a new connection, even if its message has come since.
+            const ageMs = typingMs - Number(forMs);
+            const last = this.chats.get(group ?? from)?.last;
+            if (ageMs > 0 && last && last.author === from && last.atMs > this.client.now() - ageMs) return;
             const untilMs = Date.now() + Number(forMs);
             this.#typing.set(group ?? from, { from, untilMs, isRecording: recording === true });
             setTimeout(() => this.note(), Number(forMs) + 50);

@@ -3,13 +3,12 @@
 import { showNotice } from "./doorstep.js";
 
 if (!isSecureContext) {
-    const port = location.port || "80";
     showNotice({
         title: "Roost needs HTTPS",
-        text: `Your browser does not let a page encrypt messages at ${location.origin}, because anybody on the way `
-            + "could change the page. Ask the people who run this server for an address that begins with https.",
-        hint: `Do you run it yourself? Start the node with --tls-certificate, or run “ssh -L ${port}:${location.host} `
-            + `${location.hostname}” and open http://localhost:${port}.`,
+        text: "Your browser does not let this page encrypt messages, because anybody on the way could have changed it. "
+            + "Ask the people who run the server for an address that begins with https.",
+        hint: "Do you run it yourself? Give the node a TLS certificate, or forward its port with ssh and open it as "
+            + "localhost.",
     });
 } else {
     try {

@@ -4,6 +4,7 @@ import { ask, openDialog, toast } from "./dialogs.js";
 import { isGroup } from "./home.js";
 import { fill, icon, make, tool } from "./make.js";
 import { person } from "./parts.js";
+import { preview } from "./sentences.js";
 import { clock, explain } from "./words.js";
 
 /** @typedef {import("../history/entry.js").Entry} Entry */
@@ -66,7 +67,7 @@ export class MessageMenu {
         fill(this.element, {}, this.#items(entry));
         const element = /** @type {any} */ (this.element);
         element.showPopover();
-        element.querySelector(".quick + button, button")?.focus();
+        element.querySelector(":scope > button")?.focus();
     }
 
     /**
@@ -102,6 +103,8 @@ export class MessageMenu {
         const react = (/** @type {string} */ text) =>
             item([text], () => void this.react(entry, text), { "aria-label": `React with ${text}` });
         return [
+            // On a phone the menu may cover its message.
+            make("p", { class: "cut hint", dir: "auto", "aria-hidden": true }, preview(this.#home, entry)),
             canAnswer && make("div", { class: "quick", role: "group", "aria-label": "React" }, reactions.map(react)),
             canAnswer && item([icon("reply", "flip"), "Reply"], () => this.#composer.reply(entry)),
             isText && !entry.file && item([icon("copy"), "Copy text"], () => void copy(entry.text)),
@@ -178,7 +181,7 @@ export class MessageMenu {
             text: forAll ? "For everyone works for 48 hours. Somebody may have read it already."
                 : "It stays on your other devices, and with others.",
             choices: [
-                { value: "me", text: "For me", isBad: !forAll },
+                { value: "me", text: forAll ? "For me" : "Delete for me", isBad: !forAll },
                 ...(forAll ? [{ value: "all", text: "For everyone", isBad: true }] : []),
             ],
         });

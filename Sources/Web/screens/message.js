@@ -113,7 +113,7 @@ export function drawItem(item, drawFile) {
         }
         case "new": return make("li", { class: "perch new", id: "new" }, item.text);
         case "notice":
-            return make("li", { class: "event" }, icon("lock", "s"), `${item.text} `, item.canCompare
+            return make("li", { class: "event" }, icon("lock", "s"), item.text, make("br"), item.canCompare
                 && make("button", { class: "inline", "data-compare": "" }, "Compare your safety number"));
         case "typing":
             return make("li", { class: "msg first" }, make("div", { class: "bubble typing" },

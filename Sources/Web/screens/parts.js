@@ -70,7 +70,7 @@ export function choice({ text, isOn, change, symbol, hint }) {
         change: () => change(input.checked),
     });
     return make("label", { class: "row" }, symbol && icon(symbol),
-        make("span", { class: "grow" }, text, hint && make("span", { class: "hint" }, make("br"), hint)), input);
+        make("span", { class: "grow" }, text, hint && make("span", { class: "hint" }, hint)), input);
 }
 
 /**

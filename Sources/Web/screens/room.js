@@ -1,11 +1,12 @@
 import { drawFile } from "./attachments.js";
 import { Composer, hasFinger, isEditable } from "./composer.js";
+import { toast } from "./dialogs.js";
 import { isGroup } from "./home.js";
 import { egg, fill, follow, icon, make, refill, tool } from "./make.js";
 import { MessageMenu } from "./message-menu.js";
 import { drawItem, itemsOf } from "./message.js";
 import { Pane } from "./pane.js";
-import { pathTo } from "./route.js";
+import { pathTo, route } from "./route.js";
 import { compareSafetyNumber, drawHold } from "./safety.js";
 import { preview, typingSentence } from "./sentences.js";
 import { lastSeen, list, newMessages, span } from "./words.js";
@@ -14,6 +15,8 @@ import { lastSeen, list, newMessages, span } from "./words.js";
 
 const pageSize = 60;
 const firstPageMax = 500;
+/** Drawing more than this at once would stop the page for seconds. */
+const revealedMax = 2000;
 /** The end counts as visible within this distance. */
 const nearEndPx = 60;
 /** The head names the members of smaller groups. */
@@ -103,7 +106,12 @@ export class Room extends Pane {
             this.#look();
         });
         this.listen(window, "focus", () => this.#look());
-        void this.#load();
+        this.listen(window, "hashchange", () => this.#revealFound());
+        this.listen(home, "history", () => {
+            this.#hasOlder = true;
+            void this.#loadOlder();
+        });
+        void this.#load().then(() => this.#revealFound());
         if (!hasFinger()) this.composer.focus();
     }
 
@@ -130,15 +138,47 @@ export class Room extends Pane {
         this.#scrolled();
     }
 
+    /** The address can name a message that a search has found. */
+    #revealFound() {
+        const [, name, key] = route();
+        if (name === this.name && Number(key)) void this.#reveal(Number(key));
+        else this.#look();
+    }
+
+    /**
+     * Scrolls to a message, and marks it.
+     *
+     * @param {number} key
+     */
+    async #reveal(key) {
+        if (key < this.#entries[0]?.key) {
+            const older = await this.home.client.entries(this.name, revealedMax, this.#entries[0].key);
+            if (key < older[0]?.key) return toast("This message is far back. Scroll up to it.");
+            this.#prepend(older.filter((entry) => entry.key >= key));
+        }
+        /** @type {HTMLElement | null} */
+        const message = this.#messages.querySelector(`[data-key="${key}"]`);
+        message?.scrollIntoView({ block: "center" });
+        message?.classList.add("found");
+        message?.focus({ preventScroll: true });
+        this.#scrolled();
+    }
+
+    /** @param {Entry[]} older */
+    #prepend(older) {
+        const fromEnd = this.#log.scrollHeight - this.#log.scrollTop;
+        const first = this.#entries[0]?.key ?? Infinity;
+        this.#entries = [...older.filter(({ key }) => key < first), ...this.#entries];
+        this.draw();
+        this.#log.scrollTop = this.#log.scrollHeight - fromEnd;
+    }
+
     async #loadOlder() {
         if (this.#isLoadingOlder || !this.#hasOlder || !this.#isLoaded) return;
         this.#isLoadingOlder = true;
         const older = await this.home.client.entries(this.name, pageSize, this.#entries[0]?.key);
         this.#hasOlder = older.length === pageSize;
-        const fromEnd = this.#log.scrollHeight - this.#log.scrollTop;
-        this.#entries = [...older, ...this.#entries];
-        this.draw();
-        this.#log.scrollTop = this.#log.scrollHeight - fromEnd;
+        this.#prepend(older);
         this.#isLoadingOlder = false;
     }
 
@@ -276,6 +316,8 @@ export class Room extends Pane {
     /** Tells the server what the person sees: the messages down to the lower edge, if somebody is there to look. */
     #look() {
         if (this.isGone || !this.#isLoaded || document.visibilityState !== "visible" || !document.hasFocus()) return;
+        // On a phone, another pane may be in its place.
+        if (!this.offsetParent) return;
         const edge = this.#log.getBoundingClientRect().bottom;
         const shown = /** @type {HTMLElement[]} */ ([...this.#messages.querySelectorAll("[data-key]")]);
         const lowest = shown.reverse().find((message) => message.getBoundingClientRect().top < edge);
@@ -319,12 +361,7 @@ export class Room extends Pane {
         const entry = this.#entries.find(({ key }) => key === Number(target.closest("[data-key]")?.dataset.key));
         const quote = target.closest("[data-to]");
         const reaction = target.closest("[data-react]");
-        if (quote) {
-            /** @type {HTMLElement | null} */
-            const answered = this.#messages.querySelector(`[data-key="${quote.dataset.to}"]`);
-            answered?.scrollIntoView({ block: "center", behavior: "smooth" });
-            answered?.focus({ preventScroll: true });
-        }
+        if (quote) void this.#reveal(Number(quote.dataset.to));
         if (entry && reaction) void this.menu?.react(entry, reaction.dataset.react);
         if (entry && target.closest("[data-readers]")) void this.menu?.readers(entry);
         if (target.closest("[data-compare]")) void compareSafetyNumber(this.home, this.name);

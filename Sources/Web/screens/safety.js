@@ -34,7 +34,8 @@ export async function compareSafetyNumber(home, user) {
         decide(isSame).catch((error) => (problem.textContent = explain(error)));
     const camera = scanner((text) => answer(text === digits));
     const dialog = openDialog(title,
-        make("p", { class: "soft" }, `Call ${name} or sit down together. If you both see the same, nobody is listening in.`),
+        make("p", { class: "soft" },
+            `Call ${name} or sit down together. If you both see the same, nobody is listening in.`),
         camera?.view, drawQrCode(digits, "Safety number as a code, the same as the digits below"),
         drawGroups(digits, 5), problem,
         make("div", { class: "btns" }, camera?.button, button("They differ", () => answer(false)),
@@ -61,7 +62,7 @@ export function drawHold(home, chat) {
             button("Compare", () => compareSafetyNumber(home, chat), "btn main"));
         case "chainsDiffer":
             return question(`You and ${name} see different devices`, "The server hides a change, or has lost one. A "
-                + "device that was removed might read what you write. Your messages wait until both of you see the same.");
+                + "device that was removed might read what you write. Your messages wait until you see the same.");
         case "membersUnconfirmed":
             return question("Are these the right people?", "No member has confirmed who is in this group yet. "
                 + "Everybody in the list will read what you write.",

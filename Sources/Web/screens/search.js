@@ -69,12 +69,13 @@ export class Search extends Pane {
         this.#title.textContent = `No “${this.#text}” here`;
     }
 
-    /** @param {{ name: string, title: string, time: string, text: string }} item */
-    #row({ name, title, time, text }) {
+    /** @param {{ key: string, name: string, title: string, time: string, text: string }} item */
+    #row({ key, name, title, time, text }) {
         /** @param {string} classes @param {string} text @param {HTMLElement} [time] */
         const line = (classes, text, time) => make("span", { class: "line" },
             make("span", { class: `${classes} cut`, dir: "auto" }, marked(text, this.#text)), time);
-        return make("li", {}, make("a", { class: "row", href: pathTo("chat", name) }, egg(name, title),
+        const href = text ? pathTo("chat", name, key) : pathTo("chat", name);
+        return make("li", {}, make("a", { class: "row", href }, egg(name, title),
             make("span", { class: "grow" }, line("name", title, make("time", {}, time)), text && line("last", text))));
     }
 }
@@ -90,7 +91,7 @@ function marked(text, wanted) {
     if (!wanted || at < 0) return [text];
     const end = at + wanted.length;
     // A long message begins shortly before the place.
-    const before = at > 30 ? `…${text.slice(at - 20, at)}` : text.slice(0, at);
+    const before = at > 30 ? `…${text.slice(at - 20, at).replace(/^\S* /, "")}` : text.slice(0, at);
     return [before, make("mark", {}, text.slice(at, end)), text.slice(end)];
 }
 

@@ -21,7 +21,7 @@ export function eventSentence(home, { chat, author, event }) {
     switch (event.event) {
         case "created": return `${by} made this group`;
         case "renamed": return `${by} named the group “${event.name}”`;
-        case "added": return `${by} took ${members} in`;
+        case "added": return `${by} added ${members}`;
         case "joined": return `${by} came in by the link`;
         case "removed": return `${by} removed ${members}`;
         case "left": return `${by} left`;
@@ -61,7 +61,8 @@ export function preview(home, entry) {
         case "unknown": return "This message was made by a newer app";
         case "waiting": return "Waiting for this message";
         case "lost":
-            return `This message could not be read${isOwn ? "" : `. Ask ${home.shortName(entry.author)} to send it again`}`;
+            if (isOwn) return "This message could not be read";
+            return `This message could not be read. Ask ${home.shortName(entry.author)} to send it again`;
         default: return entry.file ? fileName(entry.file) : entry.text;
     }
 }

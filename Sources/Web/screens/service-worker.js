@@ -19,7 +19,8 @@ async function register() {
     let { controller } = serviceWorker;
     serviceWorker.oncontrollerchange = () => controller ? location.reload() : ({ controller } = serviceWorker);
     // The page's policy lets no text become the address of a script, except through this.
-    const scripts = /** @type {any} */ (window).trustedTypes?.createPolicy("worker", { createScriptURL: () => address });
+    const { trustedTypes } = /** @type {any} */ (window);
+    const scripts = trustedTypes?.createPolicy("worker", { createScriptURL: () => address });
     await serviceWorker.register(scripts?.createScriptURL(address) ?? address, { type: "module" });
     return serviceWorker.ready;
 }

@@ -1,7 +1,7 @@
 import { notificationsPage, storagePage } from "./browser-settings.js";
 import { devicesPage } from "./devices.js";
 import { askPassword, fillIn, toast } from "./dialogs.js";
-import { egg, fill, make, refill } from "./make.js";
+import { egg, fill, make, picture, refill } from "./make.js";
 import { Pane } from "./pane.js";
 import { action, choice, head, person, section, selection } from "./parts.js";
 import { pages } from "./settings.js";
@@ -160,7 +160,8 @@ export class SettingsPage extends Pane {
     /** @param {string[]} names */
     #blocked(names) {
         if (names.length === 0) {
-            return make("div", { class: "set" }, make("p", { class: "hint" }, "You have blocked nobody."));
+            return make("div", { class: "set none" }, picture("scene", "scene", "", "0 0 240 84"),
+                make("p", {}, "You have blocked nobody."));
         }
         const unblock = (/** @type {string} */ name) =>
             void this.attempt(() => this.#change(() => this.home.api.delete(`blocks/${name}`)));

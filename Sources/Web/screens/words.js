@@ -66,7 +66,7 @@ export const fileName = ({ name, mediaType = "", durationMs }) =>
     durationMs ? "Voice message" : mediaType.startsWith("image/") ? "Photo" : name || "File";
 
 /** @param {string[]} names */
-export const list = (names) => new Intl.ListFormat("en", { type: "conjunction" }).format(names);
+export const list = (names) => new Intl.ListFormat("en-GB", { type: "conjunction" }).format(names);
 
 /** The lifetimes that a person can choose, in seconds. */
 export const lifetimes = [0, 3600, 24 * 3600, 7 * 24 * 3600, 28 * 24 * 3600];

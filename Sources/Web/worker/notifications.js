@@ -56,7 +56,8 @@ export async function showUnread(registration, { chats, known, isComplete }, isW
  * @param {ServiceWorkerRegistration} registration
  */
 export const showEnding = (registration) => registration.showNotification("Roost", {
-    body: "You have been away for long. Open Roost to stay logged in.", icon, tag: "ends soon", data: { path: pathTo() },
+    body: "You have been away for long. Open Roost to stay logged in.",
+    icon, tag: "ends soon", data: { path: pathTo() },
 });
 
 /** @param {Entry} entry @param {Unread["known"]} known */

@@ -5,33 +5,30 @@ import { sha256 } from "../encryption/primitives.js";
 
 const prefix = "release ";
 
-/** @typedef {Record<string, string>} Hashes */
-
-/** @type {Promise<string> | undefined} */
-let ownName;
-/** @param {Hashes} hashes */
-const cacheName = (hashes) => ownName ??= sha256(utf8(JSON.stringify(hashes))).then((hash) => prefix + toBase64Url(hash));
+/** @param {ArrayBuffer} bytes */
+const hashOf = async (bytes) => toBase64Url(await sha256(new Uint8Array(bytes)));
 
 /**
  * Loads all files. It fails if one belongs to another release, as can happen while a cluster is upgraded: modules of
- * two releases must not meet. The browser tries again at the next visit.
+ * two releases must not meet. The browser tries again at the next connection.
  *
- * @param {Hashes} hashes
+ * @param {Release} release
  */
-export async function keepRelease(hashes) {
-    const cache = await caches.open(await cacheName(hashes));
-    await Promise.all(Object.entries(hashes).map(async ([path, hash]) => {
+export async function keepRelease({ paths, hash }) {
+    const files = await Promise.all(paths.map(async (path) => {
         const response = await fetch(path);
-        const bytes = new Uint8Array(await response.clone().arrayBuffer());
-        if (toBase64Url(await sha256(bytes)) !== hash) throw new Error(`${path} belongs to another release`);
-        await cache.put(path, response);
+        return { path, response, hash: await hashOf(await response.clone().arrayBuffer()) };
     }));
+    const loaded = await hashOf(utf8(files.map((file) => file.hash).join("")));
+    if (loaded !== hash) throw new Error("the nodes serve files of different releases");
+    const cache = await caches.open(prefix + hash);
+    await Promise.all(files.map(({ path, response }) => cache.put(path, response)));
 }
 
-/** @param {Hashes} hashes */
-export async function deleteOtherReleases(hashes) {
+/** @param {Release} release */
+export async function deleteOtherReleases({ hash }) {
     for (const name of await caches.keys()) {
-        if (name.startsWith(prefix) && name !== await cacheName(hashes)) await caches.delete(name);
+        if (name.startsWith(prefix) && name !== prefix + hash) await caches.delete(name);
     }
 }
 
@@ -39,11 +36,11 @@ export async function deleteOtherReleases(hashes) {
  * The answer for a file of the page; undefined for all other requests.
  *
  * @param {Request} request
- * @param {Hashes} hashes
+ * @param {Release} release
  */
-export function answer(request, hashes) {
+export function answer(request, { paths, hash }) {
     const { origin, pathname } = new URL(request.url);
-    if (request.method !== "GET" || origin !== location.origin || !(pathname in hashes)) return undefined;
-    return cacheName(hashes).then((cacheName) => caches.match(pathname, { cacheName, ignoreVary: true }))
-        .then((kept) => kept ?? fetch(request));
+    if (request.method !== "GET" || origin !== location.origin || !paths.includes(pathname)) return undefined;
+    const kept = caches.match(pathname, { cacheName: prefix + hash, ignoreVary: true });
+    return kept.then((response) => response ?? fetch(request));
 }

@@ -49,7 +49,8 @@ def test_register_and_talk(world):
     jonas.see(".msg:has(use[href='#i-timer'])", "Gone soon")
     mira.press("Control+k")
     mira.page.fill(".find input", "friday")
-    mira.see("mark", "Friday")
+    mira.click("mark", "Friday")
+    mira.see(".msg:focus", "Friday")
 
 
 def test_group(world):
@@ -59,7 +60,7 @@ def test_group(world):
     group = mira.make_group("Sunday table", jonas)
     mira.say("Who is in?")
     jonas.click(".row.new", "Sunday table")
-    jonas.see(".event", f"{mira.name} made this group")
+    jonas.see(".event", f"{mira.name} added you")
     jonas.see(".msg:has(.who)", "Who is in?")
     mira.tick("Who is in?", "Read")
 

@@ -74,6 +74,7 @@ def test_link_and_remove_a_second_browser(world):
     mira.see(".row.new", "To both")
     second.click(".row.new", "To both")
     mira.see_no(".row.new")
+    second.see(".mine", "Before")
     second.tell(jonas, "From the second")
     mira.see(".row", "From the second")
 

@@ -58,8 +58,13 @@ def test_new_release_waits_for_the_person(world):
         shutil.copytree(nodes.ROOT / folder, copy / folder)
     mira = world.person("mira", url=world.serve(copy, world.nodes[0].url))
     mira.wait_for_worker()
+    # One file comes from another release, as during an upgrade: the worker must refuse them all.
+    mira.context.route("**/screens/room.js", lambda route: route.fulfill(body=""))
     module = copy / "Sources/Web/screens/chat-list.js"
     module.write_text(module.read_text().replace("Nobody here yet", "A newer release"))
+    same(mira.until("""navigator.serviceWorker.ready.then((known) => known.update()).then(({ installing }) =>
+        installing && new Promise((done) => installing.onstatechange = () => done(installing.state)))"""), "redundant")
+    mira.context.unroute_all()
     mira.page.reload()
     mira.see(".banner", "new version")
     mira.see("h2", "Nobody here yet")

@@ -77,7 +77,8 @@ def chats(world, mira, jonas, ada):
     mira.see(".viewer img")
     yield "photo", mira
     mira.press("Escape")
-    mira.go(f"chat/{jonas.name}/details")
+    mira.click(".room h1 a")
+    mira.see(".side")
     yield "contact", mira
     mira.click(".side button", "Safety number")
     mira.see(".qr")
@@ -88,13 +89,12 @@ def chats(world, mira, jonas, ada):
         person.open_chat(group)
     mira.say("Six chairs and a crate. Who has a bench?")
     mira.see(".seen", "Read by 2")
-    mira.see_no(".toast")
     yield "group", mira
     mira.click(".seen")
     mira.see("dialog li")
     yield "readers", mira
     mira.press("Escape")
-    mira.go(f"chat/{group}/details")
+    mira.click(".room h1 a")
     mira.see(".side", "3 members")
     yield "group-info", mira
     for name, path in ("new-chat", "new"), ("new-group", "new-group"):
@@ -184,7 +184,8 @@ def barriers(page):
         ...(await axe.run({ resultTypes: ["violations"], preload: false })).violations
             .map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 150)}`),
         ...[...document.querySelectorAll("body, .scroll, dialog")]
-            .filter((part) => part.scrollWidth > part.clientWidth).map((part) => `too wide: ${part.cloneNode().outerHTML}`),
+            .filter((part) => part.scrollWidth > part.clientWidth)
+            .map((part) => `too wide: ${part.cloneNode().outerHTML}`),
     ]""")
 
 

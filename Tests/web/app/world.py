@@ -204,10 +204,10 @@ class Tab:
         self.page.fill("#code", code)
         self.push("Add this device")
 
-    def api(self, method, path, body=None):
+    def api(self, *request):
+        """Sends a method, a path and perhaps a body."""
         return self.page.evaluate(
-            "([method, path, body]) => document.querySelector('.app').home.api.request(method, path, body ?? undefined)",
-            [method, path, body])
+            "(request) => document.querySelector('.app').home.api.request(...request)", request)
 
     def say(self, text):
         self.page.fill("#write", text)

@@ -36,11 +36,12 @@ struct WebFile: Sendable {
         hash = Base64URL.encode(SHA256.hash(content))
     }
 
-    /// The service worker with the hashes of the other files, so that browsers install it again when any file changes.
+    /// The service worker with the paths and a hash of the other files, so that browsers update it when any changes.
     /// A module of its own would not do: Chromium fails to update a worker of which only an import has changed.
     private func listing(_ files: [WebFile]) -> WebFile {
-        let entries = files.map { "\"\($0.path)\": \"\($0.hash)\"" }.joined(separator: ",\n")
-        return WebFile(path: path, content: Array(bytes.readableBytesView) + Array("const hashes = {\(entries)}".utf8))
+        let hash = Base64URL.encode(SHA256.hash(files.flatMap(\.hash.utf8)))
+        let release = #"const release = {"paths": \#(files.map(\.path)), "hash": "\#(hash)"}"#
+        return WebFile(path: path, content: Array(bytes.readableBytesView) + Array(release.utf8))
     }
 
     private static func contentType(of path: String) -> String {
