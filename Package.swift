@@ -197,8 +197,15 @@ let package = Package(
                 "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostConsensus", "RoostLog",
                 "RoostSession", "RoostNode", "RoostWire",
             ]),
+        layer(
+            "RoostDeviceSimulator",
+            [
+                "RoostCore", "RoostConsensus", "RoostSession", "RoostNode", "RoostEncryption", "RoostDevice",
+                "RoostSimulator",
+            ]),
         .executableTarget(
-            name: "roost-sim", dependencies: ["RoostCore", "RoostSimulator", arguments], swiftSettings: strict),
+            name: "roost-sim", dependencies: ["RoostCore", "RoostSimulator", "RoostDeviceSimulator", arguments],
+            swiftSettings: strict),
         .executableTarget(
             name: "roost-bench",
             dependencies: [
@@ -252,6 +259,7 @@ let package = Package(
                 "RoostNode",
             ]),
         tests("RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
+        tests("RoostDeviceSimulatorTests", ["RoostCore", "RoostEncryption", "RoostDevice", "RoostDeviceSimulator"]),
         tests("RoostLogTests", ["RoostCore", "RoostLog"]),
         tests(
             "RoostStorageTests",

@@ -89,6 +89,7 @@ public struct Simulation {
     var handleLoad = HandleLoad()
     var chainLoad = ChainLoad()
     var hostileClients: [HostileClient] = []
+    var guests = Guests()
     /// The person who requested to link a device, by the operation on the account.
     var linkings: [Int: Int] = [:]
     /// The device to remove from an account, by the operation on the account.

@@ -105,6 +105,12 @@ enum Layering {
             products: ["GRDB", "NIOCore", "NIOPosix", "NIOHTTP1"],
             system: ["Foundation", "Synchronization", "Dispatch"]),
 
+        Layer(
+            name: "RoostDeviceSimulator", level: 4,
+            needs: [
+                "RoostCore", "RoostConsensus", "RoostSession", "RoostNode", "RoostEncryption", "RoostDevice",
+                "RoostSimulator",
+            ]),
         Layer(name: "RoostOperator", level: 4, needs: [], system: platform),
 
         Layer(
@@ -115,7 +121,8 @@ enum Layering {
             ],
             products: ["ArgumentParser", "NIOCore", "NIOPosix", "NIOHTTP1"], system: platform),
         Layer(
-            name: "roost-sim", level: 5, needs: ["RoostCore", "RoostSimulator"], products: ["ArgumentParser"],
+            name: "roost-sim", level: 5, needs: ["RoostCore", "RoostSimulator", "RoostDeviceSimulator"],
+            products: ["ArgumentParser"],
             system: platform),
         Layer(
             name: "roost-bench", level: 5,

@@ -80,10 +80,10 @@ struct PersonState: Equatable, Sendable {
 
     /// Whether the user has written to this person, or accepted them.
     var isAccepted = false
-    /// The safety numbers were compared.
-    var isVerified = false
+    /// The identity whose safety number was compared. For this account: the one that linking has confirmed.
+    var verifiedIdentity: [UInt8]?
     /// A verified contact has a new identity, which the user has not accepted.
-    var hasNewIdentity = false
+    var newIdentity: [UInt8]?
     var mismatch: Mismatch?
     /// When this device last replied automatically to each of their devices, in milliseconds since 1970.
     var answeredAt: [DeviceID: UInt64] = [:]
@@ -92,5 +92,7 @@ struct PersonState: Equatable, Sendable {
     /// The id at which a group said that this person's keys may have changed; 0 once they are fetched.
     var keysChangedAt: UInt64 = 0
 
+    var isVerified: Bool { verifiedIdentity != nil }
+    var hasNewIdentity: Bool { newIdentity != nil }
     var isBlocked: Bool { hasNewIdentity || mismatch?.isReported == true }
 }

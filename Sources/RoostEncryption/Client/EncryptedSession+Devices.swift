@@ -69,6 +69,7 @@ extension EncryptedSession {
                     break
                 }
                 for json in groupKeys { write(Content(json.bytes), to: user, only: [device.device]) }
+                sendVerifiedMarks(to: device.device)
                 ownChange = .answer(device.device, tag: code.answer(to: chain.heads[index + 1]))
                 return continueChange()
             case .answer(let device, let tag): request = .answerLink(device, tag: tag)

@@ -67,10 +67,16 @@ extension EncryptedSession {
     mutating func keysAnswered(of user: UserName, _ answer: Answer, now: UInt64, random: inout some Randomness) {
         guard link.fetching.remove(user) != nil else { return }
         link.refetchAt[user] = nil
+        let unanswered = link.unanswered.removeValue(forKey: user) ?? 0
         switch answer {
         case .keys(let shown) where shown.user == user:
-            guard keys[user].chain.identity ?? shown.identity == shown.identity else {
-                return takeNewIdentity(of: user)
+            // The field `identity` is only the server's word.
+            let identity = (shown.from == 0 ? shown.entries.first.map(Primitives.hash) : nil) ?? shown.identity
+            guard self.identity(of: user) ?? identity == identity else { return takeNewIdentity(identity, of: user) }
+            if people[user]?.hasNewIdentity == true { changePerson(user) { $0.newIdentity = nil } }
+            // The chain was forgotten while the answer was on its way.
+            guard shown.from == 0 || !keys[user].chain.entries.isEmpty || !link.fetchAgain.contains(user) else {
+                return fetchKeys(of: user)
             }
             append(shown, now: now, random: &random)
         case .refused where link.fetchAgain.contains(user): fetchKeys(of: user)
@@ -84,8 +90,9 @@ extension EncryptedSession {
             // Each question for an unknown user counts against a limit.
             if code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
             openWaiting(from: user, now: now)
-        case .refused: backOff(user, now: now)
-        default: scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause))
+        default:
+            link.unanswered[user] = unanswered + 1
+            scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause * UInt64(min(unanswered + 1, 15))))
         }
     }
 
@@ -154,7 +161,7 @@ extension EncryptedSession {
                 isIncomplete = isIncomplete || now.elapsed(since: learnedAt) < EncryptedSession.newDeviceTimeout
             }
         }
-        link.fetched[answer.user] = Fetched(at: now, prekeys: prekeys)
+        link.fetched[answer.user] = Fetched(at: now, nextID: nextID, prekeys: prekeys)
         if isIncomplete { scheduleRefetch(answer.user, at: now.adding(EncryptedSession.newDevicePause)) }
     }
 
@@ -184,16 +191,16 @@ extension EncryptedSession {
 
     // MARK: New identities
 
-    private mutating func takeNewIdentity(of user: UserName) {
+    private mutating func takeNewIdentity(_ identity: [UInt8], of user: UserName) {
         if user == self.user, isVerified(user) {
             tell(.removed)
             scheduleRefetch(user, at: .max)
         } else if user == self.user {
             forgetIdentity(of: user)
             fetchKeys(of: user)
-        } else if people[user]?.isVerified == true {
-            guard people[user]?.hasNewIdentity != true else { return }
-            changePerson(user) { $0.hasNewIdentity = true }
+        } else if people[user]?.isVerified == true || people[user]?.hasNewIdentity == true {
+            guard people[user]?.newIdentity != identity else { return }
+            changePerson(user) { $0.newIdentity = identity }
             tell(.newIdentity(user, mustAgree: true))
         } else {
             forgetIdentity(of: user)
@@ -205,6 +212,8 @@ extension EncryptedSession {
     mutating func forgetIdentity(of user: UserName) {
         keys.forget(user)
         link.groups.claims[user] = nil
+        // A view of the old chain can never agree with the new one.
+        if people[self.user]?.mismatch?.to == user { changePerson(self.user) { $0.mismatch = nil } }
         // The server can make a new identity, so it must not be able to ask for what the old one got.
         for index in copies.indices where copies[index].readers.contains(where: { $0.user == user }) {
             copies[index].readers.removeAll { $0.user == user }
@@ -217,8 +226,8 @@ extension EncryptedSession {
         }
         link.fetched[user] = nil
         changePerson(user) {
-            $0.hasNewIdentity = false
-            $0.isVerified = false
+            $0.newIdentity = nil
+            $0.verifiedIdentity = nil
             $0.mismatch = nil
             $0.answeredAt = [:]
         }

@@ -60,7 +60,7 @@ extension EncryptedSession {
             }
         }
         linking = nil
-        changePerson(user) { $0.isVerified = true }
+        changePerson(user) { $0.verifiedIdentity = chain.identity }
     }
 }
 

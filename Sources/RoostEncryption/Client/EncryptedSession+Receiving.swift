@@ -54,6 +54,7 @@ extension EncryptedSession {
     }
 
     private mutating func refused(_ incoming: Incoming, _ code: Refused.Code, now: UInt64, mayFetch: Bool) {
+        let isRemoved = keys[incoming.place.from].chain.index(removing: incoming.writer.device) != nil
         switch code {
         case .device where mayFetch && link.isOnline:
             keep(incoming, as: nil)
@@ -61,7 +62,8 @@ extension EncryptedSession {
         case .noSlot where incoming.isControl:
             break  // It was for other devices.
         // A new number with a key that was used before comes from a database that was restored from a backup.
-        case .noSlot, .session, .prekey, .tampered, .duplicate:
+        // An unknown device may be missing only from the chain of a server that was restored from one.
+        case .device where !isRemoved, .noSlot, .session, .prekey, .tampered, .duplicate:
             // The sender key of a group can arrive after the message.
             if code != .session || !incoming.place.to.isGroup { count(code) }
             guard let message = incoming.id else { return }
@@ -107,6 +109,8 @@ extension EncryptedSession {
         if incoming.place.to.isGroup, !content.isForWholeGroup { return }
         switch content {
         case .answer: break
+        case .unknown where incoming.isControl: break
+        case .verified(let marks): takeVerifiedMarks(marks, from: incoming.writer)
         case .groupKeys(let groupKeys):
             apply(groupKeys, from: incoming.writer, now: now)
         case .resend(let ids): resend(ids, to: incoming.writer, in: nil, now: now)
@@ -200,7 +204,7 @@ extension EncryptedSession {
     mutating func recheckMismatches(about fetched: UserName, now: UInt64) {
         for (user, person) in people.sorted(by: { $0.key < $1.key }) {
             guard let mismatch = person.mismatch, fetched == user || fetched == mismatch.to,
-                link.fetching.isDisjoint(with: [user, mismatch.to])
+                [user, mismatch.to].allSatisfy({ !link.fetching.contains($0) && link.unanswered[$0] == nil })
             else { continue }
             if mismatch.view.compare(with: keys[user].chain, keys[mismatch.to].chain) == .same {
                 changePerson(user) { $0.mismatch = nil }

@@ -108,16 +108,13 @@ extension EncryptedSession {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
         // `STALE_KEYS` comes only once, and does not show a new identity. So each connection needs its own answers.
-        if let missing = users.first(where: { link.fetched[$0] == nil }) {
+        if let missing = users.first(where: { link.fetched[$0] == nil || link.unanswered[$0] != nil }) {
             return link.refetchAt[missing] == nil ? .lacksKeys([missing]) : .waits
         }
         let lacking = keys.readers(of: other, only: draft.only).filter {
             draft.renews || keys.lacksSession(with: $0, now: now)
         }
-        let unfetched = Set(lacking.map(\.user)).filter { user in
-            guard let fetched = link.fetched[user] else { return true }
-            return now.elapsed(since: fetched.at) >= EncryptedSession.prekeysFresh
-        }
+        let unfetched = Set(lacking.filter { needsPrekey(of: $0, for: draft, now: now) }.map(\.user))
         guard unfetched.isEmpty else {
             return unfetched.contains { link.refetchAt[$0] != nil } ? .waits : .lacksKeys(unfetched.sorted())
         }
@@ -129,6 +126,13 @@ extension EncryptedSession {
             return now.elapsed(since: learnedAt) < EncryptedSession.newDeviceTimeout
         }
         return isNew ? .waits : .ready
+    }
+
+    /// Whether the last answer is too old to begin a session. A missing prekey is looked for once for each draft.
+    func needsPrekey(of reader: Reader, for draft: Draft, now: UInt64) -> Bool {
+        guard let fetched = link.fetched[reader.user] else { return true }
+        return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id
+            || now.elapsed(since: fetched.at) >= EncryptedSession.prekeysFresh
     }
 
     /// Returns whether later messages to the same person may follow.

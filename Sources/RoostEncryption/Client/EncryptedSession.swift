@@ -60,6 +60,8 @@ public struct EncryptedSession: Equatable, Sendable {
         var reportedKeyless: Set<UserName> = []
         /// How often an account's keys were fetched in vain.
         var misses: [UserName: Int] = [:]
+        /// How many requests for an account's keys have failed in a row.
+        var unanswered: [UserName: Int] = [:]
         /// People to whom the person wants to write although the server's chain does not fit.
         var agreed: Set<UserName> = []
         /// How many messages were sent again to a device, and since when.
@@ -95,6 +97,8 @@ public struct EncryptedSession: Equatable, Sendable {
 
     struct Fetched: Equatable, Sendable {
         let at: UInt64
+        /// Drafts from this id on are younger than the answer.
+        let nextID: UInt64
         let prekeys: [Reader: [UInt8]]
     }
 
@@ -208,44 +212,6 @@ public struct EncryptedSession: Equatable, Sendable {
         continueLinking(now: now)
         pump(now: now, random: &random)
         return finish()
-    }
-
-    // MARK: People
-
-    /// The person has accepted messages from somebody.
-    public mutating func accept(_ user: UserName) -> [Action] {
-        changePerson(user) { $0.isAccepted = true }
-        return finish()
-    }
-
-    /// The person has compared the safety numbers, or takes that back.
-    public mutating func verify(_ user: UserName, isVerified: Bool = true) -> [Action] {
-        // Only linking can verify the own chain.
-        if user != self.user { changePerson(user) { $0.isVerified = isVerified } }
-        return finish()
-    }
-
-    /// Whether the safety numbers were compared.
-    public func isVerified(_ user: UserName) -> Bool { people[user]?.isVerified == true }
-
-    /// Whether messages to somebody wait until the person agrees.
-    public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true }
-
-    /// The person wants to write to somebody in spite of a ``Notice/newIdentity(_:mustAgree:)`` or a
-    /// ``Notice/chainsDiffer(_:)``.
-    public mutating func agree(to user: UserName, now: UInt64, random: inout some Randomness) -> [Action] {
-        if people[user]?.hasNewIdentity == true { forgetIdentity(of: user) }
-        changePerson(user) { $0.mismatch = nil }
-        link.agreed.insert(user)
-        fetchKeys(of: user)
-        pump(now: now, random: &random)
-        return finish()
-    }
-
-    /// The number to compare with a contact; `nil` as long as one of the chains is unknown.
-    public func safetyNumber(with user: UserName) -> SafetyNumber? {
-        guard let own = keys.ownChain.identity, let other = keys[user].chain.identity else { return nil }
-        return SafetyNumber(own, other)
     }
 }
 

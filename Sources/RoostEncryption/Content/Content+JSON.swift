@@ -36,12 +36,12 @@ private struct ContentFields: Codable {
 
     enum Field: String, CodingKey {
         case type, text, about, forwarded, lifetimeS, id, ids, key, size, name, mediaType, preview, durationMs, waveform
-        case keys, lists, content, gone, to
+        case keys, lists, people, content, gone, to
         case group, user, device, chain, n, `public`, version, hash
     }
 
     private enum Kind: String, Codable {
-        case text, file, edit, deletion, reaction, lifetime, erasure, answer, resend, resent
+        case text, file, edit, deletion, reaction, lifetime, erasure, answer, verified, resend, resent
         case groupKeys = "group keys"
         case fileRequest = "file request"
         case fileAnswer = "file answer"
@@ -65,6 +65,7 @@ private struct ContentFields: Codable {
             case .lifetime: .lifetime(try fields.lifetime())
             case .erasure: .erasure
             case .answer: .answer
+            case .verified: .verified(try fields.list([VerifiedPerson].self, .people))
             case .groupKeys: .groupKeys(try GroupKeys(fields))
             case .fileRequest: .fileRequest(try fields.file())
             case .fileAnswer:
@@ -110,6 +111,9 @@ private struct ContentFields: Codable {
             try fields.encode(seconds, forKey: .lifetimeS)
         case .erasure: try write(.erasure)
         case .answer: try write(.answer)
+        case .verified(let people):
+            try write(.verified)
+            try fields.encode(people, forKey: .people)
         case .groupKeys(let keys):
             try write(.groupKeys)
             try keys.encode(to: &fields)

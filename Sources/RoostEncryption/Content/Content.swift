@@ -24,6 +24,8 @@ public enum Content: Equatable, Sendable {
     case answer
     /// Sender keys and member lists.
     case groupKeys(GroupKeys)
+    /// The contacts that the person has verified, for a new device of the same account.
+    case verified([VerifiedPerson])
     /// Asks for a file that the nodes no longer have.
     case fileRequest(FileID)
     /// The file can be loaded again, or is lost.
@@ -58,7 +60,7 @@ public enum Content: Equatable, Sendable {
     /// Whether the message is sent with `kind: CONTROL`: it is never shown or counted as unread.
     public var isControl: Bool {
         switch self {
-        case .answer, .groupKeys, .fileRequest, .fileAnswer, .resend, .resent: true
+        case .answer, .groupKeys, .verified, .fileRequest, .fileAnswer, .resend, .resent: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -66,7 +68,7 @@ public enum Content: Equatable, Sendable {
     /// Whether readers obey it under a sender key.
     var isForWholeGroup: Bool {
         switch self {
-        case .erasure, .groupKeys, .resend, .resent: false
+        case .erasure, .groupKeys, .verified, .resend, .resent: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .answer, .fileRequest, .fileAnswer, .unknown: true
         }
     }

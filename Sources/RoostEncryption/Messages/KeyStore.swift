@@ -61,7 +61,16 @@ public struct KeyStore: Equatable, Sendable {
         guard !entries.isEmpty else { return }
         var contact = self[user]
         try contact.chain.append(contentsOf: entries)
+        if contact.chain.removed.count > self[user].chain.removed.count { dropSenderKeys(sharedWith: user) }
         self[user] = contact
+    }
+
+    /// The devices of an account forward sender keys to new ones. So a device can have a key without being a holder.
+    private mutating func dropSenderKeys(sharedWith user: UserName) {
+        for (group, keyring) in groups
+        where user == own.user || keyring.ownKey?.holders.contains(where: { $0.user == user }) == true {
+            self[group]?.ownKey = nil
+        }
     }
 
     /// Everything that was sent before the connection has arrived. Forgets removed devices and old prekeys.
@@ -88,8 +97,6 @@ public struct KeyStore: Equatable, Sendable {
         changes.insert(.contact(user))
         for writer in senderKeys.keys where writer.user == user { self[writer] = SenderKeys() }
         // The new chain can use the ids of the old devices.
-        for (group, keyring) in groups where keyring.ownKey?.holders.contains(where: { $0.user == user }) == true {
-            self[group]?.ownKey = nil
-        }
+        dropSenderKeys(sharedWith: user)
     }
 }

@@ -158,8 +158,8 @@ extension PersonState.Mismatch: StoredValue {
 extension PersonState: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         isAccepted = try reader.readBool()
-        isVerified = try reader.readBool()
-        hasNewIdentity = try reader.readBool()
+        verifiedIdentity = try reader.readOptional()
+        newIdentity = try reader.readOptional()
         mismatch = try reader.readOptional()
         for _ in 0..<(try reader.readCount(limit: DeviceChain.entriesMax)) {
             let device = try reader.readUInt64()
@@ -171,8 +171,8 @@ extension PersonState: StoredValue {
 
     func write(to writer: inout ByteWriter) {
         writer.write(isAccepted)
-        writer.write(isVerified)
-        writer.write(hasNewIdentity)
+        writer.writeOptional(verifiedIdentity)
+        writer.writeOptional(newIdentity)
         writer.writeOptional(mismatch)
         writer.writeCount(answeredAt.count)
         for (device, at) in answeredAt.sorted(by: { $0.key < $1.key }) {

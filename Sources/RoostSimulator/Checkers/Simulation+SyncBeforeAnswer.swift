@@ -64,7 +64,9 @@ extension Simulation {
     /// needs it.
     private func isStored(_ message: DiskIndex.Message) -> Bool {
         if message.recipient.isGroup { return message.number <= groupLoad.finished[message.key] ?? 0 }
-        guard let reader = people.firstIndex(where: { $0.user == message.recipient }) else { return false }
+        guard let reader = people.firstIndex(where: { $0.user == message.recipient }) else {
+            return guests.addresses.contains(message.recipient)
+        }
         return devices(of: reader).allSatisfy { isDone(message.key, message.number, device: $0) }
     }
 

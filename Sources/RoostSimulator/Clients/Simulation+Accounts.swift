@@ -115,6 +115,10 @@ extension Simulation {
     }
 
     mutating func registerAnswered(_ token: UInt64, _ answer: RegisterAnswer) {
+        if token >= Guests.firstToken {
+            if token == guests.token { guests.registerAnswer = answer }
+            return
+        }
         if token >= ChainLoad.firstToken { return chainAnswered(token, answer) }
         if token >= HandleLoad.firstToken { return handleAnswered(token, answer) }
         if token >= RelationLoad.firstToken { return relationAnswered(token, isSo: answer.isValue) }

@@ -139,6 +139,7 @@ extension Simulation {
 
     mutating func sendToClient(_ frame: ServerFrame, from node: Int, token: GatewayToken) {
         guard let (person, connection) = nodes[node].sessions[token] else {
+            sendToGuest(frame, link(to: node, token))
             return hearHostile(frame, from: node, token: token)
         }
         if case .sent(let to, let stream, let upTo, _) = frame {
@@ -155,6 +156,7 @@ extension Simulation {
 
     mutating func closeClient(from node: Int, token: GatewayToken, _ code: CloseCode) {
         guard let (person, connection) = nodes[node].sessions.removeValue(forKey: token) else {
+            closeGuest(link(to: node, token), code)
             return closeHostileClient(from: node, token: token)
         }
         nodes[node].tokens[connection] = nil

@@ -289,6 +289,8 @@ extension Simulation {
             trace.note(
                 now, .lost, UInt64(index), UInt64(damagedSlots), messages,
                 saying: "n\(index) gives up \(messages) messages and what \(damagedSlots) damaged slots held")
+        case .mailboxAnswer(let token, let answer) where token >= Guests.firstToken:
+            if token == guests.token { guests.mailboxAnswer = answer }
         case .mailboxAnswer(let token, let answer):
             relationAnswered(token, isSo: answer == .erased)
         case .registerAnswer(let token, let answer):

@@ -38,12 +38,9 @@ struct Run: AsyncParsableCommand {
             if !report.violations.isEmpty { throw ExitCode.failure }
             return
         }
-        let bounds = seeds.split(separator: ".", omittingEmptySubsequences: true).compactMap { UInt64($0) }
-        guard bounds.count == 2, bounds[0] <= bounds[1] else {
-            throw ValidationError("--seeds must be a range such as 1..100")
-        }
-        let last = seconds == nil ? bounds[1] : UInt64.max
-        var runner = SeedRunner(seeds: bounds[0]...last, mutant: mutant, scenario: scenario, options: options)
+        let range = try ClosedRange(seeds: seeds)
+        let last = seconds == nil ? range.upperBound : UInt64.max
+        var runner = SeedRunner(seeds: range.lowerBound...last, mutant: mutant, scenario: scenario, options: options)
         runner.jobs = max(1, jobs)
         try await run(runner)
     }
@@ -125,6 +122,17 @@ struct Run: AsyncParsableCommand {
             """)
         if isLong || !report.violations.isEmpty { Output.line("  \(report.options)") }
         for violation in report.violations { Output.line("  VIOLATION \(violation)") }
+    }
+}
+
+extension ClosedRange<UInt64> {
+    /// Reads the value of `--seeds`.
+    init(seeds: String) throws {
+        let bounds = seeds.split(separator: ".", omittingEmptySubsequences: true).compactMap { UInt64($0) }
+        guard bounds.count == 2, bounds[0] <= bounds[1] else {
+            throw ValidationError("--seeds must be a range such as 1..100")
+        }
+        self = bounds[0]...bounds[1]
     }
 }
 

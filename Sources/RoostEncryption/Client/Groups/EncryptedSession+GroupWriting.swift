@@ -3,6 +3,9 @@ import RoostCore
 /// Encrypts for groups. Keys and repairs go through the group too, because members need not accept each other's
 /// messages.
 extension EncryptedSession {
+    /// How many requests for a member's keys must fail in a row before the group goes on without them.
+    private static let unansweredMax = 5
+
     /// Adds a draft that nobody has typed, for some devices or for all.
     @discardableResult
     mutating func write(_ content: Content, toGroup group: Address, slots: [Reader]?, renews: Bool = false) -> Draft? {
@@ -70,8 +73,8 @@ extension EncryptedSession {
         var waits = false
         for member in members where lacksKeys(of: member, renews: draft.renews, now: now) {
             guard awaitKeys(of: member, for: draft.id) else { continue }
-            // After a failed request the group goes on, and the member asks for the message.
-            waits = waits || link.fetching.contains(member) || link.groups.chains[member]?.asked ?? 0 <= draft.id
+            // If the member's owners stay away, the group goes on, and the member asks for the message.
+            waits = waits || link.unanswered[member] ?? 0 < EncryptedSession.unansweredMax
         }
         return waits
     }
@@ -79,7 +82,7 @@ extension EncryptedSession {
     private func lacksKeys(of member: UserName, renews: Bool, now: UInt64) -> Bool {
         if hasNewKeys(member) { return true }
         if let at = link.fetched[member]?.at, now.elapsed(since: at) < EncryptedSession.prekeysFresh { return false }
-        guard link.refetchAt[member] == nil else { return false }
+        guard link.refetchAt[member] == nil || link.unanswered[member] != nil else { return false }
         let contact = keys[member]
         return renews || contact.chain.entries.isEmpty
             || contact.chain.devices.contains {

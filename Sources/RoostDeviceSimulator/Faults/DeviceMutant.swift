@@ -1,0 +1,73 @@
+import RoostCore
+import RoostDevice
+import RoostEncryption
+import RoostSession
+
+/// A rule of the client that is broken on purpose. Each mutant tampers with the machine's input, output or records, so
+/// the client contains nothing for them.
+public enum DeviceMutant: String, CaseIterable, Sendable {
+    /// The shell sends `ack` before its transaction.
+    case ackBeforeSave = "ack-before-save"
+    /// The root key that a forged header leads to is saved.
+    case sessionKeptAfterFailedOpen = "session-kept-after-failed-open"
+    /// A retry gets a new body.
+    case retryEncryptedAgain = "retry-encrypted-again"
+    /// Messages to a group use the sender key from before a removal.
+    case senderKeyNotReplaced = "sender-key-not-replaced"
+    /// The server's forged entry passes the check.
+    case chainNotChecked = "chain-not-checked"
+    /// A prekey whose secret everybody knows passes the check.
+    case zeroSecretAccepted = "zero-secret-accepted"
+}
+
+extension World {
+    mutating func acknowledgeEarly(_ step: DeviceStep, on device: Int) {
+        for case .write(.ack(let key, let upTo)) in step.effects {
+            devices[device].outbound.append(.ack(key, upTo: upTo))
+        }
+    }
+
+    mutating func keepFailedSessions(_ frames: [ServerFrame], on device: Int) {
+        guard devices[device].machine.encryption.failures[.tampered] != nil else { return }
+        for case .message(let message) in frames {
+            guard let user = message.from.user,
+                let slot = World.slots(of: message.body).first(where: { $0.device == devices[device].id }),
+                let ratchet = devices[device].keys[user].sessions(with: message.key.device).session(slot.session)?
+                    .ratchet
+            else { continue }
+            var kept = ratchet
+            do { _ = try kept.key(for: slot.header) } catch { continue }
+            guard kept.root != ratchet.root else { continue }
+            devices[device].database.records = devices[device].database.records.mapValues {
+                $0.replacing(ratchet.root.bytes, with: kept.root.bytes)
+            }
+            restart(device)
+        }
+    }
+
+    mutating func rememberKeysForMutant() {
+        if mutant == .senderKeyNotReplaced { ledger.keysBeforeRemoval = devices.map(\.keys) }
+    }
+
+    mutating func mutated(_ send: ClientFrame.Send, from device: Int) -> ClientFrame.Send {
+        guard mutant != nil, send.content.header.kind == .plain else { return send }
+        var source = GeneratedRandomness(SeededRandom(seed: send.number))
+        var send = send
+        do throws(Refused) {
+            let json = try Content.answer.json()
+            if mutant == .retryEncryptedAgain, send.isRetry, let user = UserName(send.to) {
+                var keys = devices[device].keys
+                let now = time(of: device).wallMilliseconds
+                send.content = MessageContent(body: try keys.seal(json, to: user, now: now, random: &source).body)
+            } else if send.to == World.group.text, device < ledger.keysBeforeRemoval.count,
+                !excluded(from: send, of: device).isEmpty
+            {
+                let sealed = try ledger.keysBeforeRemoval[device].seal(json, toGroup: World.group, random: &source)
+                send.content = MessageContent(body: sealed.body)
+            }
+        } catch {
+            log("the mutant cannot encrypt: \(error)")
+        }
+        return send
+    }
+}

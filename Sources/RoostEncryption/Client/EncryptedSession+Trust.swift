@@ -1,0 +1,73 @@
+import RoostCore
+
+/// What the person has decided about other people.
+extension EncryptedSession {
+    /// The person has accepted messages from somebody.
+    public mutating func accept(_ user: UserName) -> [Action] {
+        changePerson(user) { $0.isAccepted = true }
+        return finish()
+    }
+
+    /// The number to compare with a contact; `nil` as long as one of the chains is unknown. If the contact has a new
+    /// identity that waits for the person, it is the new number.
+    public func safetyNumber(with user: UserName) -> SafetyNumber? {
+        guard let own = keys.ownChain.identity, let other = people[user]?.newIdentity ?? identity(of: user) else {
+            return nil
+        }
+        return SafetyNumber(own, other)
+    }
+
+    /// The identity that this device uses for an account. A verified one can be known before its chain.
+    func identity(of user: UserName) -> [UInt8]? { keys[user].chain.identity ?? people[user]?.verifiedIdentity }
+
+    /// The person has compared ``safetyNumber(with:)``, or takes that back. Comparing a new identity agrees to it.
+    public mutating func verify(_ user: UserName, isVerified: Bool = true) -> [Action] {
+        // Only linking can verify the own chain.
+        guard user != self.user, let shown = people[user]?.newIdentity ?? identity(of: user) else { return [] }
+        if isVerified { trust(shown, of: user) } else { changePerson(user) { $0.verifiedIdentity = nil } }
+        return finish()
+    }
+
+    private mutating func trust(_ identity: [UInt8], of user: UserName) {
+        if self.identity(of: user) ?? identity != identity {
+            forgetIdentity(of: user)
+            fetchKeys(of: user)
+        }
+        changePerson(user) { $0.verifiedIdentity = identity }
+    }
+
+    /// Whether the safety numbers were compared.
+    public func isVerified(_ user: UserName) -> Bool {
+        people[user]?.isVerified == true && people[user]?.newIdentity == nil
+    }
+
+    /// Whether messages to somebody wait until the person agrees.
+    public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true }
+
+    /// The person wants to write to somebody in spite of a ``Notice/newIdentity(_:mustAgree:)`` or a
+    /// ``Notice/chainsDiffer(_:)``.
+    public mutating func agree(to user: UserName, now: UInt64, random: inout some Randomness) -> [Action] {
+        if people[user]?.hasNewIdentity == true { forgetIdentity(of: user) }
+        changePerson(user) { $0.mismatch = nil }
+        link.agreed.insert(user)
+        fetchKeys(of: user)
+        pump(now: now, random: &random)
+        return finish()
+    }
+
+    // MARK: New devices
+
+    mutating func sendVerifiedMarks(to device: DeviceID) {
+        let marks = people.sorted { $0.key < $1.key }.filter { $0.key != user }.compactMap { other, person in
+            person.verifiedIdentity.map { VerifiedPerson(user: other, identity: $0) }
+        }
+        for start in stride(from: 0, to: marks.count, by: Content.listMax) {
+            write(.verified(Array(marks[start...].prefix(Content.listMax))), to: user, only: [device])
+        }
+    }
+
+    mutating func takeVerifiedMarks(_ marks: [VerifiedPerson], from writer: Reader) {
+        guard writer.user == user, isListed, keys.ownChain.keys(of: writer.device) != nil else { return }
+        for mark in marks where people[mark.user]?.isVerified != true { trust(mark.identity, of: mark.user) }
+    }
+}

@@ -1,0 +1,34 @@
+import Foundation
+import RoostCore
+
+/// A contact whose safety number the person has compared.
+public struct VerifiedPerson: Equatable, Sendable, Codable {
+    /// The contact.
+    public let user: UserName
+    /// The identity that was compared, 32 bytes.
+    public let identity: [UInt8]
+
+    private struct Fields: Codable {
+        let user: String
+        let identity: Data
+    }
+
+    init(user: UserName, identity: [UInt8]) {
+        self.user = user
+        self.identity = identity
+    }
+
+    /// Reads an entry of `people`.
+    public init(from decoder: any Decoder) throws {
+        let fields = try Fields(from: decoder)
+        guard let user = UserName(fields.user), fields.identity.count == 32 else {
+            throw Refused(.format, "this is no user with an identity")
+        }
+        self.init(user: user, identity: Array(fields.identity))
+    }
+
+    /// Writes an entry of `people`.
+    public func encode(to encoder: any Encoder) throws {
+        try Fields(user: user.text, identity: Data(identity)).encode(to: encoder)
+    }
+}

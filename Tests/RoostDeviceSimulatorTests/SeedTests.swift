@@ -1,0 +1,24 @@
+import RoostDeviceSimulator
+import Testing
+
+@Suite struct SeedTests {
+    @Test func `a seed determines its run`() {
+        for seed: UInt64 in 1...10 {
+            let (first, second) = (DeviceSimulation().run(seed: seed), DeviceSimulation().run(seed: seed))
+            #expect(first.counts == second.counts && first.violation == nil)
+        }
+    }
+
+    @Test(arguments: DeviceMutant.allCases)
+    func `each mutant is noticed`(mutant: DeviceMutant) throws {
+        let rule: DeviceInvariant =
+            switch mutant {
+            case .ackBeforeSave: .readable
+            case .sessionKeptAfterFailedOpen: .noFailure
+            case .retryEncryptedAgain: .numbers
+            case .senderKeyNotReplaced, .chainNotChecked, .zeroSecretAccepted: .secrecy
+            }
+        let seed = (1...1000).first { DeviceSimulation(mutant: mutant).run(seed: $0).violation?.rule == rule }
+        #expect(DeviceSimulation().run(seed: try #require(seed)).violation == nil)
+    }
+}

@@ -1,0 +1,146 @@
+import RoostCore
+import RoostDevice
+import RoostEncryption
+import RoostSession
+import Testing
+
+/// Orders of frames and answers that simulated nodes produce rarely or never.
+@Suite struct DeviceMachineTests {
+    private var alice: ScriptedDevice
+    private var bob: ScriptedDevice
+
+    init() throws {
+        (alice, bob) = (try ScriptedDevice("alice", 1), try ScriptedDevice("bob", 11))
+    }
+
+    private mutating func send(_ texts: [String]) throws -> [ClientFrame.Send] {
+        try alice.write(texts, to: bob)
+        try alice.learn(bob)
+        let sends = alice.takeSends()
+        try #require(sends.count == texts.count)
+        return sends
+    }
+
+    // MARK: Sending
+
+    @Test mutating func `a stale message and those behind it are encrypted again under their numbers`() throws {
+        let old = try send(["a", "b", "c"])
+        alice.refuse(old[1], .staleKeys)
+        alice.refuse(old[2], .givenUp)
+        try alice.learn(bob)
+        let new = alice.takeSends()
+        try #require(new.map(\.number) == [2, 3])
+        #expect(zip(old[1...], new).allSatisfy { $0.content != $1.content && !$1.isRetry && $1.seen != nil })
+        // A late error about the old body must not take back the new one.
+        alice.refuse(old[2], .staleKeys)
+        #expect(alice.requests.isEmpty)
+        for send in [old[0]] + new { bob.receive(.message(alice.message(send))) }
+        try bob.learn(alice)
+        #expect(bob.shown == [.text("a"), .text("b"), .text("c")])
+    }
+
+    @Test mutating func `a message that was retried keeps its body after STALE_KEYS`() throws {
+        let old = try send(["a", "b"])
+        alice.refuse(old[0], .unavailable)
+        alice.wait(seconds: 1)
+        alice.refuse(old[1], .staleKeys)
+        try alice.learn(bob)
+        alice.wait(seconds: 1)
+        #expect(alice.takeSends().map(\.content) == (old + old).map(\.content))
+    }
+
+    @Test mutating func `a message waits for its reader's keys, also if the clock is set back by a day`() throws {
+        try alice.write(["a"], to: bob)
+        try alice.answer(.refused(code: "NO_KEYS", text: ""))
+        #expect(alice.history.last == .notice(.hasNoKeys(bob.user)) && alice.frames.isEmpty)
+        alice.now.wallMilliseconds -= 24 * 3600 * 1000
+        alice.wait(seconds: 2)
+        try alice.learn(bob)
+        #expect(alice.takeSends().count == 1)
+    }
+
+    @Test mutating func `a message to nobody is refused`() throws {
+        try alice.write(["a"], to: bob)
+        try alice.answer(.refused(code: "UNKNOWN_USER", text: ""))
+        #expect(alice.history.last == .refused(1, .unknownUser, text: "no account named bob"))
+        #expect(alice.machine.unsentCount == 0)
+    }
+
+    @Test mutating func `a forgotten message leaves the records`() throws {
+        let sent = try send(["burn this"])[0]
+        alice.receive(.sent(to: Address(bob.user), stream: sent.stream, upTo: 1))
+        let isKept = { (device: ScriptedDevice) in device.records.values.contains { $0.contains("burn this".utf8) } }
+        #expect(isKept(alice))
+        for case .sent(_, let id, _) in alice.history { alice.machine.forget(id) }
+        alice.commit()
+        #expect(!isKept(alice))
+    }
+
+    // MARK: Receiving
+
+    @Test mutating func `a message request can be read first, and a stranger gets no answer`() throws {
+        let message = try send(["may I?"]).map(alice.message)
+        #expect(bob.machine.preview(message, keys: alice.keys).map(\.content) == [.text("may I?")])
+        bob.receive(.message(message[0]))
+        try bob.learn(alice)
+        #expect(bob.shown == [.text("may I?")] && bob.machine.unsentCount == 0)
+    }
+
+    @Test mutating func `a long backlog stays on the nodes until its author's keys are there`() throws {
+        let messages = try send((1...110).map { "\($0)" }).map(alice.message)
+        for message in messages { bob.receive(.message(message)) }
+        #expect(bob.frames.last == .ack(messages[0].key, upTo: 99))
+        try bob.learn(alice)
+        #expect(bob.frames.last == .ack(messages[0].key, upTo: 110) && bob.shown.count == 110)
+    }
+
+    @Test mutating func `a read mark of another device can precede the message`() throws {
+        let messages = try send(["a", "b"]).map(alice.message)
+        bob.receive(.read(from: messages[0].from, messages[0].key, upTo: 1))
+        for message in messages { bob.receive(.message(message)) }
+        try bob.learn(alice)
+        #expect(bob.history.compactMap { if case .show(_, let isRead) = $0 { isRead } else { nil } } == [true, false])
+    }
+
+    @Test mutating func `dropped messages are told, and do not stop the next one`() throws {
+        var message = try send(["a", "b", "c"]).map(alice.message)[2]
+        message.lostFrom = 1
+        bob.receive(.message(message))
+        try bob.learn(alice)
+        #expect(bob.history.contains(.missed(in: message.from, count: 2)) && bob.shown == [.text("c")])
+    }
+
+    // MARK: A hostile server
+
+    @Test mutating func `nothing is sent to a contact whose chain has become shorter`() throws {
+        let chain = bob.machine.encryption.keys.ownChain
+        let entry = try chain.entry(adding: 12, alice.own.keys, by: bob.own)
+        alice.machine.refreshKeys(of: bob.user)
+        alice.machine.refreshKeys(of: bob.user)
+        try alice.write(["secret"], to: bob)
+        try alice.answer(.keys(ScriptedDevice.keys(of: bob.user, chain.entries + [entry])))
+        try alice.learn(bob)
+        #expect(alice.history.last == .notice(.chainsDiffer(bob.user)) && alice.frames.isEmpty)
+        alice.machine.agree(to: Address(bob.user), now: alice.now)
+        alice.commit()
+        try alice.learn(bob)
+        #expect(alice.takeSends().count == 1)
+    }
+
+    @Test(arguments: [false, true])
+    func `a new device trusts a chain only with the tag of its code`(isGenuine: Bool) throws {
+        var tablet = try ScriptedDevice(new: "bob", 12)
+        try tablet.answer(.keys(bob.keys))
+        let shown = tablet.machine.startLinking(now: tablet.now)
+        let code = isGenuine ? shown : try LinkCode(typed: "AAAA AAAA AAAA AAAA AAAA")
+        var chain = bob.machine.encryption.keys.ownChain
+        try chain.append(try chain.entry(adding: 12, tablet.own.keys, by: bob.own))
+        tablet.commit()
+        try tablet.answer(.done)
+        tablet.wait(seconds: 1)
+        try tablet.answer(.link(device: 12, keys: [], request: [], answer: code.answer(to: chain.head)))
+        try tablet.answer(.keys(ScriptedDevice.keys(of: bob.user, chain.entries)))
+        #expect(tablet.machine.encryption.isListed == isGenuine)
+        #expect(tablet.history.contains(.notice(.linkForged)) == !isGenuine)
+    }
+}
