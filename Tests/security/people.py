@@ -14,13 +14,14 @@ from plaintext import masked
 
 
 class Chat:
-    """A `roost chat` of a new user. It ends with the `with` block."""
+    """A `roost chat` of a new user or a new device. It ends with the `with` block."""
 
-    def __init__(self, roost, folder, name, node):
+    def __init__(self, roost, folder, name, node, registers=True):
+        options = ["--register"] if registers else []
         self.output = folder / f"{name}.txt"
         with open(self.output, "wb") as output:
             self.process = subprocess.Popen(
-                [roost, "chat", name, "--register", "--password", "correct horse", "--node", node.url],
+                [roost, "chat", name, *options, "--password", "correct horse", "--node", node.url],
                 stdin=subprocess.PIPE, stdout=output, stderr=output, bufsize=0,
                 env={**os.environ, "XDG_STATE_HOME": str(folder / name)})
 
