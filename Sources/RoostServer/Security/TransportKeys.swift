@@ -1,6 +1,7 @@
 import Logging
 import Metrics
 import RoostCore
+import RoostStorage
 import RoostTransport
 import Synchronization
 
@@ -22,23 +23,27 @@ final class TransportKeys: Sendable {
     }
 
     private init(_ settings: TLSSettings, node: NodeID, logger: Logger) throws {
-        let readKeys = { @Sendable in try ClusterKeyFile(settings.clusterKey) }
+        let readKeys = { @Sendable in try KeyFile(settings.clusterKey).keyring() }
         let readPeers = { @Sendable in try PeerCertificateFiles(settings, node: node) }
         let readClients = { @Sendable in try CertificateFiles(certificate: settings.certificate, key: settings.key) }
-        let keyFile = settings.clusterKey.isEmpty ? nil : try readKeys()
+        let firstKeys = settings.clusterKey.isEmpty ? nil : try readKeys()
         let peerFiles = settings.peerCertificate.isEmpty ? nil : try readPeers()
         let clientFiles = settings.certificate.isEmpty ? nil : try readClients()
-        peers = try (peerFiles?.credentials(logger: logger) ?? keyFile?.credentials(for: node)).map { PeerTLS($0) }
+        peers = try (peerFiles?.credentials(logger: logger) ?? firstKeys?.credentials(for: node)).map { PeerTLS($0) }
         clients = try clientFiles?.load(logger: logger) { try ClientPortTLS($0) }
-        clusterKeys = Mutex(keyFile?.keyring)
+        clusterKeys = Mutex(firstKeys)
 
         let watcher = KeyWatcher(logger: logger)
-        if let peers, let keyFile {
-            watcher.watch("cluster-key", current: keyFile, read: readKeys) { [self] file in
-                if peerFiles == nil { peers.use(try file.credentials(for: node)) }
-                guard file.keyring != keyring else { return }
-                clusterKeys.withLock { $0 = file.keyring }
-                logger.notice("using cluster key \(file.keyring.active)", metadata: ["all": "\(file.keyring.keys)"])
+        if let peers, let firstKeys {
+            watcher.watch("cluster-key", current: firstKeys, read: readKeys) { [self] keys in
+                if peerFiles == nil { peers.use(try keys.credentials(for: node)) }
+                clusterKeys.withLock { $0 = keys }
+                logger.notice("using cluster key \(keys.active)", metadata: ["all": "\(keys.keys)"])
+            }
+            // The daily certificate comes from the keys in memory, so a broken file cannot let it expire.
+            let readDay = { @Sendable in WallClock.days }
+            watcher.watch("cluster-key", current: readDay(), read: readDay) { [self] _ in
+                if peerFiles == nil, let keyring { peers.use(try keyring.credentials(for: node)) }
             }
         }
         if let peers, let peerFiles {
@@ -61,5 +66,12 @@ final class TransportKeys: Sendable {
             Gauge(label: "roost_certificate_days_left", dimensions: [("port", port)])
                 .record(WallClock.days(until: expiry))
         }
+    }
+}
+
+extension Keyring {
+    /// Issues a new certificate to the node.
+    fileprivate func credentials(for node: NodeID) throws -> PeerTLS.Credentials {
+        try PeerTLS.Credentials(ClusterAuthority(active).issue(to: node, now: WallClock.seconds), trusting: self)
     }
 }
