@@ -46,8 +46,10 @@ public struct MemberList: Equatable, Sendable {
     /// Until this is true, say nothing in the group.
     public private(set) var isAgreed: Bool
     /// The people whose view of the list counts while it is not agreed.
-    public let trusted: [UserName]
+    public private(set) var trusted: [UserName]
     private var departures: Departures
+    /// This device has seen every change after this version.
+    private let firstVersion: UInt32
 
     // MARK: Entering a group
 
@@ -80,6 +82,7 @@ public struct MemberList: Equatable, Sendable {
         self.isLinkOpen = isLinkOpen
         self.members = MemberList.sorted(members)
         hashes = [hash]
+        firstVersion = version
     }
 
     /// The list as an honest server shows it.
@@ -140,6 +143,10 @@ public struct MemberList: Equatable, Sendable {
         if letsIn, !isLinkOpen, !isSigned(change, isLinkOpen: isOpen, members: after) {
             after.removeAll { !members.contains($0) }
             isOpen = false
+        } else if letsIn, !isLinkOpen, change.invitedAt ?? firstVersion < firstVersion {
+            // The person may have been removed before this device's time. Only a view from now on rules that out.
+            if isAgreed { trusted = members }
+            (isAgreed, hashes) = (false, [])
         }
         version = change.version
         isLinkOpen = isOpen
@@ -245,6 +252,7 @@ extension MemberList: StoredValue {
         isAgreed = try reader.readBool()
         trusted = try reader.readList()
         departures = try reader.read()
+        firstVersion = try reader.readUInt32()
     }
 
     func write(to writer: inout ByteWriter) {
@@ -256,5 +264,6 @@ extension MemberList: StoredValue {
         writer.write(isAgreed)
         writer.writeList(trusted)
         writer.write(departures)
+        writer.writeFixed(firstVersion)
     }
 }

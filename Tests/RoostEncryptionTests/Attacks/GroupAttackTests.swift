@@ -41,6 +41,18 @@ import Testing
         #expect(alice.shown.contains(secret) && mallory.shown.isEmpty)
     }
 
+    @Test(arguments: [true, false])
+    func `a later member believes an old invitation only if an earlier one does`(wasUsed: Bool) throws {
+        let invitation = try server.signature(of: alice, adding: mallory, isInvitation: true)
+        if wasUsed { try server.edit(addMallory, by: alice, invitation) }
+        try server.edit(wasUsed ? .remove([Address(mallory.user)]) : .rename("roosters"), by: alice)
+        let carol = try server.logIn("carol")
+        try server.edit(.add([Address(carol.user)]), by: alice, server.signature(of: alice, adding: carol))
+        try server.edit(addMallory, by: alice, invitation)
+        try tellSecret(by: carol)
+        #expect(mallory.shown.contains(secret) != wasUsed)
+    }
+
     @Test func `the invitation of another person, and a link that nobody has signed, let nobody in`() throws {
         try server.edit(addMallory, by: alice, server.signature(of: alice, adding: bob, isInvitation: true))
         try tellSecret(by: bob)

@@ -52,6 +52,10 @@ extension EncryptedSession {
         }
         list.confirm(by: lists)
         keys[news.group]?.members = list
+        if known?.isAgreed == true, !list.isAgreed {
+            keys[news.group]?.followsAgreedList = true
+            tell(.membersUnconfirmed(news.group))
+        }
         if change.removed.contains(user) { keys[news.group]?.ownKey = nil }
         if !strangers.isEmpty { tell(.strangers(news.group, strangers)) }
         let added = change.added.filter { !strangers.contains($0) && known?.members.contains($0) == false }
