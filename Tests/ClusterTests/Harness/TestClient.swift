@@ -227,7 +227,7 @@ actor TestClient {
 
     // MARK: Connection
 
-    private var shown: [ClientSession.ReceivedMessage] = []
+    var shown: [ClientSession.ReceivedMessage] = []
 
     private var now: Instant {
         let elapsed = (ContinuousClock.now - began).components
