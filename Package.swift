@@ -280,7 +280,7 @@ let package = Package(
             "ClusterTests",
             [
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostNemesis",
-                "RoostHostile", "RoostClient", "RoostDevice", "RoostStorage", nioCore, nioPosix, nioHTTP1,
+                "RoostHostile", "RoostClient", "RoostDevice", "RoostStorage", grdb, nioCore, nioPosix, nioHTTP1,
             ]),
         tests("RoostFuzzingTests", ["RoostCore", "RoostFuzzing"], exclude: ["Corpus"]),
         tests("RoostNemesisTests", ["RoostCore", "RoostNemesis"]),

@@ -37,6 +37,9 @@ public actor RoostClient {
     var timer = StepTimer()
     var eventLog = EventLog()
     var files = FileState()
+    /// The safety numbers that the app has got, by user.
+    var shownNumbers: [UserName: SafetyNumber] = [:]
+    var lastDelay: (reason: String, at: Instant)?
     /// The tasks that wait for the next step or event.
     var waiters: [CheckedContinuation<Void, Never>] = []
     private let executor = BlockingExecutor()

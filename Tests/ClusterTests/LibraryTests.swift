@@ -1,5 +1,6 @@
 import Foundation
 import RoostClient
+import RoostConnection
 import Testing
 
 extension ClusterProcessTests {
@@ -146,6 +147,8 @@ extension ClusterProcessTests {
                 try await bob.setLifetime(seconds: 3600, in: "alice")
                 try await bob.send("zeppelin", to: "alice")
                 try await alice.has("zeppelin")
+                await #expect(throws: RoostClient.Failure.self) { try await bob.setVerified("alice") }
+                _ = try await bob.safetyNumber(with: "alice")
                 try await bob.setVerified("alice")
                 let backup = apps.directory("backup")
                 try await alice.exportHistory(to: backup)
@@ -204,6 +207,66 @@ extension ClusterProcessTests {
                 try await restart { try apps.copy(apps.directory("old-node"), over: node.dataDirectory) }
                 try await talk(4)
                 #expect(try await bob.texts(in: "alice") == (1...4).flatMap { ["ping \($0)", "pong \($0)"] })
+            }
+        }
+
+        @Test func `a message that cannot be stored is neither acknowledged nor sent`() async throws {
+            try await TestApps.run { apps in
+                let (alice, bob) = (try await apps.register("alice"), try await apps.register("bob"))
+                try await alice.send("one", to: "bob")
+                try await bob.has("one")
+                // The machine's records are written after it has used its keys and numbers.
+                try apps.execute(
+                    "CREATE TRIGGER full BEFORE INSERT ON record BEGIN SELECT raise(FAIL, 'full'); END", on: "bob")
+                try await alice.send("two", to: "bob")
+                try await bob.reports { if case .notice(.delayed) = $0 { true } else { false } }
+                await #expect(throws: RoostClient.Failure.self) { try await bob.send("lost", to: "alice") }
+                try await alice.has("two") { $0.status == .sent }
+                try apps.execute("DROP TRIGGER full", on: "bob")
+                try await bob.has("two")
+                try await bob.send("three", to: "alice")
+                try await alice.has("three")
+                #expect(try await alice.texts(in: "bob") == ["one", "two", "three"])
+                for client in [alice, bob] { #expect(await client.decryptionFailures == [:]) }
+            }
+        }
+
+        @Test func `a stranger's message and invitation wait for consent`() async throws {
+            try await TestApps.run { apps in
+                let (alice, bob) = (try await apps.register("alice"), try await apps.register("bob"))
+                var privacy = RoostClient.PrivacyChange()
+                (privacy.firstMessages, privacy.groups) = (.nobody, .nobody)
+                try await bob.changePrivacy(privacy)
+                try await alice.send("may I?", to: "bob")
+                try await bob.reports { $0 == .request(from: "alice", group: nil) }
+                let hens = try await alice.createGroup(name: "hens", members: ["bob"])
+                #expect(hens.invited == ["bob"])
+                #expect(try await bob.requests().last == .invitation(from: "alice", group: hens.id, name: "hens"))
+                #expect(try await bob.previewRequest(from: "alice") == ["may I?"])
+                #expect(try await bob.texts(in: "alice") == [])
+                try await bob.accept("alice")
+                try await bob.accept(hens.id)
+                try await bob.forward(try await bob.has("may I?").id, to: hens.id)
+                try await alice.has("may I?") { $0.isForwarded && $0.conversation == hens.id }
+            }
+        }
+
+        @Test func `a device that has lost its token keeps its keys`() async throws {
+            try await TestApps.run { apps in
+                let (alice, bob) = (try await apps.register("alice"), try await apps.register("bob"))
+                let device = await bob.deviceID
+                _ = try await NodeResources(apps.cluster[1].address).logIn(
+                    "bob", password: TestApps.password, device: device)
+                try await bob.reports { $0 == .state(.loggedOut) }
+                try await alice.send("still there?", to: "bob")
+                await #expect(throws: RoostClient.Failure.otherAccount(user: "bob")) {
+                    try await bob.logIn(name: "alice", password: TestApps.password)
+                }
+                try await bob.logIn(name: "bob", password: TestApps.password)
+                await bob.reconnect()
+                try await bob.has("still there?")
+                #expect(await bob.deviceID == device)
+                try await bob.setPushToken(nil)
             }
         }
 

@@ -58,6 +58,19 @@ struct ChangeTests {
         #expect(try history.texts() == ["edited"])
     }
 
+    /// A failed transaction is repeated, so such a message would stop all others.
+    @Test(arguments: [#"\ufeffx"#, #"a\u0000b"#, #"\uffff\u2028"#, #"\ud800"#, ""])
+    func `no text can fail the transaction`(text: String) throws {
+        let (hash, key) = (String(repeating: "A", count: 22) + "==", String(repeating: "A", count: 43) + "=")
+        let fields =
+            #""text":"\#(text)","name":"\#(text)","about":"\#(hash)","id":"\#(key)","key":"\#(key)","size":"1""#
+        for type in ["edit", "reaction", "text", "file"] {
+            try history.receive(Content(Array(#"{"type":"\#(type)",\#(fields)}"#.utf8)))
+        }
+        try history.receive(.text("target"), hash: try #require(MessageID(Array(repeating: 0, count: 16))))
+        #expect(try history.messages().count >= 3)
+    }
+
     @Test func `a repaired message takes its place, and counts once`() throws {
         let hash = MessageID.random()
         try history.run { try $0.receive(entry: .waiting, hash: hash, history.arrival(from: "mallory", in: group)) }

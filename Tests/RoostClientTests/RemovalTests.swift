@@ -45,6 +45,13 @@ struct RemovalTests {
         #expect(try history.run { try $0.conversation("bob").lifetimeSeconds } == 60)
     }
 
+    @Test func `an erased message is not repaired`() throws {
+        let hash = MessageID.random()
+        try history.run { try $0.receive(entry: .waiting, hash: hash, history.arrival()) }
+        try history.receive(.erasure)
+        #expect(history.forgotten == [hash])
+    }
+
     @Test func `an erasure spares groups, other people, and later or unsent messages`() throws {
         let hash = try history.receive(.text("old"))
         try history.receive(.text("group"), in: TestHistory.group)

@@ -13,6 +13,7 @@ extension RoostClient {
         guard let number = machine?.encryption.safetyNumber(with: name) else {
             throw .refused(code: "NO_KEYS", text: "\(user) does not exist or has no keys yet")
         }
+        shownNumbers[name] = number
         return number.description
     }
 
@@ -23,12 +24,16 @@ extension RoostClient {
 
     /// Records that the safety numbers were the same. If `user` gets a new identity later, messages wait for
     /// ``trust(_:)``.
+    ///
+    /// Throws unless the number is still the one that ``safetyNumber(with:)`` has returned: the server could change the
+    /// keys while two people compare it.
     public func setVerified(_ user: String, _ isVerified: Bool = true) throws(Failure) {
         let name = try RoostClient.userName(user)
         _ = try credentials()
         try step { _ in
-            guard user != self.user, machine?.encryption.safetyNumber(with: name) != nil else {
-                throw Failure.invalid(reason: "there is no safety number with \(user) yet: compare it first")
+            let isShown = shownNumbers[name].map { $0 == machine?.encryption.safetyNumber(with: name) } ?? false
+            guard isShown || !isVerified else {
+                throw Failure.invalid(reason: "compare the current safety number with \(user) first")
             }
             machine?.verify(name, isVerified: isVerified)
         }

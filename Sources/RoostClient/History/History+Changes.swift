@@ -7,7 +7,7 @@ extension History {
     /// How many changes of one author may wait for their messages.
     private static let earlyChangesMax = 200
     /// How long they wait: after 14 days the sender can no longer repair a message.
-    static let earlyChangeLifetime: Int64 = 14 * 24 * 3600 * 1000
+    private static let earlyChangeLifetime: Int64 = 14 * 24 * 3600 * 1000
 
     func receive(change: Content, of target: MessageID, _ arrival: Arrival) throws {
         guard try hasRead(target) else { return try keep(change, of: target, arrival) }
@@ -58,9 +58,12 @@ extension History {
     }
 
     private func keep(_ change: Content, of target: MessageID, _ arrival: Arrival) throws {
+        // The text of an edit must not stay for long where messages disappear.
+        let lifetime = Int64(try lifetime(in: arrival.conversation)) * 1000
+        let end = now + min(History.earlyChangeLifetime, lifetime > 0 ? max(lifetime, 60_000) : .max)
         try run(
             "INSERT INTO earlyChange VALUES (?, ?, ?, ?, ?, ?)",
-            [target.data, arrival.conversation, arrival.author, arrival.time, Data(try change.json()), now])
+            [target.data, arrival.conversation, arrival.author, arrival.time, Data(try change.json()), end])
         try run(
             """
             DELETE FROM earlyChange

@@ -38,8 +38,8 @@ extension History {
         // With a list instead of a range, the index finds the numbers too.
         let lower = (Message.Status.sent.rawValue..<status.rawValue).map(String.init).joined(separator: ", ")
         let sql = """
-            SELECT id FROM message
-            WHERE conversation = ? AND origin = ? AND status IN (\(lower)) AND originNumber BETWEEN ? AND ?
+            SELECT id FROM message WHERE hash IS NOT NULL
+            AND conversation = ? AND origin = ? AND status IN (\(lower)) AND originNumber BETWEEN ? AND ?
             """
         for id in try numbers(sql, stream + [Int64(remote: from), Int64(remote: upTo)]).sorted() {
             try raise(id, to: status)

@@ -35,7 +35,7 @@ extension History {
         for (conversation, rows) in byConversation.sorted(by: { $0.key < $1.key }) {
             try remove(rows.map { $0[0] }, from: conversation)
         }
-        try run("DELETE FROM earlyChange WHERE storedAt < ?", [now - History.earlyChangeLifetime])
+        try run("DELETE FROM earlyChange WHERE endsAt < ?", [now])
     }
 
     /// Messages that were sent after the erasure, or have yet to be sent, stay.
@@ -53,9 +53,10 @@ extension History {
         if !ids.isEmpty { emit(.removed(ids, conversation: conversation)) }
     }
 
-    /// Has the copies of a message and of its edits deleted.
+    /// Has the copies of a message and of its edits deleted. A message that is still waiting is not asked for again.
     func forgetContent(of id: Message.ID) throws {
-        let hashes = try rows("SELECT hash FROM payload WHERE message = ?", [id])
+        let hashes = try rows(
+            "SELECT hash FROM payload WHERE message = ?1 UNION SELECT hash FROM message WHERE id = ?1", [id])
         effects.forgotten += hashes.compactMap { MessageID(column: $0[0]) }
         if effects.removed.isEmpty { try setNeedsScrub() }
         effects.removed.append(id)

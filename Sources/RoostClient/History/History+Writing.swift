@@ -16,6 +16,8 @@ extension History {
         -> Message?
     {
         if let target, try message(target)?.conversation != conversation { throw Failure.unknownMessage }
+        // Others can cause such answers. They must neither fill the outbox nor fail the step that has read the request.
+        if content.isControl, try unsentCount >= History.outboxMax / 2 { return nil }
         var content = content
         content.marks?.lifetimeSeconds = try lifetime(in: conversation)
         try check(content)

@@ -17,8 +17,6 @@ extension RoostClient {
             case waiting
             /// The message could not be decrypted. The person must ask the author to send it again.
             case unreadable
-            /// The message's lifetime ended before it reached this device.
-            case expired
             /// The nodes have dropped this number of messages.
             case missing(count: UInt64)
             /// Later messages disappear after this time; never if it is 0.
@@ -92,7 +90,6 @@ extension RoostClient {
             case .deleted: "this message was deleted"
             case .waiting: "waiting for this message"
             case .unreadable: "could not be read: ask \(author) to send it again"
-            case .expired: "a message expired before it arrived"
             case .missing(let count): count == 1 ? "a message is missing" : "\(count) messages are missing"
             case .lifetimeChanged(0): "new messages no longer disappear"
             case .lifetimeChanged(let seconds): "new messages disappear after \(seconds) s"

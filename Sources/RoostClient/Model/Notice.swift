@@ -1,20 +1,24 @@
+import Foundation
+
 extension RoostClient {
     /// A fact that the person must know. The description is an English sentence for them.
     public enum Notice: Codable, Hashable, Sendable, CustomStringConvertible {
-        /// A contact has new keys. If `needsTrust` is set, messages wait for ``RoostClient/RoostClient/trust(_:)``.
+        /// A contact has new keys. If `needsTrust` is set, messages wait for `trust(_:)`.
         case newIdentity(user: String, needsTrust: Bool)
-        /// The server hides or forges devices of a contact. Messages wait for ``RoostClient/RoostClient/trust(_:)``.
+        /// The server hides or forges devices of a contact. Messages wait for `trust(_:)`.
         case devicesDiffer(user: String)
         /// A contact has not published keys yet. Messages wait.
         case hasNoKeys(user: String)
         /// The server has put people into a group by itself. They get no keys.
         case strangers(group: String, users: [String])
-        /// No trusted member has confirmed the member list. Messages wait for ``RoostClient/RoostClient/trust(_:)``.
+        /// No trusted member has confirmed the member list. Messages wait for `trust(_:)`.
         case membersUnconfirmed(group: String)
         /// The server shows a member another member list.
         case membersDiffer(group: String, user: String)
         /// A device was added to this account.
         case deviceAdded(Device.ID)
+        /// The nodes will remove a device of this account unless it connects before that time.
+        case deviceIdle(Device.ID, removedAt: Date)
         /// The server has interfered with linking this device.
         case linkForged
         /// The server has lost devices of this account and refuses to take them again.
@@ -49,6 +53,7 @@ extension RoostClient {
                 "the server shows you and \(user) different members of \(group): compare your lists"
             case .deviceAdded(let device):
                 "device \(device) was added and can read your messages: remove it if it is not yours"
+            case .deviceIdle(let device, let time): "device \(device) will be removed unless you use it before \(time)"
             case .linkForged: "the server has interfered with linking: this device stays unlinked"
             case .devicesNotRestored(let reason): "the server has lost your devices (\(reason)): tell its operators"
             case .loggedOut(let reason): "this device was logged out (\(reason)): log in again"
@@ -64,7 +69,7 @@ extension RoostClient {
         /// Whether the notice is kept until it is dismissed. The others are repeated while their cause lasts.
         var isKept: Bool {
             switch self {
-            case .hasNoKeys, .delayed: false
+            case .hasNoKeys, .deviceIdle, .delayed: false
             default: true
             }
         }

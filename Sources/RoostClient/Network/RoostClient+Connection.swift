@@ -53,6 +53,12 @@ extension RoostClient {
                     for frame in input.frames { machine?.received(frame, now: now) }
                 }
             }
+            for case .welcome(let welcome) in input.frames {
+                for device in welcome.endingDevices {
+                    let end = Date(milliseconds: Int64(remote: device.endsAtMilliseconds))
+                    emit(.notice(.deviceIdle(device.id, removedAt: end)))
+                }
+            }
             if network.link === link, let end = input.end { ended(end) }
         }
     }
@@ -94,7 +100,7 @@ extension RoostClient {
             case .messageRequest(let sender, let group): emit(.request(from: sender.text, group: group?.text))
             case .note(let error):
                 // Other errors close the connection, or concern no message.
-                if !error.to.isEmpty { emit(.notice(.delayed(reason: error.text))) }
+                if !error.to.isEmpty { reportDelay(error.text) }
             }
         }
     }

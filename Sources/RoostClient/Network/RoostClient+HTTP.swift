@@ -28,6 +28,8 @@ extension RoostClient {
     ) async throws(Failure) -> [UInt8] {
         let token = try credentials().token
         let answer = try await RoostClient.exchange(method, path, body, token: token, nodes: network.nodes)
+        // An answer that comes after logging out must not reach the emptied database.
+        guard login.owner != nil else { throw .notLoggedIn }
         guard answer.isSuccess else { throw Failure(answer) }
         return answer.body
     }

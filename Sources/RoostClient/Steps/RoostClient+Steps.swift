@@ -13,16 +13,19 @@ extension RoostClient {
     func step<Value>(_ body: (Step) throws -> Value) throws(Failure) -> Value {
         let value: Value
         let step: Step
+        var isMachineAhead = false
         do {
             (value, step) = try read { history in
                 if machine == nil, login.device != nil { machine = try restoreMachine(from: history) }
                 let step = Step(history)
                 let value = try body(step)
+                isMachineAhead = true
                 try exchangeWithMachine(in: step)
                 return (value, step)
             }
         } catch {
-            if case .storage = error { discardMachine(after: error) }
+            if case .storage = error { isMachineAhead = true }
+            if isMachineAhead { discardMachine(after: error) }
             throw error
         }
         step.history.effects.events.forEach(emit)
@@ -43,7 +46,14 @@ extension RoostClient {
     }
 
     func report(_ failure: Failure) {
-        if failure != .closed, failure != .cancelled { emit(.notice(.delayed(reason: failure.description))) }
+        if failure != .closed, failure != .cancelled { reportDelay(failure.description) }
+    }
+
+    /// Each retry fails in the same way, so the same reason is told once a minute.
+    func reportDelay(_ reason: String) {
+        if let last = lastDelay, last.reason == reason, now.instant.since(last.at) < .seconds(60) { return }
+        lastDelay = (reason, now.instant)
+        emit(.notice(.delayed(reason: reason)))
     }
 
     /// A transaction that concerns neither the machine nor the events.
@@ -70,7 +80,7 @@ extension RoostClient {
         setTimer()
         guard network.task != nil else { return }
         connection = .offline(reason: failure.description)
-        connect(after: .seconds(5))
+        connect(after: .seconds(2))
     }
 
     /// Each side can cause work for the other: a `sent` releases an edit, and a deletion drops a copy.

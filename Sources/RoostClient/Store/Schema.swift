@@ -64,7 +64,7 @@ enum Schema {
         -- Edits, deletions and reactions that have overtaken their message.
         CREATE TABLE earlyChange (
             target BLOB NOT NULL, conversation TEXT NOT NULL, author TEXT NOT NULL, time INTEGER NOT NULL,
-            content BLOB NOT NULL, storedAt INTEGER NOT NULL);
+            content BLOB NOT NULL, endsAt INTEGER NOT NULL);
         CREATE INDEX earlyChangeByTarget ON earlyChange (target);
 
         -- Receipts may overtake the messages too.

@@ -1,4 +1,5 @@
 import Foundation
+import GRDB
 import RoostClient
 import RoostConnection
 
@@ -63,6 +64,14 @@ final class TestApps {
     func copy(_ source: URL, over target: URL) throws {
         if FileManager.default.fileExists(atPath: target.path) { try FileManager.default.removeItem(at: target) }
         try FileManager.default.copyItem(at: source, to: target)
+    }
+
+    /// Changes the database of a running client.
+    func execute(_ sql: String, on device: String) throws {
+        var configuration = Configuration()
+        configuration.busyMode = .timeout(10)
+        let database = try DatabaseQueue(path: "\(directory(device).path)/roost.sqlite", configuration: configuration)
+        try database.write { try $0.execute(sql: sql) }
     }
 
     func files(at url: URL, contain text: String) throws -> Bool {
