@@ -1,4 +1,5 @@
 import Foundation
+import NIOHTTP1
 import RoostClient
 import RoostConnection
 import RoostCore
@@ -39,15 +40,16 @@ struct ClientRun {
 
         // A bare socket takes the place of the reader's device.
         let token = try await NodeResources(node).logIn(reader, password: password, device: device).token
-        let socket = try await ClientConnection.connect(.init(address: node, token: token))
-        defer { socket.close() }
-        socket.send(.hello(.init(client: "roost-bench")))
-        try await next(on: socket) { $0 == .drained ? () : nil }
+        let socket = try await connect(token: token)
         try await send(from: alice)
         let bytes = try await next(on: socket) {
             if case .message(let got) = $0 { got.content.body.count } else { nil }
         }
         await alice.close()
+        let (plain, bare) = try await sendPlain(messages, on: socket)
+        socket.close()
+        // The writer's client could not read the plain messages.
+        _ = try await NodeResources(node).request(.DELETE, "/v1/conversations/\(writer)", token: token)
 
         try fill(with: history)
         let opening = try await Times(repeating: 1) {
@@ -59,7 +61,6 @@ struct ClientRun {
             try await alice.deleteLocally(1)
             await alice.close()
         }
-        let (plain, bare) = try await sendPlain(messages, on: socket)
         return ClientReport(
             messages: messages, addedBytes: bytes - ClientRun.text.utf8.count, encrypted: encrypted, plain: plain,
             bare: bare, receivingCPU: receiving.cpu / Double(messages), history: history, opening: opening,
@@ -68,6 +69,13 @@ struct ClientRun {
 
     private func open(_ user: String) async throws -> RoostClient {
         try await RoostClient.open(directory: directory.appending(path: user), node: node.description)
+    }
+
+    private func connect(token: String) async throws -> ClientConnection {
+        let socket = try await ClientConnection.connect(.init(address: node, token: token))
+        socket.send(.hello(.init(client: "roost-bench")))
+        try await next(on: socket) { $0 == .drained ? () : nil }
+        return socket
     }
 
     private func send(from client: RoostClient) async throws {
