@@ -30,11 +30,12 @@ extension RoostClient {
     public func setVerified(_ user: String, _ isVerified: Bool = true) throws(Failure) {
         let name = try RoostClient.userName(user)
         _ = try credentials()
-        try step { _ in
+        try step { step in
             let isShown = shownNumbers[name].map { $0 == machine?.encryption.safetyNumber(with: name) } ?? false
             guard isShown || !isVerified else {
                 throw Failure.invalid(reason: "compare the current safety number with \(user) first")
             }
+            if isVerified { try step.history.dismiss(.newIdentity(user: user, needsTrust: true)) }
             machine?.verify(name, isVerified: isVerified)
         }
     }
