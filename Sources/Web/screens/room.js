@@ -74,7 +74,10 @@ export class Room extends Pane {
         this.listen(home, "entries", ({ detail }) => this.#take(detail));
         this.listen(this.#log, "scroll", () => this.#scrolled());
         this.listen(this.#log, "keydown", (event) => this.#press(event));
-        this.listen(this.#log, "click", (event) => this.#click(event));
+        // A tap beside the menu only closes it.
+        let closesMenu = false;
+        this.listen(this.#log, "pointerdown", () => (closesMenu = !!this.querySelector(":popover-open")));
+        this.listen(this.#log, "click", (event) => (closesMenu && event.detail > 0) || this.#click(event));
         this.listen(this.#log, "contextmenu", (event) => {
             const message = event.target.closest(".msg[data-key]");
             if (!message || event.target.closest("a, img") || !getSelection()?.isCollapsed) return;
@@ -205,9 +208,9 @@ export class Room extends Pane {
 
     draw() {
         this.#drawHead();
+        const wasAtEnd = this.#isAtEnd;
         this.#drawHold();
         if (!this.#isLoaded) return;
-        const wasAtEnd = this.#isAtEnd;
         const items = itemsOf(this.home, this.#entries, { fresh: this.#fresh, find: (id) => this.#find(id) });
         if (!this.#hasOlder) items.unshift({ key: "notice", type: "notice", ...this.#notice() });
         const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name);

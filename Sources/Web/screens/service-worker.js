@@ -40,5 +40,19 @@ export async function watchReleases(offer) {
     check();
 }
 
-/** Browsers look by themselves only when a page is loaded, and a chat stays open for weeks. */
-export const lookForRelease = async () => (await registration)?.update().catch(() => {});
+/** @type {string | null} */
+let checkedTag = "";
+
+/**
+ * Browsers look by themselves only when a page is loaded, and a chat stays open for weeks. Their check asks for each
+ * module of the worker, which is too much when all clients of a node reconnect: one request decides first.
+ */
+export async function lookForRelease() {
+    try {
+        const tag = (await fetch(address, { method: "HEAD" })).headers.get("ETag");
+        if (tag !== checkedTag) await (await registration)?.update();
+        checkedTag = tag;
+    } catch {
+        // The next connection looks again.
+    }
+}

@@ -10,7 +10,7 @@ const hashOf = async (bytes) => toBase64Url(await sha256(new Uint8Array(bytes)))
 
 /**
  * Loads all files. It fails if one belongs to another release, as can happen while a cluster is upgraded: modules of
- * two releases must not meet. The browser tries again at the next connection.
+ * two releases must not meet. The browser tries again at the next visit.
  *
  * @param {Release} release
  */

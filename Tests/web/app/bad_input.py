@@ -33,7 +33,12 @@ def test_markup_in_every_field(world):
     mira.see(".list [role=alert]")
 
     mira.make_group(MARKUP, jonas)
-    mira.attach({"name": MARKUP, "mimeType": "text/html", "buffer": MARKUP.encode()})
+    mira.find(".log").evaluate("""(log, text) => {
+        const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File([text], text, { type: "text/html" }));
+        const drag = { dataTransfer, bubbles: true };
+        for (const type of ["dragover", "drop"]) log.dispatchEvent(new DragEvent(type, drag));
+    }""", MARKUP)
     is_text(mira, ".tray")
     mira.say(f"{MARKUP} javascript:alert(1) https://a.example/{MARKUP}")
     jonas.click(".row", MARKUP)

@@ -131,17 +131,30 @@ def test_push_with_all_tabs_closed(world):
     mira.wait_for_worker()
     tools = mira.context.new_cdp_session(mira.page)
     same(tools.send("Page.getInstallabilityErrors")["installabilityErrors"], [])
-    mira.page.goto(mira.url + "art/icon.svg")
     tools.send("ServiceWorker.enable")
     worker = mira.context.service_workers[0]
 
-    def push(expected):
-        tools.send("ServiceWorker.deliverPushMessage", {"origin": mira.url, "registrationId": "0", "data": "{}"})
+    def shows(expected):
         shown = "registration.getNotifications().then((all) => all.map(({ title, body }) => `${title}: ${body}`))"
         until(expected, lambda: worker.evaluate(shown) == expected)
 
+    def push(expected):
+        tools.send("ServiceWorker.deliverPushMessage", {"origin": mira.url, "registrationId": "0", "data": "{}"})
+        shows(expected)
+
+    # A tab in the background needs no push. Under Playwright, each tab has the focus.
+    worker.evaluate("void Object.defineProperty(WindowClient.prototype, 'focused', { value: false })")
+    mira.go("settings/notifications")
+    mira.page.get_by_label("A notification shows").select_option("name")
+    jonas.say("A secret")
+    shows([f"{jonas.name}: 1 new message"])
+    mira.page.get_by_label("A notification shows").select_option("text")
+    mira.open_chat(jonas.name)
+    shows([])
+
+    mira.page.goto(mira.url + "art/icon.svg")
     jonas.say("Soup at eight")
-    second.see(".row.new")
+    second.see(".row.new", "Soup")
     push([f"{jonas.name}: Soup at eight"])
     # Only a real click may open a window.
     same(worker.evaluate("""async () => {
