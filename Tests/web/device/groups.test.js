@@ -39,6 +39,14 @@ scenario("people enter a group in three ways, and a removed member lacks the nex
     for (const { events } of [alice, bob, carol, dave]) holds(!/strangers|Differ/.test(`${events}`), `${events}`);
 });
 
+scenario("several members speak at once to more devices than a body has slots", async () => {
+    const [admin, ...others] = await signUp(...Array(13).fill("hen"));
+    const group = await create(admin, ...others);
+    const speakers = others.slice(0, 4);
+    for (const person of speakers) person.say(group, person.name);
+    await until("all have read all", () => others.every((one) => one.texts.length + +speakers.includes(one) === 4));
+});
+
 scenario("somebody whom no member has signed into a group gets no key", async () => {
     const [alice, bob, eve] = await signUp("alice", "bob", "eve");
     const group = await create(alice, bob);
@@ -67,9 +75,11 @@ scenario("a linked device takes part in a group, and its removal changes the key
     await tell(bob, group, "before", alice);
     const tablet = await link(alice);
     await tell(tablet, group, "from the tablet", alice, bob);
+    await rest(alice, tablet);
+    await tell(alice, group, "from the first", bob, tablet);
     await tell(bob, group, "to both", alice, tablet);
     await alice.commands.removeDevice(tablet.account.device, password);
-    await tell(alice, group, "it is gone", bob);
+    await until("the group was told", () => bob.device.state.people.get(alice.name)?.isOutdated);
     await tell(bob, group, "after", alice);
     holds(!hasKey(tablet, bob), "the key is new");
 });
