@@ -93,3 +93,18 @@ def test_every_node_restarts_during_a_conversation(world):
         until("all messages", lambda: len(reader.texts()) >= 14)
         for writer, texts in said.items():
             same([text for text in reader.texts() if text.startswith(writer.name)], texts)
+
+
+def test_an_expired_file_comes_back_from_its_sender(world):
+    mira, jonas = world.pair()
+    mira.attach({"name": "plan.txt", "mimeType": "text/plain", "buffer": b"soup at eight"})
+    mira.say("")
+    jonas.see(".file", "plan.txt")
+    newest = "document.querySelector('.app').home.list[0].last"
+    file_id = mira.page.evaluate(f"btoa(String.fromCharCode(...{newest}.file.id))")
+    mira.api("DELETE", "media/" + file_id.translate(str.maketrans("+/", "-_", "=")))
+    jonas.push("Save plan.txt")
+    jonas.until(f"{newest}.fileState === 'back'")
+    with jonas.page.expect_download() as download:
+        jonas.push("Save plan.txt")
+    same(download.value.path().read_bytes(), b"soup at eight")
