@@ -97,6 +97,9 @@ export async function takeResent(state, author, { id, to, content: json }) {
  * @param {Uint8Array[]} ids
  */
 export function resend(state, reader, to, ids) {
+    // A stranger was sent nothing, and must not learn when this device is connected.
+    if (!isGroup(to) && to !== state.user && !state.people.get(to)?.isAccepted) return;
+    if (state.drafts.all.filter((draft) => draft.to === to && draft.only).length > idsMax) return;
     const asker = `resend ${to} ${reader.device}`;
     const asked = (state.mayRepeat(asker, 10 * minute) ? 0 : state.link.resent.get(asker) ?? 0) + (ids.length || 1);
     state.link.resent.set(asker, asked);

@@ -1,7 +1,6 @@
 // Messages between two people, with an honest server and a dishonest one.
 
 import { forget } from "../../../Sources/Web/device/repair.js";
-import { write } from "../../../Sources/Web/device/sending.js";
 import { day, hour } from "../../../Sources/Web/device/state.js";
 import { fromBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { holds, same } from "../suite.js";
@@ -75,7 +74,12 @@ scenario("a damaged message is sent again, but not a deleted one, and not to oth
     await until("the repair ends", () => bob.got("lost").length === 1);
     same([bob.texts, bob.failures], [["kept"], { tampered: 2 }]);
     const ids = [fromBase64(bob.got("text")[0].message)];
-    eve.connection.do(({ state }) => write(state, alice.name, { type: "resend", ids }));
+    eve.say(alice.name, { type: "resend", ids });
+    await tell(eve, alice.name, "from a stranger", alice);
+    await rest(alice);
+    await tell(alice, eve.name, "who are you?", eve);
+    same(eve.got("resent"), []);
+    eve.say(alice.name, { type: "resend", ids });
     await until("eve has an answer", () => eve.got("resent").length);
     same(eve.got("resent")[0].content.gone, true);
 }, faults);
