@@ -63,7 +63,10 @@ async function lackKeys(state, user, code = "") {
     const isUnknown = ["UNKNOWN_USER", "BAD_USER_NAME"].includes(code);
     if (user === state.user && code === "NO_KEYS") return uploadChain(state, 0);
     fetchLater(state, user);
-    if (!isUnknown && code !== "NO_KEYS") return false;
+    if (!isUnknown && code !== "NO_KEYS") {
+        state.link.failed.set(user, (state.link.failed.get(user) ?? 0) + 1);
+        return false;
+    }
     if (isUnknown) refuseDrafts(state, user, code);
     state.link.keyless.add(user);
     state.link.fetched.set(user, { atMs: state.nowMs, prekeys: new Map() });
@@ -76,6 +79,7 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
     const known = contact.chain.entries.length;
     // A proxy may answer with something else, and the chain may have been forgotten since the request.
     if (typeof identity !== "string" || from > known) return lackKeys(state, user);
+    state.link.failed.delete(user);
     if (known > 0 && identity !== toBase64(contact.chain.heads[1])) return takeIdentity(state, user, identity);
     if (user === state.user && length < known) return uploadChain(state, length);
     let chain;
@@ -155,7 +159,7 @@ async function recheckMismatches(state, fetched) {
     for (const [user, { mismatch, chainsDiffer }] of state.people.entries) {
         const users = [user, mismatch?.to ?? user];
         if (!(mismatch || chainsDiffer) || !users.includes(fetched)) continue;
-        if (users.some((name) => state.link.fetching.has(name))) continue;
+        if (users.some((name) => state.link.fetching.has(name) || state.link.failed.has(name))) continue;
         const [sender, reader] = [await state.chain(user), await state.chain(users[1])];
         if (mismatch && (await compareChains(mismatch.view, sender, reader)) !== "same") distrust(state, user);
         else state.people.change(user, { mismatch: undefined, chainsDiffer: false });

@@ -132,7 +132,8 @@ async function refuse(state, incoming, error) {
     // The sender key of a group can arrive after the message.
     if (!isEarly && !(isGroup(to) && code === "session")) state.count(error);
     // A `duplicate` has a new number here: its sender was restored from a backup, or its key has come too late.
-    const isRepairable = ["no slot", "session", "prekey", "tampered", "duplicate"].includes(code);
+    const isRepairable = ["no slot", "session", "prekey", "tampered", "duplicate"].includes(code)
+        || (code === "device" && !isKnown(state, incoming.place.author, incoming.device));
     if (isRepairable) {
         const { payload } = (body[0] === formats.group ? readGroupBody : readBody)(body);
         keepUnread(state, incoming, toBase64(await messageId(payload)));
@@ -183,7 +184,7 @@ async function openFromPerson(state, incoming) {
         if (view.other > (await state.chain(to)).entries.length) fetchKeys(state, to);
     }
     // Without these limits, silent messages could be used to observe this device.
-    const mayAnswer = (isAccepted || from === own.user) && !state.isBlocked(from)
+    const mayAnswer = (isAccepted || from === own.user) && !chainsDiffer
         && Math.abs(nowMs - (answeredAtMs[`${device}`] ?? Infinity)) >= hour;
     if (opened.answer && mayAnswer) {
         state.people.change(from, { answeredAtMs: { ...answeredAtMs, [`${device}`]: nowMs } });

@@ -20,6 +20,8 @@ import { day, inParts, second } from "./state.js";
 const keysMax = 2000;
 const keysOfGroupMax = 4;
 const listsMax = 2000;
+/** Failed requests for the keys of a member. */
+const fetchesMax = 5;
 /** More long names would not fit into a body. */
 const keysOfMessageMax = 100;
 
@@ -39,12 +41,14 @@ export async function sealForGroup(state, draft) {
     // The event is usually on its way, but `STALE_KEYS` can name a version that was never decided.
     if (members.version < version && !state.isRecent(`stale ${to}`, 10 * second)) fetchGroup(state, to);
     if (members.version < version || !members.agreed || link.fetching.has(own.user)) return undefined;
-    const outdated = members.members.filter((user) => state.people.get(user)?.isOutdated
+    const trusted = members.members.filter((user) => !state.people.get(user)?.newIdentity);
+    // A member whose keys cannot be fetched is left out, and asks for the message later.
+    const present = trusted.filter((user) => (link.failed.get(user) ?? 0) < fetchesMax);
+    const outdated = present.filter((user) => state.people.get(user)?.isOutdated
         || (!state.contacts.get(user) && !isFresh(state, user)));
     for (const user of outdated) needKeys(state, user);
     if (outdated.length > 0) return undefined;
-    const trusted = members.members.filter((user) => !state.people.get(user)?.newIdentity);
-    const listed = state.readers(...trusted);
+    const listed = state.readers(...present);
     if (only) return sealSlots(state, draft, listed, members);
 
     // A device can have the key from another device of its account, so every removal counts.

@@ -120,6 +120,8 @@ export class Link {
     /** When to ask again, and how often that was necessary. */
     refetchAtMs = /** @type {Map<string, number>} */ (new Map());
     refetches = /** @type {Map<string, number>} */ (new Map());
+    /** How often in a row the nodes have not answered about an account. */
+    failed = /** @type {Map<string, number>} */ (new Map());
     /** People to whom nothing can be encrypted yet. */
     keyless = /** @type {Set<string>} */ (new Set());
     /** How many messages a device has asked for lately. */
@@ -226,7 +228,7 @@ export class State {
     /** @param {string} user */
     isBlocked(user) {
         const person = this.people.get(user);
-        return !!(person?.newIdentity || person?.chainsDiffer);
+        return !!(person?.newIdentity || person?.chainsDiffer || person?.mismatch);
     }
 
     /** @param {string} what A key of `link.times`. @param {number} spanMs */

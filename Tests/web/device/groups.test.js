@@ -47,6 +47,16 @@ scenario("several members speak at once to more devices than a body has slots", 
     await until("all have read all", () => others.every((one) => one.texts.length + +speakers.includes(one) === 4));
 });
 
+scenario("a group goes on while the keys of one member cannot be fetched", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    alice.forgeAnswer = (path, answer) => path.includes(carol.name) && delete answer.identity;
+    alice.say(await create(alice, bob, carol), "hello");
+    await until("it is sent", () => alice.skip(1000).then(() => bob.texts.length && carol.got("waiting").length));
+    alice.forgeAnswer = () => {};
+    await carol.skip(11_000);
+    await until("it is repaired", () => alice.skip(1000).then(() => carol.texts.length));
+});
+
 scenario("somebody whom no member has signed into a group gets no key", async () => {
     const [alice, bob, eve] = await signUp("alice", "bob", "eve");
     const group = await create(alice, bob);

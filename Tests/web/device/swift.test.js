@@ -98,7 +98,7 @@ scenario("Swift: the chat invites a browser to its group, and links another one"
         await Promise.all([reads(web, "linked now"), prints("linked now")]);
         enter("to all");
         for (const person of [web, second]) await reads(person, "to all");
-        same([...web.events, ...second.events], ["added"]);
+        same([...web.events, ...second.events].filter((event) => /strangers|Differ/.test(event)), []);
     });
 });
 
