@@ -73,7 +73,8 @@ def stored(folder):
     lz4 = ctypes.CDLL("liblz4.so.1")
     for path in filter(lambda path: path.is_file(), folder.rglob("*")):
         content = path.read_bytes()
-        yield from (bytes(path), content)
+        # A node reserves space with a long file of zeros, which would slow the search.
+        yield from (bytes(path), content.rstrip(b"\0"))
         for block in re.finditer(b"RBLK[\1-\4]\1\0\0", content):
             length, decoded_length = struct.unpack_from("<II", content, block.end())
             payload, decoded = content[block.start() + 48:][:length], ctypes.create_string_buffer(decoded_length)
