@@ -40,8 +40,8 @@ extension ClusterProcessTests {
                 try await alice.prints("mallory wants to write to you")
                 try await alice.enter("/requests", until: "mallory wants to write to you: hi")
                 try await alice.enter("/accept mallory", until: "mallory> hi")
-                try mallory.enter("/group bob alice\nwelcome")
-                try await alice.prints("mallory@bob> welcome")
+                try mallory.enter("/group bob alice")
+                try await alice.prints("* bob: mallory added alice")
                 try await alice.enter("/to mallory\n/to bob", until: "bob is ambiguous")
                 // The line after a `/to` that has failed must not go to the person before.
                 try await alice.enter("the secret", until: "choose a recipient first")
@@ -70,6 +70,7 @@ extension ClusterProcessTests {
                 try bob.enter("to both")
                 for device in [alice, tablet] { try await device.prints("bob> to both") }
                 let id = try await alice.text(after: "* device ").prefix { $0 != " " }
+                try await alice.prints("device \(id) was added")
                 try await alice.enter("/remove-device \(id)\nmistyped password", until: "wrong password")
                 try await alice.enter(ChatProcess.password, until: "is removed")
                 try await tablet.prints("Error: this device was logged out")

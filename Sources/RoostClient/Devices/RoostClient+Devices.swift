@@ -84,8 +84,11 @@ extension RoostClient {
         } catch {
             throw .invalid(reason: "this is not a code: it has 20 characters, which are letters and 2 to 7")
         }
+        let before = linkedDevices
         try await changeDevices { try machine?.addDevice(code: code) }
-        guard let added = linkedDevices.last else { throw .notLoggedIn }
+        guard let added = linkedDevices.first(where: { !before.contains($0) }) else {
+            throw .invalid(reason: "that device is linked already")
+        }
         return added
     }
 

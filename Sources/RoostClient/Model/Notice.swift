@@ -56,7 +56,8 @@ extension RoostClient {
             case .deviceIdle(let device, let time): "device \(device) will be removed unless you use it before \(time)"
             case .linkForged: "the server has interfered with linking: this device stays unlinked"
             case .devicesNotRestored(let reason): "the server has lost your devices (\(reason)): tell its operators"
-            case .loggedOut(let reason): "this device was logged out (\(reason)): log in again"
+            case .loggedOut(let reason):
+                "this device was logged out (\(reason.replacing(": log in again", with: ""))): log in again"
             case .databaseRestored:
                 "this device or the server was restored from a backup: messages of the time since may be missing"
             case .databaseLost: "the history and the keys of this device were deleted: log in again"

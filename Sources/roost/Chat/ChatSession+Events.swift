@@ -22,7 +22,9 @@ extension ChatSession {
     func handle(_ event: RoostClient.Event) async throws {
         switch event {
         case .message(let message):
-            if loaded.remove(message.id) == nil { try await show(message) }
+            guard loaded.remove(message.id) == nil else { return }
+            if case .groupChanged = message.body { await learnName(ofGroup: message.conversation) }
+            try await show(message)
         case .tick(let message), .changed(let message):
             view.update(try await ShownMessage(message, of: client))
             try await refreshStatus()
@@ -56,6 +58,17 @@ extension ChatSession {
         }
     }
 
+    /// The first news of a group arrives before its name.
+    private func learnName(ofGroup id: String) async {
+        do {
+            if try await client.conversation(id).title == id {
+                _ = try await client.group(id)
+            }
+        } catch {
+            // The id stands in for the name.
+        }
+    }
+
     private func showUnread(with recent: [RoostClient.Message]) async throws {
         loaded = []
         let messages = try await client.unreadMessages(limit: .max) + recent.filter { !$0.isUnread }
@@ -69,6 +82,7 @@ extension ChatSession {
         if message.isUnread, peer == nil, !hasChosen { try await talk(to: message.conversation) }
         view.add(.message(try await ShownMessage(message, of: client)))
         guard !message.isOwn else { return try await refreshStatus() }
+        if view.isInteractive, message.isUnread, case .file = message.body { note("/save \(message.id) saves it") }
         if message.conversation == peer { status.standing.typing = nil }
         if message.isUnread { try await client.markRead(message.conversation, upTo: message.id) }
     }

@@ -163,7 +163,7 @@ final class ChatSession {
         do {
             if !matches.contains(name), try await client.findUser(.name(name)) != nil { matches.insert(name) }
         } catch {
-            // No user can have this name, or the device is offline and must go by its history.
+            // No user can have this name, or the device is offline and has only its history.
         }
         guard matches.count == 1 else {
             let choices = matches.sorted().map { $0 == name ? "@\($0) for the person" : "\($0) for a group" }

@@ -14,8 +14,8 @@ struct SendCommand: AsyncParsableCommand {
               df -h | roost send bob
               roost send bob --file report.pdf
 
-            The command waits until the message is on the disks of the nodes, and prints nothing. It also works while \
-            `roost chat` or `roost listen` of the same user is running.
+            The command waits until the message is on the disks of the nodes, and prints only warnings. It also works \
+            while `roost chat` or `roost listen` of the same user is running.
 
             Exit codes:
               0   sent
@@ -69,7 +69,12 @@ struct SendCommand: AsyncParsableCommand {
         var request = request
         repeat {
             if let client = try await options.openIfFree(directory) {
-                return try await client.closing { await request.perform(with: client) }
+                return try await client.closing {
+                    let outcome = await request.perform(with: client)
+                    // Nobody else would tell of a new identity or a new device.
+                    for notice in try await client.notices() { Output.warning("\(notice) (see roost chat)") }
+                    return outcome
+                }
             }
             if let outcome = try await SendSocket(in: directory).forward(request) { return outcome }
             try await Task.sleep(for: .milliseconds(50))

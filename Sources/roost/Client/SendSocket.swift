@@ -16,7 +16,7 @@ final class SendSocket: Sendable {
 
     init(in directory: DeviceDirectory) throws {
         self.directory = open(directory.url.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        // Whoever reaches the socket can write in the user's name.
+        // A process that reaches the socket can write in the user's name.
         guard self.directory >= 0, fchmod(self.directory, 0o700) == 0 else {
             throw ChatFailure("cannot use \(directory.url.path): \(String(cString: strerror(errno)))")
         }

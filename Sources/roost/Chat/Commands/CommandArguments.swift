@@ -12,7 +12,7 @@ struct CommandArguments {
     }
 
     var isEmpty: Bool { remaining.isEmpty }
-    /// All that is left; `nil` for nothing.
+    /// All that is left; `nil` if it is empty.
     var rest: String? { isEmpty ? nil : String(remaining) }
     var words: [String] { remaining.split(separator: " ").map(String.init) }
 
