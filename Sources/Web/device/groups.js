@@ -132,6 +132,7 @@ export async function takeEvent(state, { to: name, body, place }) {
     const all = [...new Set([...(group.strangers ?? []), ...strangers])];
     const stays = (/** @type {string} */ one) => !members.members.includes(one) && !change.removed?.includes(one);
     state.groups.change(name, { strangers: all.filter(stays) });
+    if (group.members.agreed && !members.agreed) state.groups.change(name, { before: group.members });
     if (strangers.length > 0) state.tell(name, by, { event: "strangers", members: strangers });
     // The view in this message confirms the list to the new member.
     else if (invitedAt && by === user) write(state, name, { type: "answer" });

@@ -152,13 +152,16 @@ export function forgetOldCopies(state) {
  * Messages have left the history. Their texts and those of their edits must not stay here, or come back.
  *
  * @param {State} state
- * @param {string[]} messages
+ * @param {string[]} messages Each as its author, a space and its id: anybody can copy an id.
  */
 export function forget(state, messages) {
     const gone = new Set(messages);
-    for (const { id, message } of state.unread.all) if (gone.has(message)) state.unread.delete(id);
+    const isGone = (/** @type {string} */ message, author = state.user) => gone.has(`${author} ${message}`);
+    for (const { id, message, incoming } of state.unread.all) {
+        if (isGone(message, incoming.place.author)) state.unread.delete(id);
+    }
     for (const { id, message, json } of state.copies.all) {
         const { type, about } = readContent(json);
-        if (gone.has(message) || (type === "edit" && gone.has(toBase64(about)))) state.copies.delete(id);
+        if (isGone(message) || (type === "edit" && isGone(toBase64(about)))) state.copies.delete(id);
     }
 }

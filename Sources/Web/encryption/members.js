@@ -14,6 +14,7 @@ import { Refused } from "./refused.js";
  * @property {Map<number, Uint8Array>} hashes The hash of each version that this client has seen.
  * @property {boolean} agreed Until this is true, say nothing in the group.
  * @property {string[]} trusted People whose view of the list counts while it is not agreed.
+ * @property {number} since The version from which this device has seen every change.
  * @property {Map<string, number>} [leftAt] The version at which a person last left. Older invitations do not count.
  */
 
@@ -91,7 +92,8 @@ export async function enterGroup({ user, group, version, openLink, members, sign
     const hash = await membersHash(group, version, openLink, members);
     const trusted = sorted([...(before?.members ?? (signer ? [signer.chain.user] : [])), user]);
     const agreed = byLink || (!!signer && trusted.includes(signer.chain.user) && (await isSigned(signer, hash)));
-    return { group, version, openLink, members: sorted(members), hashes: new Map([[version, hash]]), agreed, trusted };
+    const hashes = new Map([[version, hash]]);
+    return { group, version, since: version, openLink, members: sorted(members), hashes, agreed, trusted };
 }
 
 /**
@@ -123,6 +125,10 @@ export async function changeMembers(members, { version, added = [], removed = []
         if (!isValid) {
             after = after.filter((name) => members.members.includes(name));
             isOpen = false;
+        } else if (isInvited && invitedAt < members.since) {
+            // The person may have been removed since, before this device had a list. A member must confirm the new one.
+            const trusted = members.agreed ? members.members : members.trusted;
+            members = { ...members, agreed: false, trusted, hashes: new Map() };
         }
     }
     const hashes = new Map(members.hashes).set(version, await membersHash(group, version, isOpen, after));

@@ -286,7 +286,7 @@ export class Changes {
      * @param {Entry} entry
      */
     #forget({ message, author, type, file, id }) {
-        if (message && (author === this.#user || type === "waiting")) this.#forgotten.push(message);
+        if (message && (author === this.#user || type === "waiting")) this.#forgotten.push(`${author} ${message}`);
         if (file && id !== undefined) this.#sources.delete(file.id);
     }
 

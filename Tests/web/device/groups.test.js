@@ -57,6 +57,20 @@ scenario("a group goes on while the keys of one member cannot be fetched", async
     await until("it is repaired", () => alice.skip(1000).then(() => carol.texts.length));
 });
 
+scenario("an invitation from before a device's first list needs the confirmation of a member", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    await carol.api.patch("me", { privacy: { groups: "nobody" } });
+    const group = await create(alice, carol);
+    await alice.api.patch(`groups/${group}`, { name: "roosters" });
+    await alice.commands.addMembers(group, [bob.name]);
+    await tell(bob, group, "before", alice);
+    await alice.close();
+    await carol.commands.acceptRequest(group);
+    await until("bob doubts the list", () => bob.trust.held.get(group) === "membersUnconfirmed");
+    await alice.start();
+    await tell(bob, group, "after", alice, carol);
+});
+
 scenario("somebody whom no member has signed into a group gets no key", async () => {
     const [alice, bob, eve] = await signUp("alice", "bob", "eve");
     const group = await create(alice, bob);

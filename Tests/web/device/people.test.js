@@ -69,7 +69,7 @@ scenario("a damaged message is sent again, but not a deleted one, and not to oth
         await until("it waits", () => bob.got("waiting").length > i);
     }
     await rest(alice);
-    await alice.connection.ask(({ state }) => forget(state, [alice.lastMessage]));
+    await alice.connection.ask(({ state }) => forget(state, [`${alice.name} ${alice.lastMessage}`]));
     await bob.skip(11_000);
     await until("the repair ends", () => bob.got("lost").length === 1);
     same([bob.texts, bob.failures], [["kept"], { tampered: 2 }]);

@@ -98,7 +98,7 @@ if (typeof indexedDB !== "undefined") {
         await save(database, [received(1, {}, inGroup), received(2, { type: "erasure" }, inGroup)]);
         await save(database, [own(3, {}), received(4, { type: "erasure" })]);
         same([await texts(database), (await database.entries("~5f"))[0].text], [["erased"], "message 1"]);
-        same([...(await database.tasks(0)).values()], [{ forget: [toBase64(idOf(3))] }]);
+        same([...(await database.tasks(0)).values()], [{ forget: [`mira ${toBase64(idOf(3))}`] }]);
     }));
 
     test("only readers can ask for a file, and only its author answers", () => withDatabase(async (database) => {
