@@ -80,7 +80,6 @@ async function forget(user) {
 async function open(account, known) {
     const ended = new AbortController();
     /** @type {Home} */
-    /** @type {Home} */
     const home = await Home.open(account, async (code, text) => {
         if (!Object.values(codes).includes(code)) return home.stop(text);
         ended.abort();
