@@ -68,7 +68,7 @@ extension EncryptedSession {
             if code != .session || !incoming.place.to.isGroup { count(code) }
             guard let message = incoming.id else { return }
             keep(incoming, as: message, nextTryAt: link.hasDrained ? now.adding(UnreadMessage.firstTryDelay) : nil)
-            if !incoming.isControl { output.transaction.append(.waiting(incoming.place, message)) }
+            if !incoming.isControl, isListed { output.transaction.append(.waiting(incoming.place, message)) }
         case .format where !incoming.isControl && ![PersonBody.format, GroupBody.format].contains(incoming.body.first):
             let id = MessageID(
                 ofPayload: [UInt8](

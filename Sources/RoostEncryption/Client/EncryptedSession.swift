@@ -206,7 +206,7 @@ public struct EncryptedSession: Equatable, Sendable {
         }
         if let drainedAt = link.drainedAt {
             if now.elapsed(since: drainedAt) >= EncryptedSession.day { forgetOld(now: now) }
-            repair(now: now, random: &random)
+            if isReady { repair(now: now, random: &random) }
         }
         renewPrekey(now: now, random: &random)
         continueLinking(now: now)
