@@ -28,6 +28,24 @@ import Testing
         #expect(Content(Array(#"{"type":"resend","ids":[\#(ids)]}"#.utf8)) == .unknown)
     }
 
+    @Test func `a long run of combining marks is never compared or hashed`() {
+        func cpuSeconds() -> Double {
+            var time = timespec()
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+            return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
+        }
+        let marks = "a" + String(repeating: "\u{301}", count: 15_000) + String(repeating: "\u{316}", count: 15_000)
+        let start = cpuSeconds()
+        #expect(Content(Array(#"{"type":"\#(marks)"}"#.utf8)) == .unknown)
+        #expect(cpuSeconds() - start < 1)
+        let named = #"{"type":"text","text":"x\"","\#(marks)\"" :1}"#
+        for json in [Array(named.utf8), Array(named.data(using: .utf16LittleEndian) ?? Data())] {
+            let content = Content(json)
+            #expect(content == .unknown)
+        }
+        #expect(Content(Array(#"{"text":"\#(marks)\":","type":"text","é":1}"#.utf8)) == .text(marks + "\":"))
+    }
+
     @Test func `fields that a type does not have are ignored`() {
         #expect(Content(Array(#"{"type":"text","text":"x","keys":5,"new":[1]}"#.utf8)) == .text("x"))
     }
