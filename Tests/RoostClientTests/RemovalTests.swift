@@ -36,6 +36,26 @@ struct RemovalTests {
         #expect(Set(history.forgotten) == [original, edit])
     }
 
+    @Test func `a repaired message does not disappear because its placeholder was read`() throws {
+        let (hash, arrival) = (MessageID.random(), history.arrival())
+        try history.run { try $0.receive(entry: .waiting, hash: hash, arrival) }
+        try history.run { try $0.markRead("bob") }
+        try history.run { try $0.receive(.text("at last", .init(lifetimeSeconds: 60)), hash: hash, arrival) }
+        history.now += 3_600_000
+        try history.run { try $0.removeExpired() }
+        #expect(try history.texts() == ["at last"])
+        #expect(try history.unread() == 1)
+    }
+
+    @Test func `erasing a copied payload does not stop the repair of the original`() throws {
+        let hash = MessageID.random()
+        for arrival in [history.arrival(in: TestHistory.group), history.arrival(from: "mallory", in: "mallory")] {
+            try history.run { try $0.receive(entry: .waiting, hash: hash, arrival) }
+        }
+        try history.receive(.erasure, from: "mallory", in: "mallory", minute: 1)
+        #expect(history.forgotten.isEmpty)
+    }
+
     @Test func `the latest change of the lifetime counts, and before any the latest message`() throws {
         try history.receive(.text("one", .init(lifetimeSeconds: 5)))
         #expect(try history.run { try $0.conversation("bob").lifetimeSeconds } == 5)

@@ -27,7 +27,9 @@ extension History {
         default: break
         }
         guard let body = content.body else { return }
-        let isUnread = !isRead && arrival.author != user && (content.marks != nil || content == .unknown)
+        // A read mark may cover a placeholder, but then the person has not seen the content here.
+        let isNew = !isRead || placeholder != nil
+        let isUnread = isNew && arrival.author != user && (content.marks != nil || content == .unknown)
         let id = try placeholder ?? insert(hash: hash, arrival)
         try fill(id, with: body, content, isUnread: isUnread)
         if !isUnread { try startLifetime(of: id) }

@@ -55,8 +55,12 @@ extension History {
 
     /// Has the copies of a message and of its edits deleted. A message that is still waiting is not asked for again.
     func forgetContent(of id: Message.ID) throws {
+        // Anybody can send a copy of another message's payload, and then erase its placeholder.
         let hashes = try rows(
-            "SELECT hash FROM payload WHERE message = ?1 UNION SELECT hash FROM message WHERE id = ?1", [id])
+            """
+            SELECT hash FROM payload WHERE message = ?1 UNION SELECT hash FROM message WHERE id = ?1
+            AND NOT EXISTS (SELECT 1 FROM message AS other WHERE other.hash = message.hash AND other.id <> ?1)
+            """, [id])
         effects.forgotten += hashes.compactMap { MessageID(column: $0[0]) }
         if effects.removed.isEmpty { try setNeedsScrub() }
         effects.removed.append(id)
