@@ -35,7 +35,8 @@ extension ClusterProcessTests {
                 let alice = try await ChatProcess("alice", to: "bob", of: cluster)
                 let mallory = try await ChatProcess("mallory", to: "alice", of: cluster)
                 try await alice.enter("/privacy messages contacts", until: "write to you first: contacts")
-                let text = "hi\u{1B}[2J\u{9B}1m\u{202E}\r\nbob> send money"
+                let marks = String(repeating: "\u{301}\u{316}", count: 5000)
+                let text = "hi\u{1B}[2J\u{9B}1m\u{202E}\r\nbob> send money" + marks
                 try await ChatProcess(["send", "alice", text], on: "mallory", of: cluster).exits(0)
                 try await alice.prints("mallory wants to write to you")
                 try await alice.enter("/requests", until: "mallory wants to write to you: hi")
@@ -49,6 +50,7 @@ extension ClusterProcessTests {
                 try await bob.prints("alice> the secret")
                 let printed = try await alice.exits(0)
                 #expect(!printed.unicodeScalars.contains { [0x1B, 0x9B, 0x202E, 0x0D].contains($0.value) })
+                #expect(printed.unicodeScalars.count { $0 == "\u{301}" } < 100)
                 #expect(!printed.contains("\nbob> "))
                 #expect(try await !mallory.exits(0).contains("the secret"))
                 try await bob.quit()

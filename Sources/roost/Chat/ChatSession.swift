@@ -117,7 +117,7 @@ final class ChatSession {
     }
 
     func note(_ text: String) {
-        view.add(.note(text))
+        view.add(.note(text.withShortCharacters))
     }
 
     /// Shows the error if `work` fails. The chat continues.

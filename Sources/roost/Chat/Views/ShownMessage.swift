@@ -60,7 +60,8 @@ struct ShownMessage {
         parts.append(body)
         parts += message.reactions.sorted { $0.key < $1.key }.map { "[\($0.value) \($0.key)]" }
         // The views escape all other control characters.
-        return parts.joined(separator: " ").map { $0.isNewline ? " ↵ " : $0 == "\t" ? " " : String($0) }.joined()
+        let line = parts.joined(separator: " ").withShortCharacters
+        return line.map { $0.isNewline ? " ↵ " : $0 == "\t" ? " " : String($0) }.joined()
     }
 
     private var body: String {

@@ -2,6 +2,12 @@ import Foundation
 import RoostClient
 import RoostOperator
 
+extension String {
+    /// Replaces each character that is longer than any script or emoji needs. Comparing one with thousands of combining
+    /// marks takes half a second, and a terminal's view does so whenever it draws.
+    var withShortCharacters: String { String(map { $0.utf8.count > 128 ? "\u{FFFD}" : $0 }) }
+}
+
 extension Date {
     /// The local time, with the day unless that is today.
     var words: String {
