@@ -296,6 +296,19 @@ import Testing
         }
     }
 
+    @Test func `guesses that run at the same time reveal nothing beyond the limit`() async throws {
+        var rates = RequestRates.standard
+        rates.lookups = Rate(burst: 1, interval: .seconds(600))
+        try await run(rates: rates) { server, tokens in
+            server.registers.pause(at: Address(bob)) {
+                let wrong = try? await server.ask("GET", "/v1/users/eve/keys", token: tokens[0])
+                #expect(wrong?["code"] == "UNKNOWN_USER")
+            }
+            let right = try await server.ask("GET", "/v1/users/bob/keys", token: tokens[0])
+            #expect(right["code"] == "RATE_LIMITED")
+        }
+    }
+
     @Test(arguments: [
         ("GET", "/v1/users/BOB/keys", "BAD_USER_NAME"), ("GET", "/v1/users/eve/keys", "UNKNOWN_USER"),
         ("GET", "/v1/users/bob/keys?from=-1", "BAD_REQUEST"), ("GET", "/v1/users/bob/keys?from=x", "BAD_REQUEST"),

@@ -13,6 +13,7 @@ final class MemoryRegisters: RegisterService {
         var storesGroupSignatures = true
         /// A concurrent change that wins: the register's address and new value.
         var rival: (address: Address, value: [UInt8])?
+        var pauses: [Address: @Sendable () async -> Void] = [:]
         /// The only register with the fault; `nil` for all.
         var faulty: Address?
 
@@ -52,8 +53,14 @@ final class MemoryRegisters: RegisterService {
         }
     }
 
+    /// Lets the next request to this address wait for `work`.
+    func pause(at address: Address, for work: @escaping @Sendable () async -> Void) {
+        state.withLock { $0.pauses[address] = work }
+    }
+
     func perform(_ request: RegisterRequest) async -> RegisterAnswer {
-        state.withLock { state in
+        await state.withLock { $0.pauses.removeValue(forKey: request.address) }?()
+        return state.withLock { state in
             if let fault = state.fault, state.faulty ?? request.address == request.address { return fault }
             switch request {
             case .read(let name):

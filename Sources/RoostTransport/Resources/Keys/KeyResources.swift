@@ -55,14 +55,13 @@ struct KeyResources: Sendable {
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
-        // Only guesses count: a message to a large group needs the keys of all its members.
-        if name != caller.name { try limits.require(.lookup, .account(caller.name)) }
         let from = try KeyResources.entryNumber(request.uri.queryParameters["from"].map { String($0) } ?? "0")
-        let account = name == caller.name ? caller.account : try await access.account(named: name)
-        guard let account, account.isPerson else {
-            try limits.take(.lookup, .account(caller.name))
-            throw ResourceError.unknownUser
+        func person() async throws(ResourceError) -> Account? {
+            try await access.account(named: name).flatMap { $0.isPerson ? $0 : nil }
         }
+        // Only guesses count: a message to a large group needs the keys of all its members.
+        let account = name == caller.name ? caller.account : try await limits.countingMisses(of: caller.name, person)
+        guard let account else { throw ResourceError.unknownUser }
         guard let published = try await keys.keys(of: name) else { throw ResourceError.noKeys }
         let entries = try await keys.entries(of: name, published, from: from)
         let isComplete = from + entries.count >= published.length

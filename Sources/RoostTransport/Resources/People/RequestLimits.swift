@@ -95,8 +95,22 @@ public final class RequestLimits: Sendable {
         throw .rateLimited(wait)
     }
 
-    /// Throws when the limit is used up, without counting. For requests that count only if they turn out to be guesses.
-    func require(_ kind: Kind, _ key: LimitKey) throws(ResourceError) {
+    /// Runs a lookup that counts only if it finds nothing. Beyond the limit, all lookups throw.
+    func countingMisses<Value>(
+        of user: UserName, _ find: () async throws(ResourceError) -> Value?
+    ) async throws(ResourceError) -> Value? {
+        try require(.lookup, .account(user))
+        guard let found = try await find() else {
+            try take(.lookup, .account(user))
+            return nil
+        }
+        // Many guesses can pass the first check at once. The right ones must not stand out among the refused ones.
+        try require(.lookup, .account(user))
+        return found
+    }
+
+    /// Throws when the limit is used up, without counting.
+    private func require(_ kind: Kind, _ key: LimitKey) throws(ResourceError) {
         guard let counter = counters[kind] else { return }
         let now = Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds)
         let tableKey = key.tableKey
