@@ -6,7 +6,7 @@ import RoostSimulator
 /// The seed determines every decision. Only the ciphertexts of ML-KEM, and the keys that follow from them, differ from
 /// run to run.
 public struct DeviceSimulation: Sendable {
-    /// What has happened in runs.
+    /// The totals of one or more runs.
     public struct Counts: Equatable, Sendable, CustomStringConvertible {
         var steps = 0
         var kills = 0

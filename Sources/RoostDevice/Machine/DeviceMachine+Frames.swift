@@ -58,7 +58,17 @@ extension DeviceMachine {
         perform(encryption.sent(draft, now: wall))
     }
 
+    /// An error can take back a message that an earlier event of the same step wanted to write.
+    private mutating func dropWritesTakenBack(to: String) {
+        let stream = session.stream(to: to)
+        step.effects.removeAll { effect in
+            guard case .write(.send(let send)) = effect, send.to == to else { return false }
+            return send.stream != stream?.stream || stream?.unsent.contains { $0.id == send.id } != true
+        }
+    }
+
     private mutating func refused(_ error: ErrorFrame) {
+        defer { dropWritesTakenBack(to: error.to) }
         if error.code == .staleKeys {
             let drafts = session.takeBack(error, now: instant).compactMap(\.draft)
             return perform(encryption.stale(Set(drafts), other: error.seen?.other ?? 0))

@@ -36,7 +36,9 @@ extension ClientSession.State {
                 $0.write(stream.key)
             }
             var value = ByteWriter()
-            for number in [stream.watermark, stream.readUpTo, stream.readConfirmedUpTo] { value.writeVarint(number) }
+            for number in [stream.watermark, stream.readUpTo, stream.readConfirmedUpTo] {
+                value.writeStreamNumber(number)
+            }
             records.append(DeviceStep.Record(key: key, value: value.bytes))
         }
         return records
@@ -88,9 +90,9 @@ extension ClientSession.State {
                 nextMessageID = max(nextMessageID, id &+ 1)
             case .inbound:
                 var stream = ClientSession.InboundStream(from: try key.readAddress().text, key: try key.readStreamKey())
-                stream.watermark = try value.readVarint()
-                stream.readUpTo = try value.readVarint()
-                stream.readConfirmedUpTo = try value.readVarint()
+                stream.watermark = try value.readStreamNumber()
+                stream.readUpTo = try value.readStreamNumber()
+                stream.readConfirmedUpTo = try value.readStreamNumber()
                 inbound.append(stream)
             }
             try key.finish()

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostEncryption
 
-/// What has happened in a run, for the checks.
+/// The history of a run, for the checks.
 struct Ledger: Sendable {
     struct Text: Sendable {
         let writer: Int

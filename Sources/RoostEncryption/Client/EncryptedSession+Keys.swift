@@ -219,7 +219,8 @@ extension EncryptedSession {
             copies[index].readers.removeAll { $0.user == user }
             changes.insert(.copy(copies[index].message))
         }
-        for index in drafts.indices where drafts[index].posted != nil || drafts[index].slots != nil {
+        for index in drafts.indices where drafts[index].posted != nil || !drafts[index].isComposed {
+            if drafts[index].to.user == user { drafts[index].only?.removeAll() }
             drafts[index].posted?.readers.removeAll { $0.user == user }
             drafts[index].slots?.removeAll { $0.user == user }
             changes.insert(.draft(drafts[index].id))

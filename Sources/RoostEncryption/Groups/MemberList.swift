@@ -52,6 +52,8 @@ public struct MemberList: Equatable, Sendable {
     private let firstVersion: UInt32
 
     // MARK: Entering a group
+    /// The highest version that this account knew before this list. Proofs of older ones can be replayed.
+    private var versionMin: UInt32 = 0
 
     /// The list that the server shows to somebody who enters a group.
     ///
@@ -83,6 +85,13 @@ public struct MemberList: Equatable, Sendable {
         self.members = MemberList.sorted(members)
         hashes = [hash]
         firstVersion = version
+    }
+
+    /// An older list than the known ones has valid signatures and views, and may hold people who were removed since.
+    mutating func distrustIfOlder(than before: MemberList?, _ lists: [GroupKeys.List]) {
+        let known = before.map { $0.isAgreed ? $0.version : max($0.version, $0.versionMin) } ?? 0
+        versionMin = lists.filter { $0.group == group }.map(\.version).reduce(known, max)
+        if version < versionMin { (isAgreed, trusted) = (false, []) }
     }
 
     /// The list as an honest server shows it.
@@ -218,7 +227,9 @@ public struct MemberList: Equatable, Sendable {
 
     /// Agrees to the list if another device of this account confirms it.
     public mutating func confirm(by lists: [GroupKeys.List]) {
-        if lists.contains(where: { $0.group == group && $0.hash == hash(of: $0.version) }) { isAgreed = true }
+        if lists.contains(where: { $0.group == group && $0.version >= versionMin && $0.hash == hash(of: $0.version) }) {
+            isAgreed = true
+        }
     }
 
     /// The person has looked at the list and agrees to it.
@@ -253,6 +264,7 @@ extension MemberList: StoredValue {
         trusted = try reader.readList()
         departures = try reader.read()
         firstVersion = try reader.readUInt32()
+        versionMin = try reader.readUInt32()
     }
 
     func write(to writer: inout ByteWriter) {
@@ -265,5 +277,6 @@ extension MemberList: StoredValue {
         writer.writeList(trusted)
         writer.write(departures)
         writer.writeFixed(firstVersion)
+        writer.writeFixed(versionMin)
     }
 }

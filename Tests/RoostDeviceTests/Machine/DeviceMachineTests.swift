@@ -39,6 +39,13 @@ import Testing
         #expect(bob.shown == [.text("a"), .text("b"), .text("c")])
     }
 
+    @Test mutating func `a message that is taken back within its step is not written`() throws {
+        let first = try send(["a"])[0]
+        _ = try alice.machine.compose(.text("b"), to: Address(bob.user), now: alice.now)
+        alice.refuse(first, .staleKeys)
+        #expect(alice.takeSends().isEmpty)
+    }
+
     @Test mutating func `a message that was retried keeps its body after STALE_KEYS`() throws {
         let old = try send(["a", "b"])
         alice.refuse(old[0], .unavailable)
@@ -111,6 +118,19 @@ import Testing
     }
 
     // MARK: A hostile server
+
+    @Test mutating func `a repair that waits does not go to a new identity with the same device id`() throws {
+        var message = try send(["secret"]).map(alice.message)[0]
+        message.content = MessageContent(MessageHeader(lifetimeSeconds: 1), body: message.body)
+        bob.receive(.message(message))
+        try bob.learn(alice)
+        bob.receive(.drained)
+        bob.wait(seconds: 10)
+        alice.receive(.message(try #require(bob.takeSends().map(bob.message).first)))
+        alice.refuse(try #require(alice.takeSends().first), .staleKeys)
+        try alice.learn(try ScriptedDevice("bob", 11, seed: 1))
+        #expect(alice.history.last == .notice(.newIdentity(bob.user, mustAgree: false)) && alice.takeSends().isEmpty)
+    }
 
     @Test mutating func `nothing is sent to a contact whose chain has become shorter`() throws {
         let chain = bob.machine.encryption.keys.ownChain

@@ -14,15 +14,15 @@ struct ScriptedDevice {
     private(set) var frames: [ClientFrame] = []
 
     /// Connects a new device, which then asks for its account's chain.
-    init(new name: String, _ id: DeviceID) throws {
-        let random = GeneratedRandomness(SeededRandom(seed: id))
+    init(new name: String, _ id: DeviceID, seed: UInt64 = 0) throws {
+        let random = GeneratedRandomness(SeededRandom(seed: id + 1000 * seed))
         machine = try DeviceMachine(user: try #require(UserName(name)), device: id, random: random)
         connect()
     }
 
     /// Connects the first device of an account.
-    init(_ name: String, _ id: DeviceID) throws {
-        try self.init(new: name, id)
+    init(_ name: String, _ id: DeviceID, seed: UInt64 = 0) throws {
+        try self.init(new: name, id, seed: seed)
         try answer(.refused(code: "NO_KEYS", text: ""))
         guard case .appendEntries(let entries, at: 0) = try answer(.done) else { throw Refused(.chain, "no chain") }
         try answer(.keys(ScriptedDevice.keys(of: user, entries)))

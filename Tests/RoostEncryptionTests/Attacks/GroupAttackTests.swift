@@ -122,6 +122,20 @@ import Testing
         #expect(stolen.shown.contains(secret) == withholds)
     }
 
+    @Test func `an older list with its genuine signature does not bring a removed member back`() throws {
+        let carol = try server.logIn("carol")
+        try server.edit(addMallory, by: alice, server.signature(of: alice, adding: mallory))
+        let (old, signature) = (server.group, try server.signature(of: alice, adding: carol))
+        try server.edit(.add([Address(carol.user)]), by: alice, signature)
+        try server.edit(.leave, by: mallory)
+        for _ in 1...2 {
+            try server.edit(.leave, by: carol)
+            server.group = old
+            try server.edit(.add([Address(carol.user)]), by: alice, signature)
+            #expect(carol.session.keys.members(of: group)?.isAgreed == false)
+        }
+    }
+
     @Test func `a version that never comes does not stop the group`() throws {
         server.confirms = false
         try server.send(secret, from: bob, to: group)

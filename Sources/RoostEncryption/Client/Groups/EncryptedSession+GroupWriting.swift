@@ -71,7 +71,7 @@ extension EncryptedSession {
     /// Fetches the chains and prekeys that a draft needs. Returns whether it has to wait for some.
     private mutating func awaitKeys(of members: [UserName], for draft: Draft, now: UInt64) -> Bool {
         var waits = false
-        for member in members where lacksKeys(of: member, renews: draft.renews, now: now) {
+        for member in members where lacksKeys(of: member, for: draft, now: now) {
             guard awaitKeys(of: member, for: draft.id) else { continue }
             // If the member's owners stay away, the group goes on, and the member asks for the message.
             waits = waits || link.unanswered[member] ?? 0 < EncryptedSession.unansweredMax
@@ -79,15 +79,15 @@ extension EncryptedSession {
         return waits
     }
 
-    private func lacksKeys(of member: UserName, renews: Bool, now: UInt64) -> Bool {
+    private func lacksKeys(of member: UserName, for draft: Draft, now: UInt64) -> Bool {
         if hasNewKeys(member) { return true }
-        if let at = link.fetched[member]?.at, now.elapsed(since: at) < EncryptedSession.prekeysFresh { return false }
-        guard link.refetchAt[member] == nil || link.unanswered[member] != nil else { return false }
-        let contact = keys[member]
-        return renews || contact.chain.entries.isEmpty
-            || contact.chain.devices.contains {
-                $0.id != keys.own.device && contact.sessions(with: $0.id).toSend(now: now) == nil
-            }
+        let chain = keys[member].chain
+        guard !chain.entries.isEmpty else { return link.refetchAt[member] == nil || link.unanswered[member] != nil }
+        return chain.devices.contains { device in
+            let reader = Reader(user: member, device: device.id)
+            return device.id != keys.own.device && (draft.renews || keys.lacksSession(with: reader, now: now))
+                && needsPrekey(of: reader, for: draft, now: now)
+        }
     }
 
     /// The devices that may get keys. A verified member with a new identity gets none until the person agrees.

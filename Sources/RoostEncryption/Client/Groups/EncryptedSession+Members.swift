@@ -104,6 +104,7 @@ extension EncryptedSession {
         var list = MemberList(
             own: user, group: shown.group, version: shown.version, isLinkOpen: shown.isLinkOpen, members: shown.members,
             signer: isNew || before != nil ? news.flatMap(signer) : nil, before: before, needsNoProof: needsNoProof)
+        list.distrustIfOlder(than: before, lists)
         list.confirm(by: lists)
         var keyring = GroupKeyring(members: list)
         keyring.followsAgreedList = before != nil
