@@ -2,7 +2,7 @@ import { isPicture } from "../files/download.js";
 import { isGroup } from "./home.js";
 import { egg, icon, make, picture, speaker } from "./make.js";
 import { eventSentence, preview, readersOf, tickOf, troubleOf } from "./sentences.js";
-import { clock, dayName, dayOf } from "./words.js";
+import { clock, dayName, dayOf, linksIn } from "./words.js";
 
 // A conversation as a list of what is on the screen, and how each of it looks.
 
@@ -164,9 +164,8 @@ export function withLinks(text) {
     /** @type {(string | HTMLElement)[]} */
     const parts = [];
     let at = 0;
-    for (const match of text.matchAll(/\bhttps?:\/\/[^\s<>"]+/g)) {
-        // A sentence may end behind an address.
-        const address = match[0].replace(/[.,;:!?)'\]]+$/, "");
+    for (const match of linksIn(text)) {
+        const [address] = match;
         const start = match.index ?? 0;
         const link = make("a", { href: address, target: "_blank", rel: "noopener noreferrer" }, address);
         parts.push(text.slice(at, start), link);

@@ -65,6 +65,9 @@ export const newMessages = (count) => plural(count, "new message", "new messages
 export const fileName = ({ name, mediaType = "", durationMs }) =>
     durationMs ? "Voice message" : mediaType.startsWith("image/") ? "Photo" : name || "File";
 
+/** @param {string} text A sentence may end behind an address. */
+export const linksIn = (text) => [...text.matchAll(/\bhttps?:\/\/[^\s<>"]*[^\s<>".,;:!?)'\]]/g)];
+
 /** @param {string[]} names */
 export const list = (names) => new Intl.ListFormat("en-GB", { type: "conjunction" }).format(names);
 
