@@ -1,5 +1,5 @@
 import { toBase64 } from "../encryption/bytes.js";
-import { mayChange } from "../encryption/content.js";
+import { isControl, mayChange } from "../encryption/content.js";
 import { ticks } from "../session/outbound-stream.js";
 import { changed, entryOf } from "./entry.js";
 import { result, walk } from "./transaction.js";
@@ -51,6 +51,9 @@ import { result, walk } from "./transaction.js";
 /** @param {string} name @returns {Chat} */
 const newChat = (name) => ({ name, last: null, unread: 0, lifetimeS: 0, stored: {}, seen: {} });
 
+/** How many changes wait for one message. */
+const earlyMax = 200;
+
 /** Writes messages and their effects in one transaction of the database. */
 export class Changes {
     /** @type {Map<number, Entry>} */
@@ -64,6 +67,8 @@ export class Changes {
     #undo;
     #tasks;
     #sources;
+    /** By conversation and id: the changes that wait for a message. With its author too: the message was read. */
+    #payloads;
     #hasTasks = false;
     /** @type {string[]} */
     #forgotten = [];
@@ -76,13 +81,14 @@ export class Changes {
         this.#undo = transaction.objectStore("undo");
         this.#tasks = transaction.objectStore("tasks");
         this.#sources = transaction.objectStore("sources");
+        this.#payloads = transaction.objectStore("payloads");
         this.#user = user;
     }
 
     /** @param {Update} update */
     async apply(update) {
         switch (update.type) {
-            case "message": return this.#add(update.message);
+            case "message": return this.#addOnce(update.message);
             case "arrived": return this.#follow(update.place, update.lostFrom);
             case "returned": return this.#returned(update.place);
             case "progress": return this.progress(update.id, update.fields);
@@ -92,6 +98,26 @@ export class Changes {
             case "read": return this.#seeElsewhere(update.read);
             case "done": return result(this.#tasks.delete(update.key));
         }
+    }
+
+    /**
+     * The server can deliver a body again, and its repair would bring back a deleted message or an older edit.
+     *
+     * @param {Message} message
+     */
+    async #addOnce(message) {
+        const { type } = message.content;
+        const key = `${message.chat} ${message.message}`;
+        if (!message.message || isControl(type)) return this.#add(message);
+        // In a repair, a member can claim the id of somebody else's message.
+        const ofAuthor = `${key} ${message.author}`;
+        if (await result(this.#payloads.get(ofAuthor))) return;
+        await this.#add(message);
+        if (type === "waiting" || type === "lost") return;
+        this.#payloads.put(true, ofAuthor);
+        const early = await result(this.#payloads.get(key));
+        if (early) this.#payloads.delete(key);
+        for (const change of early ?? []) await this.#change(change);
     }
 
     /** @param {Message} message */
@@ -113,7 +139,7 @@ export class Changes {
                 return note({ event: "lifetime", lifetimeS: content.lifetimeS });
             case "erasure":
                 if (name.startsWith("~")) return undefined;
-                await this.erase(name);
+                await this.#erase(name, id === undefined ? atMs : Infinity);
                 return note({ event: "erased" });
             case "event": return note(content.event);
             case "history": {
@@ -265,11 +291,13 @@ export class Changes {
         chat.last = cursor?.value ?? null;
     }
 
-    /** @param {string} name */
-    async erase(name) {
+    /** @param {string} name @param {number} upToMs An erasure can arrive behind later messages. */
+    async #erase(name, upToMs) {
         const all = IDBKeyRange.bound([name, 0], [name, Infinity]);
-        for (const entry of await result(this.#entries.index("chat").getAll(all))) this.#delete(entry);
-        Object.assign(await this.chat(name), { last: null, unread: 0 });
+        for (const entry of await result(this.#entries.index("chat").getAll(all))) {
+            if (entry.atMs <= upToMs) this.#delete(entry);
+        }
+        (await this.chat(name)).unread = await result(this.#entries.index("unread").count(name));
     }
 
     /** @param {Entry} entry */
@@ -287,6 +315,7 @@ export class Changes {
      */
     #forget({ message, author, type, file, id }) {
         if (message && (author === this.#user || type === "waiting")) this.#forgotten.push(`${author} ${message}`);
+        if (type === "text" && id !== undefined) this.#forgotten.push(`${author} ${id}`);
         if (file && id !== undefined) this.#sources.delete(file.id);
     }
 
@@ -372,6 +401,12 @@ export class Changes {
         const named = await this.#named(toBase64(about), message.chat);
         const entry = named.find(({ type }) => type === "text") ?? named[0];
         const next = entry && changed(entry, message);
+        // Each device has its own stream. An edit does not wait: its text would stay if the message never came.
+        if (!entry && type !== "edit") {
+            const key = `${message.chat} ${toBase64(about)}`;
+            const early = (await result(this.#payloads.get(key))) ?? [];
+            if (early.length < earlyMax) this.#payloads.put([...early, message], key);
+        }
         if (!entry || !next) return;
         if (message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));
         if (type === "deletion") this.#forget(entry);

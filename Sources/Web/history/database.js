@@ -10,7 +10,7 @@ import { readHistory, writeHistory } from "./transfer.js";
 /** @typedef {import("./changes.js").Chat} Chat */
 /** @typedef {import("./entry.js").Entry} Entry */
 
-const stores = ["records", "entries", "chats", "undo", "tasks", "sources"];
+const stores = ["records", "entries", "chats", "undo", "tasks", "sources", "payloads"];
 /** The sent files that are kept to upload them again. The oldest ones go first. */
 const sourceBytesMax = 256 * 1024 * 1024;
 

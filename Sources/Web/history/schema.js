@@ -38,7 +38,7 @@ function create({ db }) {
 async function encrypt(transaction) {
     const [records, entries, drafts] = ["records", "entries", "drafts"].map((name) => transaction.objectStore(name));
     const tasks = transaction.db.createObjectStore("tasks", { autoIncrement: true });
-    transaction.db.createObjectStore("sources");
+    for (const name of ["sources", "payloads"]) transaction.db.createObjectStore(name);
     entries.createIndex("message", "message");
     entries.createIndex("file", "file.id");
     for (const kind of ["out", "message"]) records.delete(IDBKeyRange.bound(`${kind} `, `${kind}!`));

@@ -98,7 +98,32 @@ if (typeof indexedDB !== "undefined") {
         await save(database, [received(1, {}, inGroup), received(2, { type: "erasure" }, inGroup)]);
         await save(database, [own(3, {}), received(4, { type: "erasure" })]);
         same([await texts(database), (await database.entries("~5f"))[0].text], [["erased"], "message 1"]);
-        same([...(await database.tasks(0)).values()], [{ forget: [`mira ${toBase64(idOf(3))}`] }]);
+        same([...(await database.tasks(0)).values()], [{ forget: [`mira ${toBase64(idOf(3))}`, "mira 3"] }]);
+    }));
+
+    test("a message that the server delivers again has no effect", () => withDatabase(async (database) => {
+        const edit = (/** @type {number} */ n) => received(n, { type: "edit", about: idOf(1) });
+        await save(database, [received(1), received(2), edit(3), edit(4)]);
+        await database.remove((await database.entries("jonas"))[1]);
+        await save(database, [received(2, { type: "waiting" }), received(2), edit(3)]);
+        same(await texts(database), ["message 4"]);
+    }));
+
+    test("an erasure that comes late spares later messages", () => withDatabase(async (database) => {
+        await save(database, [received(1), received(3, {}, { atMs: 3000 })]);
+        await save(database, [received(2, { type: "erasure" }, { atMs: 2000 })]);
+        same([await texts(database), await unread(database)], [["message 3", "erased"], [1]]);
+    }));
+
+    test("a deletion or a reaction can overtake its message", () => withDatabase(async (database) => {
+        await save(database, [
+            received(3, { type: "deletion", about: idOf(1) }),
+            received(4, { type: "deletion", about: idOf(2) }, { author: "eve" }),
+            received(5, { type: "reaction", about: idOf(2), text: "👍" }, { author: "__proto__" }),
+        ]);
+        await save(database, [received(1), received(2)]);
+        same([await texts(database), await unread(database)], [["", "message 2"], [1]]);
+        same(Object.entries((await database.entries("jonas"))[1].reactions ?? {}), [["__proto__", "👍"]]);
     }));
 
     test("only readers can ask for a file, and only its author answers", () => withDatabase(async (database) => {
