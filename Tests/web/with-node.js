@@ -11,6 +11,7 @@ try {
     await import("./device/people.test.js");
     await import("./device/linking.test.js");
     await import("./device/groups.test.js");
+    await import("./device/attacks.test.js");
     await import("./device/swift.test.js");
     await import("./device/crashes.test.js");
     const { passed, failed } = await runTests(console.log, process.argv[3]);

@@ -28,6 +28,13 @@ export function groupOf(state, name) {
 const isName = (name) => typeof name === "string" && /^[a-z0-9._-]{1,64}$/.test(name);
 /** @param {unknown} names */
 const areNames = (names) => Array.isArray(names) && names.every(isName);
+/** @param {any} version Hashes and signatures cover only 32 bits. */
+const isVersion = (version) => version === version >>> 0;
+/** The history has other events too, such as a new lifetime. The server must not be able to write those. */
+const kinds = [
+    "created", "renamed", "added", "joined", "removed", "left", "promoted", "demoted", "handedOver", "linkMade",
+    "linkRevoked", "dissolved", "avatarChanged",
+];
 
 /** @param {Uint8Array} body @returns {any} */
 function readEvent(body) {
@@ -35,7 +42,8 @@ function readEvent(body) {
         const { signature, device, ...event } = JSON.parse(new TextDecoder().decode(body));
         const signed = signature && { device: BigInt(device), signature: fromBase64(signature, 64) };
         const hasNames = isName(event.by) && areNames(event.members ?? []) && areNames(event.list ?? []);
-        if (typeof event.event === "string" && Number.isInteger(event.version) && hasNames) return { ...event, signed };
+        if (!kinds.includes(event.event)) event.event = "unknown";
+        if (isVersion(event.version) && hasNames) return { ...event, signed };
     } catch {
         // A newer node may write events differently. The next event then shows that one is missing.
     }
@@ -117,8 +125,9 @@ export async function takeEvent(state, { to: name, body, place }) {
     const list = listIn(state, event);
     if (isFirst && list) {
         const byLink = event.event === "created" && !before;
-        const entry = { user, group: name, version, openLink: !!event.hasLink, members: list, signer, before, byLink };
-        return setList(state, await enterGroup(entry));
+        const openLink = event.event === "added" && !!event.hasLink;
+        const entry = { user, group: name, version, openLink, members: list, signer, before, byLink };
+        return replaceList(state, await enterGroup(entry));
     }
     if (!group) return undefined;
     if (isFirst && change.added?.includes(user)) {
@@ -128,7 +137,8 @@ export async function takeEvent(state, { to: name, body, place }) {
     if (event.event === "dissolved" || change.removed?.includes(user)) return leave(state, name);
     if (version > group.members.version + 1) return undefined;
     const { members, strangers } = await changeMembers(group.members, { ...change, version, signer, invitedAt });
-    if (change.added && strangers.length === 0) addReaders(state, name, change.added);
+    const added = change.added?.filter((one) => !group.members.members.includes(one));
+    if (added && strangers.length === 0) addReaders(state, name, added);
     const all = [...new Set([...(group.strangers ?? []), ...strangers])];
     const stays = (/** @type {string} */ one) => !members.members.includes(one) && !change.removed?.includes(one);
     state.groups.change(name, { strangers: all.filter(stays) });
@@ -139,13 +149,28 @@ export async function takeEvent(state, { to: name, body, place }) {
     return setList(state, members);
 }
 
+/**
+ * Takes a list that does not follow from the last one. An older list may have members who were removed since, and the
+ * server can replay its signatures and views: only the person can agree to it.
+ *
+ * @param {State} state
+ * @param {Members} members
+ */
+function replaceList(state, members) {
+    const known = [state.groups.get(members.group)?.before, ...state.self.lists];
+    const isOlder = known.some((list) => list?.group === members.group && list.version > members.version);
+    setList(state, isOlder ? { ...members, agreed: false, trusted: [] } : members);
+}
+
 /** @param {State} state @param {Members} members */
-function setList(state, members) {
+export function setList(state, members) {
     const group = groupOf(state, members.group);
     const [known, now] = [new Set(group?.members.members), new Set(members.members)];
     for (const user of now) if (!known.has(user) && user !== state.user) outdate(state, user);
     const ownKey = [...known].every((user) => now.has(user)) ? group?.ownKey : undefined;
-    state.groups.change(members.group, { members: withConfirmed(members, state.self.lists), ownKey, hasLeft: false });
+    const lastAgreed = state.groups.get(members.group)?.before?.version ?? 0;
+    const lists = state.self.lists.filter(({ version }) => version >= lastAgreed);
+    state.groups.change(members.group, { members: withConfirmed(members, lists), ownKey, hasLeft: false });
 }
 
 /** @param {State} state @param {string} name */
@@ -172,18 +197,18 @@ export function fetchGroup(state, name) {
         // An event has brought the list meanwhile.
         if (known?.version !== asked) return openHeld(state, "");
         const members = answer?.members?.map((/** @type {any} */ member) => member.user);
+        const version = Number(answer?.version);
         if (["UNKNOWN_GROUP", "NOT_FOUND", "BAD_REQUEST", "BAD_GROUP"].includes(code)) leave(state, name);
-        else if (!areNames(members)) return fetchLater(state, name);
+        else if (!areNames(members) || !isVersion(version)) return fetchLater(state, name);
         else {
             const before = known?.agreed ? known : state.groups.get(name)?.before;
             const openLink = answer.hasLink === true;
             const allowed = known?.agreed ? known.members : [user];
             const letsNobodyIn = members.every((/** @type {string} */ member) => allowed.includes(member));
-            const byLink = (letsNobodyIn && !(openLink && before)) || (known?.agreed && known.openLink);
-            const version = Number(answer.version);
+            const byLink = (letsNobodyIn && !openLink) || (known?.agreed && known.openLink);
             const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
-            setList(state, { ...list, leftAt: known?.leftAt });
-            state.groups.change(name, { before, strangers: [] });
+            if (known) state.groups.change(name, { before, strangers: [] });
+            replaceList(state, { ...list, leftAt: known?.leftAt });
             for (const { id, to } of state.drafts.all) if (to === name) state.drafts.change(id, { version: 0 });
         }
         return openHeld(state, name);

@@ -169,6 +169,8 @@ async function recheckMismatches(state, fetched) {
 /** @param {State} state @param {string} user @param {string} identity */
 function takeIdentity(state, user, identity) {
     const person = state.people.get(user);
+    // This explains why another device of this account sees a different chain.
+    if (state.people.get(state.user)?.mismatch?.to === user) state.people.change(state.user, { mismatch: undefined });
     if (user === state.user) {
         if (state.isListed) retire(state, "the account has a new identity");
         else forgetIdentity(state, user);
@@ -188,6 +190,9 @@ function forgetIdentity(state, user) {
     // The new identity must not get what was written to the old one.
     const isTheirs = (/** @type {string} */ reader) => reader.startsWith(`${user} `);
     changeReaders(state, ({ readers }) => readers.filter((name) => name !== user));
+    for (const { id, only } of state.drafts.all) {
+        if (only) state.drafts.change(id, { only: only.filter((reader) => reader.user !== user) });
+    }
     for (const [name, { ownKey }] of state.groups.entries) {
         if (ownKey?.holders.some(isTheirs)) state.groups.change(name, { ownKey: undefined });
     }

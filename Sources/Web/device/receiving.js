@@ -181,7 +181,7 @@ async function openFromPerson(state, incoming) {
         state.people.change(from, { mismatch: { view, to } });
         // The missing entries may be new. Nothing is sent while the own chain is fetched, so that needs a reason.
         fetchKeys(state, from);
-        if (view.other > (await state.chain(to)).entries.length) fetchKeys(state, to);
+        if (to !== own.user || view.other > (await state.chain(to)).entries.length) fetchKeys(state, to);
     }
     // Without these limits, silent messages could be used to observe this device.
     const mayAnswer = (isAccepted || from === own.user) && !chainsDiffer
@@ -202,10 +202,12 @@ async function openFromPerson(state, incoming) {
  */
 export async function apply(state, { place, device, kind, to }, content, message) {
     const writer = { user: place.author, device };
+    // The thief of a removed device must not decide whom this one trusts.
+    const isOwn = writer.user === state.user && (await state.chain(state.user)).devices.has(device);
     // The history sees every type, because it may have a line that waits for the message.
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
     if (content.type === "group keys") await takeGroupKeys(state, writer, to, content);
-    if (content.type === "verified" && writer.user === state.user) takeVerified(state, content.people);
+    if (content.type === "verified" && isOwn) takeVerified(state, content.people);
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     if (content.type === "resent") await takeResent(state, writer.user, content);
 }

@@ -152,16 +152,21 @@ export function forgetOldCopies(state) {
  * Messages have left the history. Their texts and those of their edits must not stay here, or come back.
  *
  * @param {State} state
- * @param {string[]} messages Each as its author, a space and its id: anybody can copy an id.
+ * @param {string[]} messages Each as its author, a space and its id: anybody can copy an id. A message of this
+ *     device also has the id of its draft.
  */
 export function forget(state, messages) {
     const gone = new Set(messages);
-    const isGone = (/** @type {string} */ message, author = state.user) => gone.has(`${author} ${message}`);
+    const isGone = (/** @type {unknown} */ message, author = state.user) => gone.has(`${author} ${message}`);
     for (const { id, message, incoming } of state.unread.all) {
         if (isGone(message, incoming.place.author)) state.unread.delete(id);
     }
+    for (const { id, posted } of state.drafts.all.filter(({ id }) => isGone(id))) {
+        if (posted) state.drafts.change(id, { isForgotten: true });
+        else state.drafts.delete(id);
+    }
     for (const { id, message, json } of state.copies.all) {
         const { type, about } = readContent(json);
-        if (isGone(message) || (type === "edit" && isGone(toBase64(about)))) state.copies.delete(id);
+        if (isGone(id) || isGone(message) || (type === "edit" && isGone(toBase64(about)))) state.copies.delete(id);
     }
 }

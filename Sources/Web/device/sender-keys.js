@@ -1,10 +1,9 @@
 import { formats, slotsMax } from "../encryption/body.js";
 import { openGroupMessage, readGroupBody, sealGroupMessage } from "../encryption/group-message.js";
-import { withConfirmed } from "../encryption/members.js";
 import { Refused } from "../encryption/refused.js";
 import { believable, prepareSenderKey, readerName, senderKeyId } from "../encryption/sender-key.js";
 import { compareMembers } from "../encryption/views.js";
-import { agreeToGroup, fetchGroup, groupOf } from "./groups.js";
+import { agreeToGroup, fetchGroup, groupOf, setList } from "./groups.js";
 import { fetchKeys, outdate } from "./keys.js";
 import { open, openSlot } from "./receiving.js";
 import { hasPrekeys, hasSession, isFresh, needKeys, sealSlots, write } from "./sending.js";
@@ -103,9 +102,10 @@ export async function openFromGroup(state, incoming) {
         const keys = state.senderKeys.get(writer)?.keys
             .map((key) => (key === senderKey ? { ...key, ...read.senderKey } : key));
         state.senderKeys.change(writer, { keys });
+        // Not for a message to single devices: its author need not have agreed to the list.
+        if (read.members !== members) agreeToGroup(state, to);
         opened = read;
     }
-    if (opened.agreement === "same" && !members.agreed && members.trusted.includes(from)) agreeToGroup(state, to);
     if (opened.agreement === "fork") tellOfDifference(state, to, from);
     if (opened.agreement === "hidden" && !state.link.doubts.has(`${to} ${from}`)) {
         state.link.doubts.set(`${to} ${from}`, { group: to, from, view: opened.view, atMs: state.nowMs });
@@ -158,7 +158,7 @@ export async function takeGroupKeys(state, from, to, { keys: given, lists = [] }
         state.changeSelf({ lists: [...state.self.lists, ...lists].slice(-listsMax) });
         for (const { group: name } of lists) {
             const group = groupOf(state, name);
-            if (group) state.groups.change(name, { members: withConfirmed(group.members, lists) });
+            if (group) setList(state, group.members);
             else fetchGroup(state, name);
         }
     }

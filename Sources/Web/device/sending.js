@@ -191,7 +191,7 @@ export async function sealSlots(state, { id, to, json: content, only, renew, wai
 export function sent(state, id) {
     const draft = state.drafts.get(id);
     state.drafts.delete(id);
-    if (!draft?.posted || draft.only || draft.isAnnouncement) return;
+    if (!draft?.posted || draft.only || draft.isAnnouncement || draft.isForgotten) return;
     keepCopy(state, { id, to: draft.to, json: draft.json, ...draft.posted });
 }
 

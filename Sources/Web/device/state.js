@@ -30,6 +30,7 @@ export const inParts = (items, size) =>
  * @property {number} [waitsUntilMs] How long it waits for their prekeys. Otherwise it is dropped without them.
  * @property {boolean} [renew] It begins new sessions.
  * @property {boolean} [isAnnouncement] It tells a group that the devices of this account have changed.
+ * @property {boolean} [isForgotten] It has left the history, so no copy is kept.
  * @property {number} [version] Of the member list that this device must know first.
  * @property {{ message: string, readers: string[] }} [posted] The encrypted message that the nodes may have.
  */

@@ -21,6 +21,7 @@ export function eventSentence(home, { chat, author, event }) {
     switch (event.event) {
         case "created": return `${by} made this group`;
         case "renamed": return `${by} named the group “${event.name}”`;
+        case "avatarChanged": return `${by} changed the group’s picture`;
         case "added": return `${by} added ${members}`;
         case "joined": return `${by} came in by the link`;
         case "removed": return `${by} removed ${members}`;
