@@ -38,7 +38,7 @@ on("push", async ({ data }) => {
 
 on("pushsubscriptionchange", async () => {
     const account = await loadAccount();
-    if (account) await renewSubscription(worker.registration, account);
+    if (account?.token) await renewSubscription(worker.registration, account);
 });
 
 on("message", async ({ data }) => {

@@ -3,7 +3,13 @@ import { completed, result } from "../history/transaction.js";
 
 // The account that is logged in here. Its token is a secret: it leaves this database only for the node.
 
-/** @typedef {{ user: string, device: string, token: string }} Account */
+/**
+ * @typedef {object} Account
+ * @property {string} user
+ * @property {string} device
+ * @property {string} token Empty after the server has logged the device out.
+ * @property {boolean} [isBack] An earlier device of the account has left its history here.
+ */
 
 const key = "current";
 
@@ -22,11 +28,23 @@ export async function loadAccount() {
 }
 
 /** @param {Account} account */
-export async function keepAccount({ user, device, token }) {
+export async function keepAccount({ user, device, token, isBack }) {
     const database = await open();
     const transaction = database.transaction("account", "readwrite", { durability: "strict" });
-    transaction.objectStore("account").put({ user, device, token }, key);
+    transaction.objectStore("account").put({ user, device, token, isBack }, key);
     await completed(transaction);
+    database.close();
+}
+
+/**
+ * Deletes the token and the keys, and keeps the history. The server's word must not delete that.
+ *
+ * @param {Account} account
+ */
+export async function retireAccount(account) {
+    await keepAccount({ ...account, token: "" });
+    const database = await Database.open(account);
+    await database.retire();
     database.close();
 }
 

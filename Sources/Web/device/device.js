@@ -57,6 +57,7 @@ export class Device {
     /** @param {number} nowMs */
     begin(nowMs) {
         this.state.nowMs = nowMs;
+        forgetRemovedDevices(this.state, false);
     }
 
     /**
@@ -172,7 +173,7 @@ export class Device {
         const { state } = this;
         state.link.drainedAtMs = state.nowMs;
         if (state.held.size === 0) state.changeSelf({ prekeys: withoutOldPrekeys(state.self.prekeys, state.nowMs) });
-        forgetRemovedDevices(state);
+        forgetRemovedDevices(state, true);
         forgetOldCopies(state);
     }
 }

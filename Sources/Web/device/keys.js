@@ -8,7 +8,7 @@ import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js
 import { openHeld } from "./receiving.js";
 import { changeReaders } from "./repair.js";
 import { refuseDrafts } from "./sending.js";
-import { hour, inParts, minute, second } from "./state.js";
+import { day, hour, inParts, minute, second } from "./state.js";
 
 // The chains and prekeys of accounts.
 
@@ -98,6 +98,9 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
         const [verified, found] = [state.people.get(user)?.verified, toBase64(chain.heads[1])];
         if (verified && verified !== found) return takeIdentity(state, user, found);
         state.contacts.set(user, { ...contact, chain });
+        if (chain.removed.size > contact.chain.removed.size) {
+            state.people.change(user, { removedAtMs: state.people.get(user)?.removedAtMs ?? state.nowMs });
+        }
         const added = [...chain.devices.keys()].filter((device) => !contact.chain.devices.has(device)).map(String);
         if (known > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
         if (user === state.user && state.isListed) tellOfDevices(state, added);
@@ -232,15 +235,18 @@ export function takeVerified(state, people) {
 }
 
 /**
- * Everything that removed devices had sent has arrived.
+ * Forgets removed devices when all that they had sent has arrived. The server can delay that, but only for a day.
  *
  * @param {State} state
+ * @param {boolean} hasDrained
  */
-export function forgetRemovedDevices(state) {
-    const waiting = new Set(state.held.all.map(({ incoming }) => incoming.place.author));
+export function forgetRemovedDevices(state, hasDrained) {
     for (const [user, contact] of state.contacts.entries) {
         const removed = [...contact.chain.removed].filter(([, keys]) => keys);
-        if (removed.length === 0 || waiting.has(user)) continue;
+        if (removed.length === 0) continue;
+        const hasArrived = hasDrained && !state.held.all.some(({ incoming }) => incoming.place.author === user);
+        if (!hasArrived && Math.abs(state.nowMs - (state.people.get(user)?.removedAtMs ?? 0)) < day) continue;
+        state.people.change(user, { removedAtMs: undefined });
         state.contacts.set(user, withoutRemoved(contact));
         for (const [device] of removed) state.senderKeys.delete(`${user} ${device}`);
     }

@@ -74,6 +74,7 @@ export const inParts = (items, size) =>
  * @property {boolean} [chainsDiffer] The user was warned, and has not agreed yet.
  * @property {Record<string, number>} [answeredAtMs] By device.
  * @property {number} [talkedAtMs]
+ * @property {number} [removedAtMs] Since when a removed device is known whose keys are not forgotten yet.
  */
 
 /**

@@ -1,4 +1,4 @@
-import { isSame, join, text, u64, utf8 } from "./bytes.js";
+import { join, text, u64, utf8 } from "./bytes.js";
 import { hmac } from "./primitives.js";
 import { Refused } from "./refused.js";
 
@@ -13,13 +13,6 @@ const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
  * @param {import("./randomness.js").Randomness} random
  */
 export const createLinkCode = (random) => Array.from(random.bytes(20), (byte) => alphabet[byte & 31]).join("");
-
-/**
- * The code as people read it: in groups of four.
- *
- * @param {string} code
- */
-export const showLinkCode = (code) => code.replace(/....(?=.)/g, "$& ");
 
 /**
  * Reads a code that a person typed.
@@ -50,13 +43,3 @@ export const linkRequest = (code, user, device, keys) =>
  * @param {Uint8Array} entryHash
  */
 export const linkAnswer = (code, entryHash) => hmac(utf8(code), join(text("Roost 1 link answer"), entryHash));
-
-/**
- * Compares a tag from the server with the expected one.
- *
- * @param {Uint8Array} expected
- * @param {Uint8Array} tag
- */
-export function checkTag(expected, tag) {
-    if (!isSame(expected, tag)) throw new Refused("signature", "the other device has another code, account or key");
-}

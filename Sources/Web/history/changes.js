@@ -53,6 +53,7 @@ const newChat = (name) => ({ name, last: null, unread: 0, lifetimeS: 0, stored: 
 
 /** How many changes wait for one message. */
 const earlyMax = 200;
+const earlyLifetimeS = 14 * 24 * 3600;
 
 /** Writes messages and their effects in one transaction of the database. */
 export class Changes {
@@ -102,6 +103,7 @@ export class Changes {
 
     /**
      * The server can deliver a body again, and its repair would bring back a deleted message or an older edit.
+     * The ids stay for good: the server can hold back a repaired copy for any time.
      *
      * @param {Message} message
      */
@@ -117,7 +119,7 @@ export class Changes {
         this.#payloads.put(true, ofAuthor);
         const early = await result(this.#payloads.get(key));
         if (early) this.#payloads.delete(key);
-        for (const change of early ?? []) await this.#change(change);
+        for (const change of early?.changes ?? []) await this.#change(change);
     }
 
     /** @param {Message} message */
@@ -172,20 +174,37 @@ export class Changes {
         }
     }
 
-    /** @param {Awaited<ReturnType<typeof import("./transfer.js").readHistory>>} history Only the first one counts. */
-    async addHistory({ entries, lifetimes }) {
+    /**
+     * @param {Awaited<ReturnType<typeof import("./transfer.js").readHistory>>} history Only the first one counts.
+     * @param {number} kept The last key of an earlier device in this browser. What it has missed comes behind that.
+     */
+    async addHistory({ entries, lifetimes }, kept = 0) {
         /** @type {Entry[]} */
         const here = await result(this.#entries.getAll());
-        if (here[0]?.key < 1) return;
+        const since = here.filter(({ key }) => key > kept);
+        if (since[0]?.key % 1) return;
         const known = new Set(here.map(({ message }) => message));
-        const erased = new Set(here.flatMap(({ chat, event }) => (event?.event === "erased" ? chat : [])));
+        const erased = new Set(since.flatMap(({ chat, event }) => (event?.event === "erased" ? chat : [])));
         for (const entry of entries) {
             if ((entry.message && known.has(entry.message)) || erased.has(entry.chat)) continue;
+            const isOlder = here[0]?.key <= kept && entry.atMs < here[0].atMs;
+            entry.key = isOlder ? entry.key * here[0].key : kept + entry.key * (1 - (kept % 1));
             this.#entries.add(entry);
             const chat = await this.chat(entry.chat);
-            if (!chat.last || chat.last.key < 1) chat.last = entry;
+            if (!chat.last || chat.last.key < entry.key) chat.last = entry;
         }
         for (const { chat, lifetimeS } of lifetimes) (await this.chat(chat)).lifetimeS ||= lifetimeS;
+    }
+
+    /** Without its keys the device can neither send nor repair. Returns the key of the last entry. */
+    async retire() {
+        for (const id of (await result(this.#undo.getAllKeys())).reverse()) await this.refuse(Number(id), "LOGGED_OUT");
+        const entries = await result(this.#entries.getAll());
+        for (const entry of entries) {
+            if (entry.type === "waiting") await this.put({ ...entry, type: "lost" });
+            if (entry.id && !entry.refused && (entry.tick ?? 0) < ticks.sent) await this.refuse(entry.id, "LOGGED_OUT");
+        }
+        return entries.at(-1)?.key ?? 0;
     }
 
     /** @param {Task} task */
@@ -401,11 +420,13 @@ export class Changes {
         const named = await this.#named(toBase64(about), message.chat);
         const entry = named.find(({ type }) => type === "text") ?? named[0];
         const next = entry && changed(entry, message);
-        // Each device has its own stream. An edit does not wait: its text would stay if the message never came.
-        if (!entry && type !== "edit") {
-            const key = `${message.chat} ${toBase64(about)}`;
-            const early = (await result(this.#payloads.get(key))) ?? [];
-            if (early.length < earlyMax) this.#payloads.put([...early, message], key);
+        const key = `${message.chat} ${toBase64(about)}`;
+        // Each device has its own stream. The text of an edit must not stay if its message is gone, or never comes.
+        if (!entry && !(await result(this.#payloads.get(`${key} ${message.author}`)))) {
+            const lifetimeS = Math.max((await this.chat(message.chat)).lifetimeS || Infinity, 60);
+            const endsAtMs = Date.now() + Math.min(lifetimeS, earlyLifetimeS) * 1000;
+            const changes = [...((await result(this.#payloads.get(key)))?.changes ?? []), message];
+            if (changes.length <= earlyMax) this.#payloads.put({ changes, endsAtMs }, key);
         }
         if (!entry || !next) return;
         if (message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));

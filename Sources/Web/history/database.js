@@ -81,6 +81,19 @@ export class Database {
         return `${own?.device}` === this.#device ? trust : undefined;
     }
 
+    /** Deletes the keys and numbers of a device that was logged out. The history and the verified marks stay. */
+    retire() {
+        return this.#change(async (changes, transaction) => {
+            const records = transaction.objectStore("records");
+            for (const key of await result(records.getAllKeys())) {
+                const { verified } = `${key}`.startsWith("person ") && (await result(records.get(key)));
+                if (verified) records.put({ verified }, key);
+                else records.delete(key);
+            }
+            records.put({ upTo: await changes.retire() }, "kept");
+        }, "strict");
+    }
+
     // Files
 
     async exportHistory() {
@@ -90,7 +103,8 @@ export class Database {
     /** @param {Blob} file */
     async importHistory(file) {
         const history = await readHistory(file, this.#user);
-        return this.#change((changes) => changes.addHistory(history));
+        const kept = await result(this.#store("records").get("kept"));
+        return this.#change((changes) => changes.addHistory(history, kept?.upTo));
     }
 
     /** @param {Uint8Array} file @returns {Promise<Entry[]>} */
@@ -192,15 +206,17 @@ export class Database {
     }
 
     /**
-     * Removes the messages whose time on the screen is over.
+     * Removes the messages whose time on the screen is over, and changes whose message has not come.
      *
      * @param {number} nowMs
      */
     async removeEnded(nowMs) {
-        const index = this.#store("entries").index("endsAtMs");
-        const ended = await result(index.getAll(IDBKeyRange.upperBound(nowMs)));
-        if (ended.length === 0) return { entries: [], gone: [], chats: [] };
-        return this.#change(async (changes) => {
+        const range = IDBKeyRange.upperBound(nowMs);
+        const early = await result(this.#store("payloads").index("endsAtMs").getAllKeys(range));
+        const ended = await result(this.#store("entries").index("endsAtMs").getAll(range));
+        if (ended.length + early.length === 0) return { entries: [], gone: [], chats: [] };
+        return this.#change(async (changes, transaction) => {
+            for (const key of early) transaction.objectStore("payloads").delete(key);
             for (const entry of ended) await changes.remove(entry);
         });
     }

@@ -3,7 +3,7 @@ import { contentOf } from "./body.js";
 import { result } from "./transaction.js";
 
 /** The steps from each version of the database to the next. */
-const steps = [create, encrypt];
+const steps = [create, encrypt, endEarlyChanges];
 
 /** @param {string} name @param {number} [version] */
 export function openDatabase(name, version = steps.length) {
@@ -52,4 +52,9 @@ async function encrypt(transaction) {
         if (!draft.kind) tasks.add({ to: draft.to, content: contentOf({ ...draft, about: undefined }) });
     }
     transaction.db.deleteObjectStore("drafts");
+}
+
+/** @param {IDBTransaction} transaction */
+function endEarlyChanges(transaction) {
+    transaction.objectStore("payloads").createIndex("endsAtMs", "endsAtMs");
 }

@@ -26,9 +26,12 @@ export const logo = () => make("p", { class: "logo" }, picture("logo", ""), "Roo
 export const heading = (title, ...text) =>
     make("div", {}, make("h1", { class: "big" }, title), make("p", { class: "soft" }, text));
 
-/** @param {{ title: string, text: string, hint?: string, button?: { text: string, click: () => void } }} notice */
-export function showNotice({ title, text, hint, button }) {
+/**
+ * @param {{ title: string, text: string, hint?: string, button?: { text: string, click: () => void } }} notice
+ * @param {Child} [other] A second button.
+ */
+export function showNotice({ title, text, hint, button }, other) {
     const next = button && make("button", { class: "btn main wide", type: "button", click: button.click }, button.text);
-    showDoorstep(make("div", { class: "form" }, logo(), heading(title, text), next,
+    showDoorstep(make("div", { class: "form" }, logo(), heading(title, text), next, other,
         hint && make("p", { class: "hint" }, hint)));
 }

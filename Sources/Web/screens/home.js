@@ -16,6 +16,8 @@ const awayAfterMs = 2000;
 const knownForMs = 24 * 3600 * 1000;
 const typingMs = 5000;
 const watchedMax = 250;
+/** Names the device in `localStorage` that the person logs out. */
+const leaving = "roost leaving";
 /** Errors that can last for hours. The message waits and goes out by itself. */
 const delays = ["MAILBOX_FULL", "DISK_FULL"];
 
@@ -57,8 +59,6 @@ export class Home extends EventTarget {
     me = /** @type {any} */ (null);
     /** There is no connection, and this is worth a notice. */
     isAway = false;
-    /** The person has asked to log out. */
-    isLeaving = false;
     /** Why the connection has ended for good. */
     problem = "";
     client = /** @type {Client} */ (/** @type {unknown} */ (undefined));
@@ -123,10 +123,20 @@ export class Home extends EventTarget {
         this.note();
     }
 
+    /** The person has asked to log out, in any tab. */
+    get isLeaving() {
+        return localStorage.getItem(leaving) === this.account.device;
+    }
+
     /** The server then ends the connection, and that empties the storage in all tabs. */
     async logOut() {
-        this.isLeaving = true;
-        await this.client.logOut();
+        localStorage.setItem(leaving, this.account.device);
+        try {
+            await this.client.logOut();
+        } catch (error) {
+            localStorage.removeItem(leaving);
+            throw error;
+        }
     }
 
     /**

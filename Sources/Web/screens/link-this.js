@@ -29,7 +29,8 @@ export class LinkThis extends Pane {
             this.#code, this.#forged, this.alert,
             make("div", { class: "btns apart" },
                 button("I have no other device", () => this.#beginAgain(), "text-btn"),
-                button("Log out", () => this.attempt(() => this.home.logOut()), "text-btn")));
+                button(this.home.account.isBack ? "Log out and delete the chats" : "Log out",
+                    () => this.attempt(() => this.home.logOut()), "text-btn")));
         const renew = () => this.#isForged || this.#renew();
         this.#timer = setInterval(renew, renewingPauseMs);
         void renew();
@@ -62,8 +63,8 @@ export class LinkThis extends Pane {
     #beginAgain() {
         askPassword({
             title: "Begin with a new identity?", deed: "Begin again",
-            text: "You keep your name, contacts and groups. Your other devices are logged out, and your old messages "
-                + "do not come back. Your contacts see that your safety number has changed.",
+            text: "You keep your name, contacts and groups. Your other devices are logged out, and their messages "
+                + "do not come here. Your contacts see that your safety number has changed.",
             act: (password) => this.home.client.newIdentity(password),
         });
     }

@@ -83,7 +83,7 @@ export class Notifier {
             const entries = (await home.client.entries(name, linesMax)).filter((entry) => entry.unread);
             return { name, title: home.titleOf(name), isMuted, unread, entries };
         }));
-        if (!await wantsNotifications()) return;
+        if (home.client.trust.standing !== "listed" || !await wantsNotifications()) return;
         (await registration)?.active?.postMessage({ unread: { chats, known: home.known, isComplete: true } });
     }
 }

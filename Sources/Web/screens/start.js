@@ -1,12 +1,14 @@
-import { forgetAccount, keepAccount, loadAccount } from "../account/account.js";
+import { forgetAccount, keepAccount, loadAccount, retireAccount } from "../account/account.js";
 import { forgetFiles } from "../files/file-cache.js";
 import { deleteLocalStores } from "../history/local-store.js";
 import { endSubscription } from "../worker/subscription.js";
+import { ask } from "./dialogs.js";
 import { show, showDoorstep, showNotice } from "./doorstep.js";
 import { Gate } from "./gate.js";
 import { Home } from "./home.js";
 import { House } from "./house.js";
 import { LinkThis } from "./link-this.js";
+import { button } from "./parts.js";
 import { goInstead, route } from "./route.js";
 import { registration } from "./service-worker.js";
 
@@ -21,8 +23,8 @@ const marker = "roost user";
 const notices = {
     removed: {
         title: "This browser was logged out",
-        text: "Another of your devices has removed it, or it stayed away for too long. What it held is deleted here, "
-            + "and still on your other devices.",
+        text: "Another of your devices or the server has removed it, or it stayed away for too long. Your chats are "
+            + "still here, hidden until you log in again. A login to another account deletes them.",
         hint: "Was it not you? Log in, change your password, and look at your devices.",
     },
     cleared: {
@@ -44,24 +46,46 @@ export async function start() {
     addEventListener("storage", ({ key, newValue }) => key === marker && newValue && location.reload());
     const account = await loadAccount();
     const lostUser = localStorage.getItem(marker);
-    if (account) return open(account, known);
+    if (account) return account.token ? open(account, known) : tellRemoved(account, known);
     if (lostUser) await forget(lostUser);
     if (lostUser && place !== "login") tell("cleared", { name: lostUser });
     else showDoorstep(new Gate(place === "login" ? "login" : "create", enter, known));
 }
 
-/** @param {keyof notices} notice @param {Known} known */
-function tell(notice, known) {
+/** @param {keyof notices} notice @param {Known} known @param {HTMLElement} [other] */
+function tell(notice, known, other) {
     const click = () => showDoorstep(new Gate("login", enter, known));
-    showNotice({ ...notices[notice], button: { text: "Log in again", click } });
+    showNotice({ ...notices[notice], button: { text: "Log in again", click } }, other);
+}
+
+/** @param {Account} account @param {Known} known */
+function tellRemoved({ user }, known) {
+    tell("removed", { name: user, ...known }, button("Delete the chats", async () => {
+        const answer = await ask({
+            title: "Delete the chats?", text: "They are gone from this browser for good.", keep: "Keep them",
+            choices: [{ value: "delete", text: "Delete", isBad: true }],
+        });
+        if (!answer) return;
+        await forget(user);
+        showDoorstep(new Gate("login", enter, known));
+    }, "text-btn"));
 }
 
 /** @param {Account} account */
 async function enter(account) {
+    const before = await loadAccount();
+    account.isBack = before?.user === account.user;
+    if (before) await (account.isBack ? retireAccount(before) : forget(before.user));
     await keepAccount(account);
     // Without this, some browsers delete everything after a few weeks.
     void navigator.storage?.persist?.();
     await open(account, {});
+}
+
+function leave() {
+    localStorage.removeItem(marker);
+    // The nodes have already forgotten the subscription.
+    registration.then((current) => current && endSubscription(current)).catch(() => {});
 }
 
 /**
@@ -70,9 +94,7 @@ async function enter(account) {
  * @param {string} user
  */
 async function forget(user) {
-    localStorage.removeItem(marker);
-    // The nodes have already forgotten the subscription.
-    registration.then((current) => current && endSubscription(current)).catch(() => {});
+    leave();
     await Promise.all([forgetAccount(user), deleteLocalStores(), forgetFiles()]);
 }
 
@@ -85,17 +107,23 @@ async function open(account, known) {
         ended.abort();
         home.close();
         if (code === codes.disabled) return tell("disabled", known);
-        await forget(account.user);
+        const { isLeaving } = home;
+        // A tab that has slept may hear of this after the next login.
+        if ((await loadAccount())?.token === account.token) {
+            leave();
+            await (isLeaving ? forget(account.user) : retireAccount(account));
+        }
         location.hash = "";
-        // With a link to log in, the old account is usually one of a cluster that was deleted.
-        if (home.isLeaving || known.name) showDoorstep(new Gate("login", enter, known));
-        else tell("removed", { name: account.user });
+        if (isLeaving) showDoorstep(new Gate("login", enter, known));
+        else tellRemoved(account, known);
     });
     localStorage.setItem(marker, account.user);
     /** @type {boolean | undefined} */
     let wasUnlinked;
     const arrange = () => {
-        const isUnlinked = ["unlinked", "forged"].includes(home.client.trust.standing);
+        const { standing } = home.client.trust;
+        // The password alone does not show the chats of an earlier device.
+        const isUnlinked = standing === "starting" ? !!account.isBack : standing !== "listed";
         if (isUnlinked === wasUnlinked) return;
         wasUnlinked = isUnlinked;
         if (isUnlinked) showDoorstep(new LinkThis(home));

@@ -4,10 +4,12 @@ import { Refusal } from "../account/api.js";
 
 const day = 24 * 3600 * 1000;
 const relative = new Intl.RelativeTimeFormat(undefined, { numeric: "auto" });
+/** @param {number} ms From the server. Dates throw on what is not a number or too far away. */
+const inRange = (ms) => (Math.abs(ms) < 1e14 ? ms : 0);
 /** @param {Intl.DateTimeFormatOptions} options */
 const format = (options) => {
     const formatter = new Intl.DateTimeFormat(undefined, options);
-    return (/** @type {number} */ ms) => formatter.format(ms);
+    return (/** @type {number} */ ms) => formatter.format(inRange(ms));
 };
 export const clock = format({ timeStyle: "short" });
 const weekday = format({ weekday: "long" });
@@ -15,7 +17,7 @@ const date = format({ day: "numeric", month: "short" });
 export const fullDate = format({ day: "numeric", month: "long", year: "numeric" });
 
 /** @param {number} ms */
-export const dayOf = (ms) => new Date(ms).setHours(0, 0, 0, 0);
+export const dayOf = (ms) => new Date(inRange(ms)).setHours(0, 0, 0, 0);
 
 /** @param {number} ms @param {number} nowMs */
 const daysAgo = (ms, nowMs) => Math.round((dayOf(nowMs) - dayOf(ms)) / day);
@@ -113,6 +115,7 @@ const reasons = {
     BAD_LINK: "This link has ended. Ask for a new one.",
     GROUP_FULL: "The group is full.",
     BODY_TOO_LARGE: "This is too long for one message. Send it in parts, or as a file.",
+    LOGGED_OUT: "This browser was logged out.",
     TOO_LATE: "It is too late to change this message.",
     MAILBOX_FULL: "The mailbox is full. The message goes out when there is room.",
     DISK_FULL: "The server has no room. The message goes out when there is some.",

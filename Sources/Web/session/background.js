@@ -12,7 +12,7 @@ const shownMax = 5;
  */
 export async function fetchUnread() {
     const account = await loadAccount();
-    if (!account) return undefined;
+    if (!account?.token) return undefined;
     const client = await openClient({ ...account, node: location.origin.replace(/^http/, "ws"), tell() {} });
     try {
         const catchUp = async () => {
@@ -23,6 +23,7 @@ export async function fetchUnread() {
             setTimeout(resolve, waitMaxMs, false);
             catchUp().then(() => resolve(true), () => resolve(false));
         });
+        if (account.isBack && client.trust.standing !== "listed") return undefined;
         const known = await client.known();
         const api = new Api(account.token);
         const unread = (await client.chats()).filter((chat) => chat.unread > 0);

@@ -82,12 +82,46 @@ def test_link_and_remove_a_second_browser(world):
     mira.click(".page button", "Remove")
     mira.enter_password()
     second.see(".gate", "This browser was logged out")
+    second.push("Delete the chats")
+    second.push("Delete")
+    second.see(".gate", "Welcome back")
     mira.click(".list button", "Log out")
     mira.see("dialog", "your only device")
     mira.click("dialog button", "Log out")
     mira.see(".gate", "Welcome back")
     for tab in mira, second:
         same(tab.page.evaluate("indexedDB.databases().then((all) => all.map(({ name }) => name))"), ["roost"])
+
+
+def test_the_server_cannot_delete_the_chats(world):
+    watch = "new MutationObserver(() => window.sawChats ||= !!document.querySelector('.app'))"
+    mira, jonas = world.pair(script=watch + ".observe(document, { childList: true, subtree: true })")
+    jonas.tell(mira, "Keep this")
+    mira.page.evaluate("void (WebSocket.prototype.send = () => {})")
+    mira.say("Never left")
+    mira.tick("Never left", "Waiting")
+    mira.api("DELETE", "sessions")
+    mira.see("h1", "logged out")
+    mira.page.reload()
+    mira.see("h1", "logged out")
+    mira.push("Log in again")
+    mira.submit()
+    mira.see(".qr")
+    same(mira.page.evaluate("sawChats"), False)
+    mira.push("I have no other device")
+    mira.enter_password()
+    mira.open_chat(jonas.name)
+    mira.tick("Never left", "Not sent")
+    mira.tell(jonas, "Back again")
+    same(mira.texts(), ["Keep this", "Never left", "Back again"])
+    same(jonas.texts(), ["Keep this", "Back again"])
+
+    mira.api("DELETE", "sessions")
+    mira.push("Log in again")
+    database, mira.name = f"roost {mira.name}", jonas.name
+    mira.submit()
+    mira.see(".qr")
+    assert database not in [found["name"] for found in mira.page.evaluate("indexedDB.databases()")]
 
 
 def test_safety_number_and_deleted_storage(world):

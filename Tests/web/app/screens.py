@@ -130,6 +130,9 @@ def settings(world, mira):
     mira.enter_password()
     phone.see("h1", "logged out")
     yield "removed", phone
+    phone.push("Delete the chats")
+    phone.push("Delete")
+    phone.see("h1", "Welcome back")
     phone.page.evaluate("localStorage.setItem('roost user', 'mira')")
     phone.page.reload()
     phone.see("h1", "cleared")

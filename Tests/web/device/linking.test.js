@@ -107,3 +107,18 @@ scenario("lost keys mean a new device, and a new identity stops those who have v
     await until("both arrive", () => bob.texts.length === 2 && again.texts.length === 1);
     same(bob.trust.verified, [alice.name]);
 });
+
+scenario("a removed device is forgotten after a day without `drained`, also across a restart", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const tablet = await link(alice);
+    await bob.close();
+    bob.forgeFrame = (frame) => delete frame.drained;
+    await tablet.commands.logOut();
+    await (await bob.start()).commands.safetyNumber(alice.name);
+    for (const isAccepted of [true, false]) {
+        await bob.close();
+        bob.clockMs += 13 * 3600_000;
+        const { removed } = await (await bob.start()).connection.ask(({ state }) => state.chain(alice.name));
+        same(!!removed.get(BigInt(tablet.account.device)), isAccepted);
+    }
+});

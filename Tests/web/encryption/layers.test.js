@@ -6,7 +6,7 @@ import { mayChange, readContent, writeContent } from "../../../Sources/Web/encry
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { fileId, openFile, paddedLength, sealFile, storedLength } from "../../../Sources/Web/encryption/file.js";
 import { shake128 } from "../../../Sources/Web/encryption/keccak.js";
-import { checkTag, createLinkCode, readLinkCode, showLinkCode } from "../../../Sources/Web/encryption/linking.js";
+import { createLinkCode, readLinkCode } from "../../../Sources/Web/encryption/linking.js";
 import { decapsulate, encapsulate, publicKeyOf } from "../../../Sources/Web/encryption/ml-kem.js";
 import { systemRandomness as random } from "../../../Sources/Web/encryption/randomness.js";
 import { holds, refuses, same, test } from "../suite.js";
@@ -67,13 +67,10 @@ test("edits and deletions count only from the author and in time", () => {
 
 test("link codes are read as people type them", async () => {
     const code = createLinkCode(random);
-    same(readLinkCode(` ${showLinkCode(code).toLowerCase()} `), code);
-    same(showLinkCode("ABCDEFGHIJKLMNOPQRST"), "ABCD EFGH IJKL MNOP QRST");
+    same(readLinkCode(` ${code.replace(/..../g, "$& ").toLowerCase()} `), code);
     for (const typed of ["", code.slice(1), `${code}A`, code.replace(/./, "1")]) {
         await refuses("format", () => readLinkCode(typed), typed);
     }
-    await refuses("signature", () => checkTag(new Uint8Array(32), new Uint8Array(32).fill(1)));
-    await refuses("signature", () => checkTag(new Uint8Array(32), new Uint8Array()));
 });
 
 test("a file with a changed, missing or moved part is refused", async () => {

@@ -126,6 +126,42 @@ if (typeof indexedDB !== "undefined") {
         same(Object.entries((await database.entries("jonas"))[1].reactions ?? {}), [["__proto__", "👍"]]);
     }));
 
+    test("an edit waits for its message, but not for good", () => withDatabase(async (database) => {
+        await save(database, [1, 2].map((n) => received(n + 2, { type: "edit", about: idOf(n), text: "edited" })));
+        for (const n of [1, 2]) {
+            await database.removeEnded(Date.now() + n * 8 * 24 * 3600_000);
+            await save(database, [received(n)]);
+        }
+        same(await texts(database), ["edited", "message 2"]);
+    }));
+
+    test("a device that was logged out leaves no keys, and nothing that waits", () => withDatabase(async (database) => {
+        await database.save(new Map(Object.entries({ own: {}, "out jo 5": {}, "person jo": { verified: "a" } })), []);
+        await save(database, [own(1, {}), { type: "progress", id: 1, fields: { tick: 2 } }, own(2, {})]);
+        await save(database, [3, 4].map((n) => own(n, { type: "edit", about: idOf(1) })));
+        await save(database, [received(5, { type: "waiting", text: "" })]);
+        for (let i = 0; i < 2; i++) await database.retire();
+        same([...(await database.load()).keys()], ["kept", "person jo"]);
+        same((await database.entries("jonas")).map(({ refused, text, type }) => refused || text || type),
+            ["message 1", "LOGGED_OUT", "lost", "event", "event"]);
+    }));
+
+    test("another device's history fills the time in which this browser was logged out", async () => {
+        const messages = [1, 2, 3, 4].map((n) => received(n, {}, { atMs: n }));
+        let file = new Blob();
+        await withDatabase(async (database) => {
+            await save(database, messages);
+            file = await database.exportHistory();
+        });
+        await withDatabase(async (database) => {
+            await save(database, messages[1]);
+            await database.retire();
+            await save(database, messages[3]);
+            await database.importHistory(file);
+            same(await texts(database), [1, 2, 3, 4].map((n) => `message ${n}`));
+        });
+    });
+
     test("only readers can ask for a file, and only its author answers", () => withDatabase(async (database) => {
         const [mine, theirs] = [1, 2].map((n) => ({ type: "file", id: new Uint8Array(32).fill(n), size: 1n }));
         await save(database, [own(1, mine), received(2, theirs)]);
