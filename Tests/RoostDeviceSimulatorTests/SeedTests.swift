@@ -9,6 +9,12 @@ import Testing
         }
     }
 
+    /// In the first, a frame left after it was taken back. In the others, a message overtook its sender key.
+    @Test(arguments: [7083, 26920, 32171] as [UInt64])
+    func `seeds of mended errors pass`(seed: UInt64) {
+        #expect(DeviceSimulation().run(seed: seed).violation == nil)
+    }
+
     @Test(arguments: DeviceMutant.allCases)
     func `each mutant is noticed`(mutant: DeviceMutant) throws {
         let rule: DeviceInvariant =

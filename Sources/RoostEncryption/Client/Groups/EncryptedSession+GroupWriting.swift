@@ -44,11 +44,17 @@ extension EncryptedSession {
                 expectEvent(after: list, now: now)
                 continue
             }
+            // After `STALE_KEYS`, a message must not overtake the sender key that was taken back with it.
+            var isKeyWaiting = false
             for draft in drafts {
-                guard let slots = draft.slots, !awaitKeys(of: slots.map(\.user), for: draft, now: now) else { continue }
-                postSlots(draft, list, now: now, random: &random)
+                guard let slots = draft.slots else { continue }
+                if !awaitKeys(of: slots.map(\.user), for: draft, now: now) {
+                    postSlots(draft, list, now: now, random: &random)
+                } else if !isKeyWaiting, case .groupKeys = Content(draft.content.bytes) {
+                    isKeyWaiting = true
+                }
             }
-            for draft in drafts where draft.isForAllMembers {
+            for draft in drafts where draft.isForAllMembers && !isKeyWaiting {
                 guard list.isAgreed, !awaitKeys(of: list.members, for: draft, now: now),
                     postToAll(draft, list, now: now, random: &random)
                 else { break }
