@@ -35,6 +35,8 @@ public struct DeviceSimulation: Sendable {
 
     private let usesCluster: Bool
     private let mutant: DeviceMutant?
+    /// Whether a run has only the faults of its mutant, and keeps the rule. It shows that the faults alone do no harm.
+    package var isControlRun = false
 
     /// Prepares runs.
     /// - Parameters:
@@ -49,14 +51,15 @@ public struct DeviceSimulation: Sendable {
     public func run(seed: UInt64, isPrinting: Bool = false) -> (counts: Counts, violation: DeviceViolation?) {
         var world = usesCluster ? World(seed: seed, nodes: SimulatedCluster(seed: seed)) : World(seed: seed)
         world.isPrinting = isPrinting
-        let faults = DeviceFaults(&world.random)
+        var faults = DeviceFaults(&world.random)
+        mutant?.provoke(with: &faults)
         if usesCluster || world.chance(2) {
             world.faults.killPercent = faults.killPercent
             world.populate(world.random.below(Beginning.count))
         } else {
             world.begin(with: Beginning.all[world.random.below(Beginning.count)])
         }
-        world.mutant = mutant
+        world.mutant = isControlRun ? nil : mutant
         world.talk(with: faults)
         world.finish()
         return (world.ledger.counts, world.violation)

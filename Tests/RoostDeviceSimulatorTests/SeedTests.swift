@@ -25,6 +25,8 @@ import Testing
             case .senderKeyNotReplaced, .chainNotChecked, .zeroSecretAccepted: .secrecy
             }
         let seed = (1...1000).first { DeviceSimulation(mutant: mutant).run(seed: $0).violation?.rule == rule }
-        #expect(DeviceSimulation().run(seed: try #require(seed)).violation == nil)
+        var control = DeviceSimulation(mutant: mutant)
+        control.isControlRun = true
+        #expect(control.run(seed: try #require(seed)).violation == nil)
     }
 }

@@ -18,6 +18,16 @@ public enum DeviceMutant: String, CaseIterable, Sendable {
     case chainNotChecked = "chain-not-checked"
     /// A prekey whose secret everybody knows passes the check.
     case zeroSecretAccepted = "zero-secret-accepted"
+
+    /// Adds the rare fault without which the mutant cannot show.
+    func provoke(with faults: inout DeviceFaults) {
+        switch self {
+        case .sessionKeptAfterFailedOpen: faults.damagePercent = 20
+        case .chainNotChecked: faults.forgedPercent = 50
+        case .zeroSecretAccepted: faults.zeroPercent = 50
+        case .ackBeforeSave, .retryEncryptedAgain, .senderKeyNotReplaced: break
+        }
+    }
 }
 
 extension World {

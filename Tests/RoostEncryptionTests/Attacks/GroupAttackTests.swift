@@ -122,18 +122,27 @@ import Testing
         #expect(stolen.shown.contains(secret) == withholds)
     }
 
-    @Test func `an older list with its genuine signature does not bring a removed member back`() throws {
-        let carol = try server.logIn("carol")
+    @Test func `the replay of an older list and its messages does not bring a removed member back`() throws {
         try server.edit(addMallory, by: alice, server.signature(of: alice, adding: mallory))
+        let carol = try server.logIn("carol")
         let (old, signature) = (server.group, try server.signature(of: alice, adding: carol))
         try server.edit(.add([Address(carol.user)]), by: alice, signature)
-        try server.edit(.leave, by: mallory)
+        carol.tamper = { $0.isControl ? $0 : nil }
+        try server.send(.text("withheld"), from: alice, to: group)
+        let withheld = try #require(alice.posts.last { !$0.isControl }).body
+        carol.tamper = { $0 }
+        try server.edit(.remove([Address(mallory.user)]), by: alice, hiddenFrom: mallory)
+        server.devices.removeAll { $0 === alice || $0 === bob }
         for _ in 1...2 {
-            try server.edit(.leave, by: carol)
+            try server.edit(.leave, by: carol, hiddenFrom: mallory)
             server.group = old
-            try server.edit(.add([Address(carol.user)]), by: alice, signature)
-            #expect(carol.session.keys.members(of: group)?.isAgreed == false)
+            try server.edit(.add([Address(carol.user)]), by: alice, signature, hiddenFrom: mallory)
+            try server.restart(carol)
+            try server.deliver(withheld, from: alice, to: group, on: carol)
+            try tellSecret(by: carol)
         }
+        #expect(carol.wasTold(.membersUnconfirmed(group)))
+        #expect(!mallory.shown.contains(secret))
     }
 
     @Test func `a version that never comes does not stop the group`() throws {
