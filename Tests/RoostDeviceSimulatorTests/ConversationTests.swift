@@ -38,11 +38,15 @@ import Testing
     }
 
     @Test mutating func `two devices change the chain at once`() {
-        let (tablet, first, second) = (world.linked(by: bob), world.linked(by: bob), world.linked(by: bob))
-        world.remove(first, by: bob)
-        world.remove(second, by: tablet)
-        world.expectGoodEnd()
-        for device in [bob, tablet] { #expect(world.notices(device).last == .changeEnded(nil)) }
+        let tablet = world.linked(by: bob)
+        // Not every order of the steps leads to a conflict.
+        for _ in 1...5 {
+            let (first, second) = (world.linked(by: bob), world.linked(by: bob))
+            world.remove(first, by: bob)
+            world.remove(second, by: tablet)
+            world.expectGoodEnd()
+            for device in [bob, tablet] { #expect(world.notices(device).last == .changeEnded(nil)) }
+        }
     }
 
     @Test mutating func `a sender key is replaced if a removed device got it from its own account`() {
