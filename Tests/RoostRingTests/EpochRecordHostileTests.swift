@@ -63,7 +63,7 @@ import Testing
         var random = SeededRandom(seed: seed)
         var bytes = (0..<random.below(10_000)).map { _ in UInt8(truncatingIfNeeded: random.next()) }
         #expect(Self.refusal(bytes) != nil)
-        if !bytes.isEmpty { bytes[0] = 3 }
+        if !bytes.isEmpty { bytes[0] = EpochRecord.supportedVersions.upperBound }
         #expect(Self.refusal(bytes) != nil)
     }
 

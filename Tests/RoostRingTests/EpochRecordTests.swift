@@ -26,7 +26,8 @@ import Testing
 
     /// Disks and nodes of other builds use this format: these bytes must never change under version 5.
     @Test func `the encoding of a record never changes`() throws {
-        let record = try EpochRecord.first(clusterID: Self.cluster, members: Self.golden, slotCount: thousand)
+        let record = try EpochRecord.first(
+            clusterID: Self.cluster, members: Self.golden, slotCount: thousand, clusterVersion: 5)
         let bytes = record.encode()
         var writer = ByteWriter()
         writer.write(UInt8(5))  // version
@@ -62,7 +63,8 @@ import Testing
 
     /// The table is part of the hash, so the same members must give the same ring on every machine.
     @Test func `the hash of a record never changes`() throws {
-        let record = try EpochRecord.first(clusterID: Self.cluster, members: Self.three, slotCount: thousand)
+        let record = try EpochRecord.first(
+            clusterID: Self.cluster, members: Self.three, slotCount: thousand, clusterVersion: 5)
         let hash = record.hash.map { hexadecimal(UInt64($0)).suffix(2) }.joined()
         #expect(hash == "aa8c0324a3c41350040635be6a129fca06c2cd9c86cfce74d745a9d2dda323be")
     }

@@ -3,7 +3,7 @@ import RoostRing
 
 /// Encodes a record without checking its rules.
 struct RecordSpelling {
-    var version: UInt8 = 5
+    var version = EpochRecord.supportedVersions.upperBound
     var clusterID: ClusterID
     var number: Epoch
     var previousHash: [UInt8]

@@ -4,8 +4,8 @@ public typealias ClusterVersion = UInt8
 
 extension EpochRecord {
     /// The versions that this program supports: its own and the one before.
-    public static let supportedVersions: ClosedRange<ClusterVersion> = 4...5
+    public static let supportedVersions: ClosedRange<ClusterVersion> = 5...6
 
     /// From this version on, groups and invitations can hold signatures.
-    public static let groupSignaturesVersion: ClusterVersion = 5
+    public static let groupSignaturesVersion: ClusterVersion = 6
 }

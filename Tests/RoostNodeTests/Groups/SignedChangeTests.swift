@@ -42,7 +42,7 @@ import Testing
         group.markPublished([(1, 1)])
         #expect(try body(2, of: group) == expected)
         group.markPublished([(2, 2)])
-        #expect(group.encode().first == 1, "without signatures, the group has the format of cluster version 4")
+        #expect(group.encode().first == 1, "without signatures, the group has the format of cluster version 5")
     }
 
     @Test func `a list that does not fit into a message is left out`() throws {
