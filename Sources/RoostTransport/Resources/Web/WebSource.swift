@@ -1,6 +1,6 @@
 /// Makes scripts and style sheets smaller without parsing them.
 enum WebSource {
-    /// Removes indentation, and comments that begin a line. Each line keeps its number, for stack traces.
+    /// Removes indentation, JSDoc types, and comments that begin a line. Lines keep their numbers, for stack traces.
     ///
     /// This would change a string that spans lines. `Tests/web/served.js` checks that the programs stay the same.
     static func withoutComments(_ source: [UInt8]) -> [UInt8] {
@@ -16,10 +16,17 @@ enum WebSource {
                 isInComment = end == nil
                 code = end.map { code[($0 + 1)...] } ?? []
             }
-            if !code.starts(with: "//".utf8) { result += code }
+            if !code.starts(with: "//".utf8) { result += withoutTypes(code) }
             result.append(newline)
         }
         result.removeLast()
         return result
+    }
+
+    private static func withoutTypes(_ line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        guard let start = line.indices.first(where: { line[$0...].starts(with: "/** @type ".utf8) }),
+            let end = line[start...].indices.first(where: { line[$0...].starts(with: "*/ ".utf8) })
+        else { return line }
+        return line[..<start] + withoutTypes(line[(end + 3)...])
     }
 }
