@@ -50,10 +50,10 @@ public struct MemberList: Equatable, Sendable {
     private var departures: Departures
     /// This device has seen every change after this version.
     private let firstVersion: UInt32
-
-    // MARK: Entering a group
     /// The highest version that this account knew before this list. Proofs of older ones can be replayed.
     private var versionMin: UInt32 = 0
+
+    // MARK: Entering a group
 
     /// The list that the server shows to somebody who enters a group.
     ///
