@@ -31,5 +31,8 @@ public struct OutgoingFile: Codable, Equatable, Sendable {
     /// The name of the local file.
     public var name: String { path.split(separator: "/").last.map(String.init) ?? path }
 
-    var answeredMessage: Int64? { if case .answer(let message) = purpose { message } else { nil } }
+    var answeredMessage: Int64? {
+        // Swift 6.3.1 crashes in CopyPropagation if it inlines this.
+        @inline(never) get { if case .answer(let message) = purpose { message } else { nil } }
+    }
 }
