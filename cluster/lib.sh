@@ -154,3 +154,29 @@ ensure_roost() {
     [[ -e $roost ]] || say "The first build takes several minutes."
     build_release "Building roost (release)" --product roost
 }
+
+# http_status HOST PORT PATH: prints the status of a GET request. Uses only bash, because a fresh machine has no curl.
+http_status() {
+    local line
+    line=$(
+        exec 2>/dev/null
+        exec 3<>"/dev/tcp/$1/$2" || exit 1
+        printf 'GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' "$3" >&3
+        timeout 3 head -n 1 <&3
+    ) || return 1
+    [[ $line =~ ^HTTP/1\.[01]\ ([0-9]{3}) ]] || return 1
+    say "${BASH_REMATCH[1]}"
+}
+
+# init_single_node PORT: makes a cluster of the node that is starting on this port, and waits until it is ready. That
+# is a moment after `roost init` has returned.
+init_single_node() {
+    local created=false output
+    for _ in {1..100}; do
+        if ! $created && output=$("$roost" init --node "http://127.0.0.1:$1" 2>&1); then created=true; fi
+        if [[ $(http_status 127.0.0.1 "$1" /readyz) == 200 ]]; then return; fi
+        sleep 0.2
+    done
+    say "The node on port $1 did not become ready. roost init said: $output" >&2
+    return 1
+}

@@ -184,21 +184,8 @@ port_is_free() {
     ! (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null
 }
 
-# http_status NUMBER PATH: prints the status of a GET request. Uses only bash, because a fresh machine has no curl.
-http_status() {
-    local line
-    line=$(
-        exec 2>/dev/null
-        exec 3<>"/dev/tcp/$(client_host "$1")/$(client_port "$1")" || exit 1
-        printf 'GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' "$2" >&3
-        timeout 3 head -n 1 <&3
-    ) || return 1
-    [[ $line =~ ^HTTP/1\.[01]\ ([0-9]{3}) ]] || return 1
-    say "${BASH_REMATCH[1]}"
-}
-
 is_answering() {
-    [[ $(http_status "$1" "$2") == 200 ]]
+    [[ $(http_status "$(client_host "$1")" "$(client_port "$1")" "$2") == 200 ]]
 }
 
 # wait_until SECONDS NUMBER PATH: waits until the node answers 200. Fails at once if its process has ended.
