@@ -108,7 +108,7 @@ public actor RoostClient {
     public var user: String? { login.credentials?.user }
 
     /// The id of this device; `nil` if it is not logged in.
-    public var deviceID: Device.ID? { login.credentials?.device }
+    public var deviceID: Device.ID? { login.credentials?.device.rawValue }
 
     // MARK: Names
 

@@ -281,12 +281,12 @@ public enum Limits {
 
     /// Highest message number in a stream: a thousand messages per second for 34 years. The sum over all streams that
     /// fit into memory stays below 2^63.
-    public static let streamNumberMax: UInt64 = 1 << 40
+    @inlinable public static var streamNumberMax: UInt64 { 1 << 40 }
     /// Highest version, epoch or log position, and the most records or bytes that a node can report. The sum of a
     /// thousand nodes' reports stays below 2^63.
-    public static let counterMax: UInt64 = 1 << 52
+    @inlinable public static var counterMax: UInt64 { 1 << 52 }
     /// Latest time in milliseconds since 1970: the year 2527. In nanoseconds it still fits into 64 bits.
-    public static let wallMillisecondsMax: UInt64 = 1 << 44
+    @inlinable public static var wallMillisecondsMax: UInt64 { 1 << 44 }
     /// Highest limit for copying, in bytes per second: more than any network card transfers.
     public static let copyBytesPerSecondMax: UInt64 = 1 << 40
 

@@ -4,7 +4,6 @@ import RoostEncryption
 
 /// The random load: people write while devices and members come and go.
 extension World {
-    private static let day: UInt64 = 24 * 3600 * 1000
 
     mutating func talk(with faults: DeviceFaults) {
         log("\(faults)")
@@ -62,7 +61,7 @@ extension World {
         case 14:
             let wall = devices[device].wallAtZero
             guard devices.allSatisfy({ $0.user == user || $0.isActive }), !isChanging else { return }
-            devices[device].wallAtZero = chance(50) ? wall + World.day : wall - World.day
+            devices[device].wallAtZero = chance(50) ? wall + .days(1) : wall - .days(1)
             log("the clock of \(name(device)) jumps by a day")
         case 15:
             settle()

@@ -36,7 +36,7 @@ package struct World {
     }
 
     func log(_ text: @autoclosure () -> String) {
-        if isPrinting { print("\(nodes.now.nanoseconds / 1_000_000) ms  \(text().withoutBytes)") }
+        if isPrinting { print("\(nodes.now.since(.zero)) ms  \(text().withoutBytes)") }
     }
 
     func name(_ device: Int) -> String { "\(devices[device].user)/\(devices[device].id)" }
@@ -95,7 +95,9 @@ package struct World {
     /// Sets all clocks forward. The connections stay open.
     package mutating func skip(hours: UInt64) {
         log("\(hours) hours pass")
-        for device in devices.indices { devices[device].wallAtZero += hours * 3_600_000 }
+        for device in devices.indices {
+            devices[device].wallAtZero = devices[device].wallAtZero + .seconds(hours * 3600)
+        }
         run(for: .seconds(1))
     }
 }

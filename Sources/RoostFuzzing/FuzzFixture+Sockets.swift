@@ -71,7 +71,7 @@ extension FuzzFixture {
             var harness = MachineHarness(shard, now: now)
             for frames in [[frame], [usual, frame]] {
                 harness.step {
-                    $0.clientSent(frames, session: session, now: now, wallMilliseconds: wall, into: &$1)
+                    $0.clientSent(frames, session: session, now: now, wallTime: wall, into: &$1)
                 }
             }
             harness.advanceTime()
@@ -83,7 +83,7 @@ extension FuzzFixture {
 
     var clientSeeds: [[UInt8]] {
         clients.all.flatMap { choice, sample -> [[UInt8]] in
-            guard case .clientFrame(_, session: _, let frame, now: _, wallMilliseconds: _) = sample.event else {
+            guard case .clientFrame(_, session: _, let frame, now: _, wallTime: _) = sample.event else {
                 return []
             }
             return ClientEncoding.allCases.enumerated().map { place, encoding in

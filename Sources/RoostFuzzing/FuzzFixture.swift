@@ -46,7 +46,7 @@ public struct FuzzFixture: Sendable {
             frames.add(bytes, event)
             record(contentsOf: bytes)
         case .datagram(_, from: _, let bytes, now: _): datagrams.add(bytes, event)
-        case .clientFrame(_, session: _, let frame, now: _, wallMilliseconds: _):
+        case .clientFrame(_, session: _, let frame, now: _, wallTime: _):
             clients.add(FuzzFixture.kind(of: frame), event)
         case .record(_, let record, at: _, _, now: _): records.add([record.kind] + record.head, event)
         }

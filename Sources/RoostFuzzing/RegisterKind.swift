@@ -50,7 +50,7 @@ enum RegisterKind: UInt8 {
         guard let user = RegisterKind.user, let handle = Handle(email: "p0@example.org") else { return [] }
         switch self {
         case .account:
-            let device = Account.Device(id: 77, secretHash: SHA256.hash([]), addedAtMilliseconds: 1)
+            let device = Account.Device(id: 77, secretHash: SHA256.hash([]), addedAt: 1)
             let claim = HandleClaim(handle: handle, id: RegisterKind.id)
             return [
                 .putDevice(device), .renameDevice(77, "telephone"), .removeDevice(77), .beginClaim(claim),
@@ -62,13 +62,13 @@ enum RegisterKind: UInt8 {
             return People.List.allCases.flatMap { [.people(.add(user, $0)), .people(.remove(user, $0))] }
                 + [.people(.clear)]
         case .joined:
-            let entry = JoinedGroups.Entry(group: 9, notedAtMilliseconds: 1)
+            let entry = JoinedGroups.Entry(group: 9, notedAt: 1)
             return [.joined(.add(entry)), .joined(.remove(entry)), .joined(.close)]
         case .group: return groupChanges(by: Address(user))
         case .order:
             let items: [GroupOrder.Item] = [.message(StreamKey(device: 1, stream: 1), 1), .change(1), .change(2)]
             return [0, 1, 2].map { .order(.assign(items, generation: $0)) }
-                + [.order(.finish(upTo: 1)), .order(.finish(upTo: Limits.streamNumberMax))]
+                + [.order(.finish(upTo: 1)), .order(.finish(upTo: .highest))]
         case .keys: return keyEdits(of: user).map { .keys(KeysChange(of: user, $0)) }
         case .chainPage: return [.chainPage(.clear)]
         case .consent: return []
@@ -81,7 +81,7 @@ enum RegisterKind: UInt8 {
         guard let first = ChainEntry(unsigned: 1, isAdded: true, after: ChainEntry.start(of: user)),
             let next = ChainEntry(unsigned: 77, isAdded: true, after: first.hash),
             let prekey = Prekey([UInt8](repeating: 1, count: Prekey.byteCount)),
-            let link = DeviceLink(device: 78, keys: key + key, request: key, endsAtMilliseconds: 1)
+            let link = DeviceLink(device: 78, keys: key + key, request: key, endsAt: 1)
         else { return [] }
         return [
             .append([first], at: 0), .append([next], at: 1), .restart(first),
@@ -97,7 +97,7 @@ enum RegisterKind: UInt8 {
             .dissolve,
         ]
         return edits.enumerated().map { place, edit in
-            .group(.edit(edit, by: author, id: UInt64(1000 + place), atMilliseconds: 1))
+            .group(.edit(edit, by: author, id: UInt64(1000 + place), at: 1))
         } + [
             .group(.markPublished([.init(version: 1, number: 1)])),
             .group(.markPublished([.init(version: 5, number: 9)])),

@@ -5,7 +5,7 @@ import RoostWire
 
 extension ShardMachine: FuzzedMachine {
     mutating func timerFired(now: Instant, into actions: inout [ShardAction]) {
-        timerFired(now: now, wallMilliseconds: 1_000_000_000 + now.nanoseconds / 1_000_000, into: &actions)
+        timerFired(now: now, wallTime: WallTime(1_000_000_000) + now.since(.zero), into: &actions)
     }
 
     func report() { _ = counts }

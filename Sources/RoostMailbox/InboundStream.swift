@@ -58,7 +58,7 @@ public struct InboundStream: Equatable, Sendable {
         self.sender = sender
         self.isHeldBack = isHeldBack
         isOfGroup = sender.isGroup
-        shareReleasedUpTo = isCopy ? .max : 0
+        shareReleasedUpTo = isCopy ? .highest : 0
     }
 
     /// Whether all messages of the stream are deleted. It is then only remembered for its numbers.
@@ -108,10 +108,8 @@ public struct InboundStream: Equatable, Sendable {
         // Otherwise the numbers are usually without gaps, so the index can be computed.
         let first = pending[0].number
         guard number > first else { return 0 }
-        if number - first < UInt64(pending.count), case let place = Int(number - first), pending[place].number == number
-        {
-            return place
-        }
+        let place = first.distance(to: number)
+        if place < pending.count, pending[place].number == number { return place }
         var low = 0
         var high = pending.count
         while low < high {
@@ -135,7 +133,7 @@ public struct InboundStream: Equatable, Sendable {
         makeRoom()
         pending.insert(message, at: index)
         top = max(top, message.number)
-        lastSentAtSeconds = max(lastSentAtSeconds, UInt32(clamping: message.sentAtMilliseconds / 1000))
+        lastSentAtSeconds = max(lastSentAtSeconds, UInt32(clamping: message.sentAt.seconds))
     }
 
     /// Recomputes the highest number after a message was withdrawn.
@@ -156,7 +154,7 @@ public struct InboundStream: Equatable, Sendable {
         let known = fullyAckedUpTo
         fullyAckedUpTo = number
         guard known != number else { return (0, 0) }
-        let range = position(of: min(known, number) + 1)..<position(of: max(known, number) + 1)
+        let range = position(of: min(known, number).next)..<position(of: max(known, number).next)
         let bytes = pending[range].reduce(0) { $0 + Int($1.bodyBytes) }
         return known < number ? (range.count, bytes) : (-range.count, -bytes)
     }

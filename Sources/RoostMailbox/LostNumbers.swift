@@ -18,7 +18,7 @@ public struct LostNumbers: Equatable, Sendable {
     }
 
     /// The number of lost messages.
-    public var count: UInt64 { upTo - from + 1 }
+    public var count: UInt64 { upTo.count(after: from.previous) }
 }
 
 extension InboundStream {
@@ -30,14 +30,14 @@ extension InboundStream {
 
     /// The first of the lost numbers directly before this one; 0 if there are none.
     public func lostFrom(before number: StreamNumber) -> StreamNumber {
-        let place = number > 0 ? placeInLost(behind: number - 1) : 0
-        return place > 0 && lost[place - 1].upTo >= number - 1 ? lost[place - 1].from : 0
+        let place = number > 0 ? placeInLost(behind: number.previous) : 0
+        return place > 0 && lost[place - 1].upTo >= number.previous ? lost[place - 1].from : 0
     }
 
     /// The highest number that a reader can still receive.
     public var lastReadable: StreamNumber {
         guard let run = lost.last, run.upTo >= top else { return top }
-        return run.from - 1
+        return run.from.previous
     }
 
     /// How many lost runs begin at or before a number.
@@ -54,10 +54,10 @@ extension InboundStream {
     /// The missing numbers below and between the pending messages, ascending.
     var gaps: [LostNumbers] {
         var gaps: [LostNumbers] = []
-        var next = max(goneUpTo, fullyAckedUpTo) + 1
+        var next = max(goneUpTo, fullyAckedUpTo).next
         for message in pending where message.number >= next {
-            if next < message.number { gaps.append(LostNumbers(from: next, upTo: message.number - 1)) }
-            next = message.number + 1
+            if next < message.number { gaps.append(LostNumbers(from: next, upTo: message.number.previous)) }
+            next = message.number.next
         }
         return gaps
     }
@@ -76,7 +76,7 @@ extension InboundStream {
         if let known = lost.first(where: { $0.from <= run.from && $0.upTo >= run.from }), known.upTo >= run.upTo {
             return nil
         }
-        let touched = lost.filter { $0.from <= run.upTo + 1 && $0.upTo + 1 >= run.from }
+        let touched = lost.filter { $0.from <= run.upTo.next && $0.upTo.next >= run.from }
         for old in touched { freed.add(segment: old.segment, bytes: PendingMessage.headBytesEstimate) }
         let whole = LostNumbers(
             from: min(run.from, touched.first?.from ?? run.from), upTo: max(run.upTo, touched.last?.upTo ?? run.upTo))

@@ -31,7 +31,7 @@ extension Mailbox {
             requests.append(
                 MessageRequest(
                     key: key, sender: stream.sender, first: first.number,
-                    sentAtMilliseconds: first.sentAtMilliseconds, messages: waiting.count))
+                    sentAt: first.sentAt, messages: waiting.count))
         }
         return requests.sorted(by: MessageRequest.isBefore)
     }

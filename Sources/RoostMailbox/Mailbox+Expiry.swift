@@ -15,17 +15,16 @@ extension Mailbox {
 
     /// Returns durable messages that are due.
     /// - Parameters:
-    ///   - wallMilliseconds: the time of day, milliseconds since 1970.
+    ///   - wallTime: the time of day.
     ///   - limit: the maximum number of messages.
     /// - Returns: the messages, and the earliest expiry among all others.
-    public func expiring(wallMilliseconds: UInt64, limit: Int) -> (due: [Expiring], next: MessageExpiry?) {
+    public func expiring(wallTime: WallTime, limit: Int) -> (due: [Expiring], next: MessageExpiry?) {
         var due: [Expiring] = []
         var next: MessageExpiry?
         for key in streams.keys.sorted() {
             guard let stream = streams[key] else { continue }
             for message in stream.pending where message.expiry.isAhead {
-                if message.expiry.isDue(wallMilliseconds: wallMilliseconds), message.location != nil, due.count < limit
-                {
+                if message.expiry.isDue(wallTime: wallTime), message.location != nil, due.count < limit {
                     due.append(Expiring(key: key, sender: stream.sender, message: message))
                 } else {
                     next = min(next ?? message.expiry, message.expiry)

@@ -66,11 +66,11 @@ extension InboundStream {
 
     /// The first of the numbers directly before this one that are lost or that the device has missed; 0 if the previous
     /// message is available.
-    public func lostFrom(before number: StreamNumber, for device: DeviceID) -> StreamNumber {
+    public func lostFrom(before number: StreamNumber, for device: DeviceID?) -> StreamNumber {
         let lost = lostFrom(before: number)
-        guard hasMissed(device) else { return lost }
+        guard let device, hasMissed(device) else { return lost }
         let missed = mark(of: .missed(device))
-        return number > missed && (lost > 0 ? lost : number) - 1 <= missed ? mark(of: .device(device)) + 1 : lost
+        return number > missed && (lost > 0 ? lost : number).previous <= missed ? mark(of: .device(device)).next : lost
     }
 
     /// Removes the mark for missed messages once the device has moved past them: it knows of the gap.

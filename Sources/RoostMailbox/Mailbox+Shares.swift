@@ -66,8 +66,8 @@ extension Mailbox {
         guard let place = streams.index(forKey: key) else { return }
         let (before, upTo) = (streams.values[place].shareReleasedUpTo, streams.values[place].deliveredUpTo)
         guard upTo > before else { return }
-        let first = streams.values[place].position(of: before + 1)
-        for index in first..<streams.values[place].position(of: upTo + 1) {
+        let first = streams.values[place].position(of: before.next)
+        for index in first..<streams.values[place].position(of: upTo.next) {
             release(streams.values[place].pending[index], of: place)
         }
         streams.values[place].shareReleasedUpTo = upTo

@@ -12,7 +12,7 @@ extension Mailbox {
     }
 
     /// A number that changes whenever the person reads something.
-    public var readMark: UInt64 { streams.values.reduce(0) { $0 &+ $1.mark(of: .person) } }
+    public var readMark: UInt64 { streams.values.reduce(0) { $0 &+ $1.mark(of: .person).rawValue } }
 }
 
 extension InboundStream {

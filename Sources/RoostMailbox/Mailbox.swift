@@ -208,7 +208,7 @@ public struct Mailbox: Sendable {
     /// is not the author.
     public mutating func append(
         _ key: StreamKey, from sender: Address, author: Address? = nil, number: StreamNumber, bodyHash: UInt64,
-        bodyBytes: Int, sentAtMilliseconds: UInt64, expiry: MessageExpiry = .never, location: LogLocation? = nil
+        bodyBytes: Int, sentAt: WallTime, expiry: MessageExpiry = .never, location: LogLocation? = nil
     ) {
         let place = ensureStream(key, from: sender)
         let index = streams.values[place].position(of: number)
@@ -216,7 +216,7 @@ public struct Mailbox: Sendable {
             index == streams.values[place].pending.count || streams.values[place].pending[index].number != number
         else { return }
         var entry = PendingMessage(
-            number: number, bodyHash: bodyHash, sentAtMilliseconds: sentAtMilliseconds,
+            number: number, bodyHash: bodyHash, sentAt: sentAt,
             bodyBytes: UInt32(bodyBytes), expiry: expiry, location: location)
         if number > streams.values[place].shareReleasedUpTo {
             entry.share = count(bodyBytes, of: author ?? sender, isOfGroup: streams.values[place].isOfGroup)
@@ -389,7 +389,7 @@ public struct Mailbox: Sendable {
         _ key: StreamKey, from first: StreamNumber, upTo last: StreamNumber, freed: inout FreedSpace
     ) {
         guard let place = streams.index(forKey: key) else { return }
-        let range = streams.values[place].position(of: first)..<streams.values[place].position(of: last + 1)
+        let range = streams.values[place].position(of: first)..<streams.values[place].position(of: last.next)
         guard !range.isEmpty else { return }
         for index in range {
             let entry = streams.values[place].pending[index]

@@ -7,8 +7,8 @@ public struct PendingMessage: Equatable, Sendable {
     public let number: StreamNumber
     /// The first eight bytes of SHA-256 of the body. Distinguishes a retry from another message with the same number.
     public let bodyHash: UInt64
-    /// When the sender's gateway received it, milliseconds since 1970. Shown to people, never compared.
-    public let sentAtMilliseconds: UInt64
+    /// When the sender's gateway received it. Shown to people, never compared.
+    public let sentAt: WallTime
     /// The length of the body in bytes.
     public internal(set) var bodyBytes: UInt32
     /// When it expires if no device has stored it.
@@ -22,12 +22,12 @@ public struct PendingMessage: Equatable, Sendable {
 
     /// Makes an entry.
     public init(
-        number: StreamNumber, bodyHash: UInt64, sentAtMilliseconds: UInt64, bodyBytes: UInt32,
+        number: StreamNumber, bodyHash: UInt64, sentAt: WallTime, bodyBytes: UInt32,
         expiry: MessageExpiry = .never, location: LogLocation?
     ) {
         self.number = number
         self.bodyHash = bodyHash
-        self.sentAtMilliseconds = sentAtMilliseconds
+        self.sentAt = sentAt
         self.bodyBytes = bodyBytes
         self.expiry = expiry
         self.location = location

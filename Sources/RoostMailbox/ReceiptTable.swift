@@ -83,16 +83,15 @@ public struct ReceiptTable: Equatable, Sendable {
     /// - Parameters:
     ///   - device: a device of the user.
     ///   - butReads: whether to ignore reads, because the user does not see those of others.
-    ///   - wallMilliseconds: the time of day. Progress older than `Limits.receiptAgeMax` is left out.
+    ///   - wallTime: the time of day. Progress older than `Limits.receiptAgeMax` is left out.
     /// - Returns: the keys with their progress.
     public func unknown(
-        to device: DeviceID, butReads: Bool = false, wallMilliseconds: UInt64
+        to device: DeviceID, butReads: Bool = false, wallTime: WallTime
     ) -> [(key: Key, progress: ReceiptProgress)] {
-        let age = Limits.receiptAgeMax.nanoseconds / 1_000_000
         var result: [(key: Key, progress: ReceiptProgress)] = []
         for (key, entry) in entries where !entry.progress.isKnown(to: device, butReads: butReads) {
-            let rose = entry.progress.roseAtMilliseconds
-            guard rose == 0 || wallMilliseconds <= rose || wallMilliseconds - rose <= age else { continue }
+            let rose = entry.progress.roseAt
+            guard rose == 0 || wallTime.since(rose) <= Limits.receiptAgeMax else { continue }
             result.append((key, entry.progress))
         }
         result.sort { $0.key < $1.key }

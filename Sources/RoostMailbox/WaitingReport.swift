@@ -17,8 +17,8 @@ public struct WaitingReport: Equatable, Sendable {
         public var newest: MessageReference?
         /// When the last of the waiting conversations expires.
         public var expiry = MessageExpiry.never
-        /// Since when it is about to be removed as idle, in milliseconds since 1970; 0 if it is not.
-        public var warnedAtMilliseconds: UInt64 = 0
+        /// Since when it is about to be removed as idle; 0 if it is not.
+        public var warnedAt: WallTime = 0
 
         /// Creates a device without a session, for which nothing waits.
         public init(id: DeviceID, tokenMark: UInt64) {

@@ -19,7 +19,7 @@ public enum ShardAction: Equatable, Sendable {
     /// This shard no longer needs the segment.
     case cleaned(segment: UInt32)
     /// This node has all data of a moving slot on disk. The voters must learn of it.
-    case merged(Slot, version: UInt64)
+    case merged(Slot, version: SlotVersion)
     /// A damaged slot is repaired as far as possible, or no longer belongs to this node.
     case restored(Slot)
     /// Data is lost for good: this node is the only owner left of damaged slots, so no other copy exists. `messages`

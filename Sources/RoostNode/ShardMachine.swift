@@ -90,7 +90,7 @@ public struct ShardMachine: Sendable {
 
     // MARK: Time
 
-    /// When to call ``timerFired(now:wallMilliseconds:into:)`` next.
+    /// When to call ``timerFired(now:wallTime:into:)`` next.
     public var nextDeadline: Instant {
         min(
             min(nextTick, nextSessionTick, nextRetry), min(handoff.nextTick, handoff.nextAntiEntropy, nextGroupTick),
@@ -106,10 +106,10 @@ public struct ShardMachine: Sendable {
     /// Handles everything that is due.
     /// - Parameters:
     ///   - now: the time.
-    ///   - wallMilliseconds: this node's wall clock, milliseconds since 1970.
+    ///   - wallTime: this node's wall clock.
     ///   - actions: receives the resulting actions.
-    public mutating func timerFired(now: Instant, wallMilliseconds: UInt64, into actions: inout [ShardAction]) {
-        let wallMilliseconds = wallClocks.time(wallMilliseconds, now: now)
+    public mutating func timerFired(now: Instant, wallTime: WallTime, into actions: inout [ShardAction]) {
+        let wallTime = wallClocks.time(wallTime, now: now)
         for peer in wallClocks.tick(now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
         }
@@ -132,7 +132,7 @@ public struct ShardMachine: Sendable {
             replica.logUnloggedReceipts(into: &actions)
         }
         tickDeletionCheck(now: now, into: &actions)
-        tickExpiry(now: now, wallMilliseconds: wallMilliseconds, into: &actions)
+        tickExpiry(now: now, wallTime: wallTime, into: &actions)
         tickPresence(now: now, into: &actions)
         tickReach(now: now, into: &actions)
         if now >= nextGroupTick {
@@ -161,11 +161,11 @@ public struct ShardMachine: Sendable {
     }
 
     /// Drops expired messages when the next check is due.
-    private mutating func tickExpiry(now: Instant, wallMilliseconds: UInt64, into actions: inout [ShardAction]) {
+    private mutating func tickExpiry(now: Instant, wallTime: WallTime, into actions: inout [ShardAction]) {
         guard now >= nextExpiry else { return }
         // Until other nodes confirm the clock, nothing expires.
         guard wallClocks.isCertain else { return nextExpiry = now + ShardMachine.expiryInterval }
-        let isMore = replica.expireMessages(wallMilliseconds: wallMilliseconds, into: &actions)
+        let isMore = replica.expireMessages(wallTime: wallTime, into: &actions)
         nextExpiry = isMore ? now + ShardMachine.expiryPause : .distantFuture
     }
 
@@ -179,11 +179,11 @@ public struct ShardMachine: Sendable {
 
     /// Handles the frames from one read of a client's socket. Their messages go to the owners as one batch.
     public mutating func clientSent(
-        _ frames: [ClientFrame], session: GatewayToken, now: Instant, wallMilliseconds: UInt64,
+        _ frames: [ClientFrame], session: GatewayToken, now: Instant, wallTime: WallTime,
         into actions: inout [ShardAction]
     ) {
         gateway.received(
-            frames, session: session, now: now, wallMilliseconds: wallClocks.time(wallMilliseconds, now: now),
+            frames, session: session, now: now, wallTime: wallClocks.time(wallTime, now: now),
             into: &actions)
         schedule(now: now)
     }

@@ -73,7 +73,7 @@ public struct PushMachine: Sendable {
 
     /// Handles an event of a shard.
     public mutating func handle(
-        _ event: WaitingEvent, of user: Address, now: Instant, wallMilliseconds: UInt64,
+        _ event: WaitingEvent, of user: Address, now: Instant, wallTime: WallTime,
         into actions: inout [PushAction]
     ) {
         switch event {
@@ -94,14 +94,14 @@ public struct PushMachine: Sendable {
             agenda.add(user, at: now + delay)
         case .report(let report):
             inspections -= 1
-            decide(report, of: user, now: now, wallMilliseconds: wallMilliseconds, into: &actions)
+            decide(report, of: user, now: now, wallTime: wallTime, into: &actions)
             grantSlots()
         }
     }
 
     /// Handles the end of an attempt. `retryAfter` is the pause that the service has asked for, if any.
     public mutating func finished(
-        _ push: Push, _ outcome: PushOutcome, retryAfter: TimeSpan?, now: Instant, wallMilliseconds: UInt64,
+        _ push: Push, _ outcome: PushOutcome, retryAfter: TimeSpan?, now: Instant, wallTime: WallTime,
         into actions: inout [PushAction]
     ) {
         guard let place = place(of: push.route), var route = users[push.user]?.routes[place] else { return }
@@ -109,7 +109,7 @@ public struct PushMachine: Sendable {
         switch outcome {
         case .throttled, .failed:
             route.history.failed(
-                retryAfter: retryAfter, lifetime: push.lifetime(wallMilliseconds: wallMilliseconds), now: now,
+                retryAfter: retryAfter, lifetime: push.lifetime(wallTime: wallTime), now: now,
                 random: &random)
         case .accepted, .gone, .refused, .blocked:
             route.history.completed()
@@ -135,7 +135,7 @@ public struct PushMachine: Sendable {
     // MARK: Reports
 
     private mutating func decide(
-        _ report: WaitingReport, of address: Address, now: Instant, wallMilliseconds: UInt64,
+        _ report: WaitingReport, of address: Address, now: Instant, wallTime: WallTime,
         into actions: inout [PushAction]
     ) {
         let list = SubscriptionList(stored: report.subscriptions)
@@ -146,7 +146,7 @@ public struct PushMachine: Sendable {
         }
         let needed = targets.flatMap { device, subscription in
             Push.Kind.allCases.compactMap { Push($0, for: device, of: address, to: subscription) }
-        }.filter { $0.endsAtMilliseconds > wallMilliseconds }
+        }.filter { $0.endsAt > wallTime }
 
         var user = users[address] ?? User()
         for push in needed where !user.routes.contains(where: { $0.id == push.route }) {
@@ -155,9 +155,9 @@ public struct PushMachine: Sendable {
         user.routes = user.routes.compactMap { route in
             guard route.phase != .waitingForSlot, route.phase != .sending else { return route }
             guard let push = needed.first(where: { $0.route == route.id }) else {
-                return retire(route, now: now, wallMilliseconds: wallMilliseconds, into: &actions)
+                return retire(route, now: now, wallTime: wallTime, into: &actions)
             }
-            agenda.add(address, at: now + push.lifetime(wallMilliseconds: wallMilliseconds))
+            agenda.add(address, at: now + push.lifetime(wallTime: wallTime))
             return advance(route, with: push, report, now: now, into: &actions)
         }
 
@@ -206,12 +206,12 @@ public struct PushMachine: Sendable {
 
     /// Handles a route that needs no push. Returns `nil` once it has nothing left to remember.
     private mutating func retire(
-        _ route: Route, now: Instant, wallMilliseconds: UInt64, into actions: inout [PushAction]
+        _ route: Route, now: Instant, wallTime: WallTime, into actions: inout [PushAction]
     ) -> Route? {
         var route = route
         if case .granted(let server) = route.phase { slots.release(at: server) }
         route.phase = .idle
-        if route.history.isFailing, let last = route.history.last, last.endsAtMilliseconds <= wallMilliseconds {
+        if route.history.isFailing, let last = route.history.last, last.endsAt <= wallTime {
             actions.append(.expired(last))
         }
         route.history.cancel()

@@ -50,46 +50,46 @@ public struct PushSender: Sendable {
     }
 
     /// The cluster's public VAPID key, as an uncompressed point.
-    public func publicKey(wallMilliseconds: UInt64) async throws -> [UInt8] {
-        Array(try await webPush.key(wallMilliseconds: wallMilliseconds).publicKey.x963Representation)
+    public func publicKey(wallTime: WallTime) async throws -> [UInt8] {
+        Array(try await webPush.key(wallTime: wallTime).publicKey.x963Representation)
     }
 
     /// Makes one attempt. Returns `nil` if the service has accepted the push.
-    public func send(_ push: Push, wallMilliseconds: UInt64) async -> PushFailure? {
+    public func send(_ push: Push, wallTime: WallTime) async -> PushFailure? {
         do {
-            guard let answer = try await answer(to: push, now: wallMilliseconds) else {
+            guard let answer = try await answer(to: push, now: wallTime) else {
                 return PushFailure("the subscription is unusable", outcome: .refused)
             }
             let outcome = PushOutcome(status: answer.status, of: push.service)
             guard outcome != .accepted else { return nil }
             var failure = PushFailure("the answer has status \(answer.status)", outcome: outcome)
-            failure.retryAfter = answer.retryAfter(wallMilliseconds: wallMilliseconds)
+            failure.retryAfter = answer.retryAfter(wallTime: wallTime)
             return failure
         } catch {
             return error as? PushFailure ?? PushFailure("\(error)")
         }
     }
 
-    private func answer(to push: Push, now: UInt64) async throws -> HTTPAnswer? {
+    private func answer(to push: Push, now: WallTime) async throws -> HTTPAnswer? {
         switch push.subscription {
         case .webPush(let endpoint, let publicKey, let secret):
             guard let cipher = WebPushCipher(publicKey: publicKey, secret: secret) else { return nil }
-            return try await webPush.send(push, to: endpoint, cipher: cipher, wallMilliseconds: now)
+            return try await webPush.send(push, to: endpoint, cipher: cipher, wallTime: now)
         case .apns(let token):
             return try await configuration.apns?.send(
-                push, to: token, pool: apnsPool, values: values, wallMilliseconds: now)
+                push, to: token, pool: apnsPool, values: values, wallTime: now)
         case .fcm(let token):
-            return try await configuration.fcm?.send(push, to: token, pool: fcmPool, wallMilliseconds: now)
+            return try await configuration.fcm?.send(push, to: token, pool: fcmPool, wallTime: now)
         case nil:
             guard let webhook = configuration.webhook else { return nil }
-            return try await webhookPool.send(webhook.post(push, wallMilliseconds: now))
+            return try await webhookPool.send(webhook.post(push, wallTime: now))
         }
     }
 }
 
 extension Push {
     /// How long a service should keep the push for a device that is off.
-    func secondsLeft(wallMilliseconds: UInt64) -> UInt64 {
-        lifetime(wallMilliseconds: wallMilliseconds).nanoseconds / 1_000_000_000
+    func secondsLeft(wallTime: WallTime) -> UInt64 {
+        lifetime(wallTime: wallTime).nanoseconds / 1_000_000_000
     }
 }

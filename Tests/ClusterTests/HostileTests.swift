@@ -45,7 +45,7 @@ extension ClusterProcessTests {
                 let user = try await cluster.register("mallory")
                 let mallory = try await RawClient.live(as: user, at: cluster[1])
                 let to = bob.name.text
-                func send(_ number: UInt64, _ text: String = "x", isRetry: Bool = false, stream: UInt64 = 5)
+                func send(_ number: StreamNumber, _ text: String = "x", isRetry: Bool = false, stream: StreamID = 5)
                     -> ClientFrame
                 {
                     .send(.init(to: to, stream: stream, number: number, body: Array(text.utf8), isRetry: isRetry))
@@ -57,7 +57,7 @@ extension ClusterProcessTests {
                 let nobody = ClientFrame.send(.init(to: "nobody-\(user.device)", stream: 1, number: 1, body: []))
                 try #require(try await mallory.refusal(of: nobody).code == .unknownUser)
                 try #require(try await mallory.refusal(of: send(0)).code == .badNumber)
-                try #require(try await mallory.refusal(of: send(.max)).code == .badNumber)
+                try #require(try await mallory.refusal(of: send(StreamNumber(unchecked: .max))).code == .badNumber)
                 try #require(try await mallory.refusal(of: send(1 << 63)).code == .badNumber)
 
                 let early = try await mallory.refusal(of: send(4))

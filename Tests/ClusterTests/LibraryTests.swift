@@ -1,6 +1,7 @@
 import Foundation
 import RoostClient
 import RoostConnection
+import RoostCore
 import Testing
 
 extension ClusterProcessTests {
@@ -256,7 +257,7 @@ extension ClusterProcessTests {
                 let (alice, bob) = (try await apps.register("alice"), try await apps.register("bob"))
                 let device = await bob.deviceID
                 _ = try await NodeResources(apps.cluster[1].address).logIn(
-                    "bob", password: TestApps.password, device: device)
+                    "bob", password: TestApps.password, device: device.map { DeviceID($0) })
                 try await bob.reports { $0 == .state(.loggedOut) }
                 try await alice.send("still there?", to: "bob")
                 await #expect(throws: RoostClient.Failure.otherAccount(user: "bob")) {

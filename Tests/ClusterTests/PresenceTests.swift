@@ -1,5 +1,6 @@
 import Glibc
 import RoostConnection
+import RoostCore
 import RoostSession
 import RoostWire
 import Testing
@@ -39,7 +40,7 @@ extension ClusterProcessTests {
                     Issue.record("\(String(describing: before)), then \(String(describing: after))")
                     return
                 }
-                try #require(second + 70_000 > first && second < first + 70_000)
+                try #require(max(first.since(second), second.since(first)) < .seconds(70))
             }
         }
 

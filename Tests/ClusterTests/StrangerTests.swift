@@ -145,7 +145,8 @@ extension ClusterProcessTests {
                 let bob = try await cluster.user("bob")
                 let mallory = try await RawClient.live(as: try await cluster.register("mallory"), at: cluster[1])
                 for stream in [UInt64(1) << 63, 9_223_372_036_854_775_817, .max] {
-                    let frame = ClientFrame.send(.init(to: bob.name.text, stream: stream, number: 1, body: [1]))
+                    let frame = ClientFrame.send(
+                        .init(to: bob.name.text, stream: StreamID(stream), number: 1, body: [1]))
                     let refusal = try await mallory.refusal(of: frame)
                     #expect(refusal.code == .badNumber, "\(stream)")
                 }

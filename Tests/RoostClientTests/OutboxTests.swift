@@ -73,7 +73,7 @@ struct OutboxTests {
 
     @Test func `receipts count before and after their messages, and never go back`() throws {
         let bob = try #require(Address("bob"))
-        func receipt(_ delivered: UInt64, _ read: UInt64) throws {
+        func receipt(_ delivered: StreamNumber, _ read: StreamNumber) throws {
             try history.run {
                 try $0.receive(
                     StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: delivered, readUpTo: read))
@@ -85,7 +85,7 @@ struct OutboxTests {
         try receipt(1, 0)
         for draft: UInt64 in 1...3 { try history.sent(draft) }
         #expect(try history.messages().map(\.status) == [.read, .delivered, .sent])
-        try receipt(.max, 2)
+        try receipt(StreamNumber(unchecked: .max), 2)
         #expect(try history.messages().map(\.status) == [.read, .read, .delivered])
     }
 

@@ -1,4 +1,5 @@
 import RoostClient
+import RoostCore
 import RoostEncryption
 import Testing
 

@@ -7,17 +7,17 @@ import Testing
 /// Alice's database in a temporary directory, with a clock that the test moves.
 final class TestHistory {
     static let group = "~5f0c2a91d3e4b687"
-    static let key = StreamKey(device: .max, stream: 1)
+    static let key = StreamKey(device: .highest, stream: 1)
     /// The nodes' time at the start of a test.
-    static let start: UInt64 = 1_700_000_000_000
+    static let start: WallTime = 1_700_000_000_000
 
     let directory = FileManager.default.temporaryDirectory.appending(path: "roost-client-\(UUID().uuidString)")
     let store: Store
-    var now = Int64(TestHistory.start)
+    var now = Int64(TestHistory.start.milliseconds)
     private(set) var forgotten: [MessageID] = []
     private(set) var events: [RoostClient.Event] = []
     /// The number of the latest message that has arrived.
-    private(set) var number: UInt64 = 0
+    private(set) var number: StreamNumber = 0
     private var draft: UInt64 = 0
 
     init() throws {
@@ -40,10 +40,11 @@ final class TestHistory {
     }
 
     func arrival(from author: String = "bob", in conversation: String = "bob", minute: UInt64 = 0) -> Arrival {
-        number += 1
+        number = number.next
         let position = Arrival.Position(sender: conversation, key: TestHistory.key, number: number)
         return Arrival(
-            conversation: conversation, author: author, time: TestHistory.start + minute * 60_000, position: position,
+            conversation: conversation, author: author, time: TestHistory.start + .seconds(minute * 60),
+            position: position,
             origin: author == "alice" ? position : nil)
     }
 
@@ -83,8 +84,8 @@ final class TestHistory {
     @discardableResult
     func sent(_ draft: UInt64, minute: UInt64 = 0, hash: MessageID = .random()) throws -> MessageID {
         try run {
-            try $0.encrypted(draft, hash: hash, TestHistory.key, draft)
-            try $0.sent(draft, hash: hash, at: TestHistory.start + minute * 60_000)
+            try $0.encrypted(draft, hash: hash, TestHistory.key, StreamNumber(clamping: draft))
+            try $0.sent(draft, hash: hash, at: TestHistory.start + .seconds(minute * 60))
         }
         return hash
     }

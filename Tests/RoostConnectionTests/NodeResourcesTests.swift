@@ -1,4 +1,5 @@
 import RoostConnection
+import RoostCore
 import Testing
 
 /// Tests the HTTP requests against a scripted server.
@@ -8,7 +9,7 @@ import Testing
             (201, #"{"user":"alice","device":"18446744073709551615","token":"alice.ff.x"}"#)
         }
         let resources = NodeResources(NodeAddress(host: "127.0.0.1", port: node.port))
-        let credentials = Credentials(user: "alice", device: .max, token: "alice.ff.x")
+        let credentials = Credentials(user: "alice", device: .highest, token: "alice.ff.x")
         #expect(try await resources.register("alice", password: "pass\"word") == credentials)
         guard case .request("POST /v1/users", nil, let body) = await node.next() else {
             Issue.record("another request")

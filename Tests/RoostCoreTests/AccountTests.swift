@@ -13,13 +13,13 @@ import Testing
     }
 
     private func device(_ id: DeviceID, secret: [UInt8] = secret) -> Account.Device {
-        Account.Device(id: id, secretHash: SHA256.hash(secret), addedAtMilliseconds: 1_700_000_000_000)
+        Account.Device(id: id, secretHash: SHA256.hash(secret), addedAt: 1_700_000_000_000)
     }
 
     @Test func `an account is decoded from its bytes, but not from a part of them`() throws {
         var account = try account()
         #expect(account.put(device(1)) == true)
-        #expect(account.put(device(.max)) == true)
+        #expect(account.put(device(.highest)) == true)
         #expect(account.rename(1, to: "the old telephone") == true)
         account.profile = Profile(
             displayName: "Alice Ōe 🌷", avatar: "sha256:0f",
@@ -42,7 +42,7 @@ import Testing
 
     @Test func `devices are added up to the limit, renewed and removed`() throws {
         var account = try account()
-        for id in 1...UInt64(Limits.devicesMax) { #expect(account.put(device(id)) == true) }
+        for id in 1...UInt64(Limits.devicesMax) { #expect(account.put(device(DeviceID(id))) == true) }
         #expect(account.put(device(99)) == false)
         #expect(account.put(device(1, secret: Array(1..<33))) == true)
         #expect(account.devices.count == Limits.devicesMax)
@@ -99,7 +99,7 @@ import Testing
 
     @Test func `devices can be renamed, and all but one can be removed`() throws {
         var account = try account()
-        for id in 1...3 as ClosedRange<UInt64> { #expect(account.put(device(id)) == true) }
+        for id in 1...3 as ClosedRange<UInt64> { #expect(account.put(device(DeviceID(id))) == true) }
         #expect(account.rename(2, to: "tablet") == true)
         #expect(account.rename(4, to: "tablet") == false)
         // A new token keeps the device's name.

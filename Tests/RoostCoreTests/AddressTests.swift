@@ -30,7 +30,7 @@ import Testing
         #expect(Address(alice).group == nil)
         #expect(Address(group: 255).text == "~00000000000000ff")
         #expect(Address(group: 255).group == 255)
-        #expect(Address(group: .max).group == .max)
+        #expect(Address(group: .highest).group == .highest)
         #expect(Address(group: 255).user == nil)
         #expect(Address(alice).part("people").user == nil)
         #expect(Address(group: 255).part("order").group == nil)

@@ -117,17 +117,20 @@ import Testing
     }
 
     @Test func `each kind of number has one limit for readers and writers`() throws {
-        try expectLimit(Limits.streamNumberMax, { $0.writeStreamNumber($1) }) { reader throws(ByteReaderError) in
-            try reader.readStreamNumber()
+        try expectLimit(Limits.streamNumberMax, { $0.writeNumber(StreamNumber(unchecked: $1)) }) {
+            reader throws(ByteReaderError) in
+            try reader.readStreamNumber().rawValue
         }
         try expectLimit(Limits.counterMax, { $0.writeCounter($1) }) { reader throws(ByteReaderError) in
             try reader.readCounter()
         }
-        try expectLimit(Limits.wallMillisecondsMax, { $0.writeMilliseconds($1) }) { reader throws(ByteReaderError) in
-            try reader.readMilliseconds()
+        try expectLimit(Limits.wallMillisecondsMax, { $0.writeNumber(WallTime(unchecked: $1)) }) {
+            reader throws(ByteReaderError) in
+            try reader.readWallTime().rawValue
         }
-        try expectLimit(UInt64(UInt32.max), { $0.writeBoot($1) }) { reader throws(ByteReaderError) in
-            try reader.readBoot()
+        try expectLimit(UInt64(UInt32.max), { $0.writeNumber(BootCounter(unchecked: $1)) }) {
+            reader throws(ByteReaderError) in
+            (try reader.readNumber() as BootCounter).rawValue
         }
     }
 

@@ -24,7 +24,7 @@ import Testing
         #expect(consent.standing(of: try address("carol")) == .asking)
         consent.firstMessages = .nobody
         #expect(consent.standing(of: try address("alice")) == .asking)
-        #expect(consent.people.accept(try name("alice"), atMilliseconds: 1) == true)
+        #expect(consent.people.accept(try name("alice"), at: 1) == true)
         #expect(consent.standing(of: try address("alice")) == .accepted)
         #expect(consent.people.add(try name("alice"), to: .blocked) == true)
         #expect(consent.standing(of: try address("alice")) == .blocked)
@@ -36,27 +36,27 @@ import Testing
     @Test func `a declined sender is kept away for a time, and accepting ends that`() throws {
         var consent = Consent()
         let (carol, sender) = (try name("carol"), try address("carol"))
-        #expect(consent.people.decline(carol, untilMilliseconds: 100) == true)
-        #expect(consent.refuses(sender, atMilliseconds: 99))
-        #expect(!consent.refuses(sender, atMilliseconds: 100))
-        #expect(consent.people.accept(carol, atMilliseconds: 50) == true)
-        #expect(!consent.refuses(sender, atMilliseconds: 99))
-        #expect(consent.people.decline(carol, untilMilliseconds: 100) == true)
+        #expect(consent.people.decline(carol, until: 100) == true)
+        #expect(consent.refuses(sender, at: 99))
+        #expect(!consent.refuses(sender, at: 100))
+        #expect(consent.people.accept(carol, at: 50) == true)
+        #expect(!consent.refuses(sender, at: 99))
+        #expect(consent.people.decline(carol, until: 100) == true)
         #expect(consent.people.accepted.isEmpty)
         #expect(consent.people.add(carol, to: .contacts) == true)
-        #expect(!consent.refuses(sender, atMilliseconds: 99), "a contact can write at once")
+        #expect(!consent.refuses(sender, at: 99), "a contact can write at once")
         #expect(consent.people.add(carol, to: .blocked) == true)
-        #expect(consent.refuses(sender, atMilliseconds: 100))
+        #expect(consent.refuses(sender, at: 100))
     }
 
     @Test func `in a full list, the earliest accepted sender must ask again`() throws {
         var people = People()
         for number in 0...Limits.acceptedMax {
-            #expect(people.accept(try name("n\(number)"), atMilliseconds: UInt64(number)) == true)
+            #expect(people.accept(try name("n\(number)"), at: WallTime(clamping: number)) == true)
         }
         #expect(people.accepted.entries.count == Limits.acceptedMax)
-        #expect(people.accepted.milliseconds(of: try name("n0")) == nil)
-        #expect(people.accepted.milliseconds(of: try name("n1")) == 1)
+        #expect(people.accepted.time(of: try name("n0")) == nil)
+        #expect(people.accepted.time(of: try name("n1")) == 1)
         #expect(try People(decoding: people.encode()) == people)
     }
 
@@ -64,7 +64,7 @@ import Testing
         var people = People()
         let tail = String(repeating: "x", count: 58)
         for number in 0..<Limits.acceptedMax {
-            #expect(people.accept(try name(String(100_000 + number) + tail), atMilliseconds: UInt64(number)) == true)
+            #expect(people.accept(try name(String(100_000 + number) + tail), at: WallTime(clamping: number)) == true)
         }
         #expect(people.encode().count <= 80 * 1024)
         var count = 0

@@ -109,7 +109,7 @@ import Testing
             guard let device = keys.device(vector.device) else { continue }
             let prekey = try #require(Prekey(try bytes(vector.prekey)))
             #expect(prekey.isSigned(by: device.signingKey, of: device.id, user))
-            #expect(!prekey.isSigned(by: device.signingKey, of: device.id + 1, user))
+            #expect(!prekey.isSigned(by: device.signingKey, of: DeviceID(device.id.rawValue + 1), user))
             #expect(!prekey.isSigned(by: device.signingKey, of: device.id, other))
             var changed = prekey.bytes
             changed[100] ^= 1

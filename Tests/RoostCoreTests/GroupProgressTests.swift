@@ -19,7 +19,7 @@ struct GroupProgressTests {
     }
 
     @Test func `the number of steps is limited, and no count is too high`() {
-        let numbers = (1...1000).map { StreamNumber($0) }
+        let numbers = [StreamNumber](1...1000)
         let progress = GroupProgress(delivered: numbers, read: [])
         #expect(progress.delivered.count == GroupProgress.stepsMax)
         #expect(progress.delivered.first == .init(upTo: 1000, members: 1))

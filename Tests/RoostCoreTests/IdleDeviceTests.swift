@@ -3,7 +3,7 @@ import Testing
 
 /// An idle device is removed after a warning, but never the last one of an account.
 @Suite struct IdleDeviceTests {
-    private static let day: UInt64 = 24 * 60 * 60 * 1000
+    private static func day(_ number: UInt64) -> WallTime { WallTime(clamping: number * 24 * 3600 * 1000) }
     private let phone: DeviceID = 1
     private let drawer: DeviceID = 2
     private var account: Account
@@ -12,12 +12,12 @@ import Testing
         account = Account(
             name: try #require(UserName("bob")), password: .none,
             devices: [1, 2].map {
-                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 100 * Self.day)
+                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAt: Self.day(100))
             })
     }
 
     private mutating func visit(_ device: DeviceID, day: UInt64) {
-        account.visit(by: device, wallMilliseconds: day * Self.day, idleDays: 30)
+        account.visit(by: device, wallTime: Self.day(day), idleDays: 30)
     }
 
     private var ids: [DeviceID] { account.devices.map(\.id) }
@@ -27,7 +27,7 @@ import Testing
         #expect(account.endingDevices(idleDays: 30).isEmpty)
         visit(phone, day: 123)
         let ending = try #require(account.endingDevices(idleDays: 30).first)
-        #expect(ending.id == drawer && ending.endsAtMilliseconds == 130 * Self.day)
+        #expect(ending.id == drawer && ending.endsAt == Self.day(130))
         visit(phone, day: 129)
         #expect(ids == [phone, drawer])
         visit(phone, day: 130)
@@ -60,16 +60,16 @@ import Testing
     @Test mutating func `a visit is recorded at most once a day`() {
         visit(phone, day: 101)
         let before = account
-        account.visit(by: phone, wallMilliseconds: 101 * Self.day + 5, idleDays: 30)
+        account.visit(by: phone, wallTime: Self.day(101) + .milliseconds(5), idleDays: 30)
         #expect(account == before)
         visit(phone, day: 102)
         #expect(account != before)
     }
 
     @Test mutating func `without a limit nothing happens, and the maximum time does not trap`() throws {
-        account.visit(by: phone, wallMilliseconds: .max, idleDays: 0)
-        #expect(ids == [phone, drawer] && account.devices[0].seenAtMilliseconds == 0)
-        account.visit(by: phone, wallMilliseconds: .max, idleDays: 30)
+        account.visit(by: phone, wallTime: WallTime(unchecked: .max), idleDays: 0)
+        #expect(ids == [phone, drawer] && account.devices[0].seenAt == 0)
+        account.visit(by: phone, wallTime: WallTime(unchecked: .max), idleDays: 30)
         #expect(try Account(decoding: account.encode()) == account)
     }
 }

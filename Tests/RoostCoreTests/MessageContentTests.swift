@@ -17,8 +17,8 @@ import Testing
         let key = StreamKey(device: 0x0102_0304_0506_0708, stream: 300)
         for kind in MessageHeader.Kind.allCases {
             for isForwarded in [false, true] {
-                for about in [nil, MessageReference(key: key, number: 9, sentAtMilliseconds: 7)] {
-                    for origin in [nil, MessageOrigin(author: author, to: to, key: key, number: 1 << 40)] {
+                for about in [nil, MessageReference(key: key, number: 9, sentAt: 7)] {
+                    for origin in [nil, MessageOrigin(author: author, to: to, key: key, number: .highest)] {
                         let header = MessageHeader(
                             kind: kind, isForwarded: isForwarded, about: about, origin: origin)
                         let content = MessageContent(header, body: [1, 2, 3])

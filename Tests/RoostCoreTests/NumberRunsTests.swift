@@ -36,7 +36,9 @@ import Testing
 
     @Test func `above the limit, the lowest runs are dropped`() throws {
         var numbers = NumberRuns()
-        for number in 1...StreamNumber(NumberRuns.runsMax + 10) { numbers.insert(try run(2 * number, 2 * number)) }
+        for number in stride(from: 2, through: StreamNumber(clamping: 2 * (NumberRuns.runsMax + 10)), by: 2) {
+            numbers.insert(try run(number, number))
+        }
         #expect(numbers.runs.count == NumberRuns.runsMax)
         #expect(numbers.runs.first == (try run(22, 22)))
         let hasChanged = numbers.insert(try run(2, 2))
@@ -46,6 +48,6 @@ import Testing
     @Test func `descending numbers, 0 and the maximum form no run`() {
         #expect(NumberRuns.Run(from: 3, upTo: 2) == nil)
         #expect(NumberRuns.Run(from: 0, upTo: 2) == nil)
-        #expect(NumberRuns.Run(from: 1, upTo: .max) == nil)
+        #expect(NumberRuns.Run(from: 1, upTo: StreamNumber(unchecked: .max)) == nil)
     }
 }

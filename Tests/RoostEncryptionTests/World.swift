@@ -8,9 +8,7 @@ struct World {
     var prekeys: [Reader: [UInt8]] = [:]
     var stores: [Reader: KeyStore] = [:]
     var random = GeneratedRandomness(SeededRandom(seed: 1))
-    var now: UInt64 = 1_800_000_000_000
-
-    static let day: UInt64 = 24 * 3600 * 1000
+    var now: WallTime = 1_800_000_000_000
 
     let alice = Reader(user: UserName.test("alice"), device: 1)
     let bob = Reader(user: UserName.test("bob"), device: 11)

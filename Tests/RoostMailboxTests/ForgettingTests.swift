@@ -19,7 +19,7 @@ import Testing
         mailbox.setDevices([phone], freed: &freed)
     }
 
-    private func key(_ stream: UInt64) -> StreamKey { StreamKey(device: 7, stream: stream) }
+    private func key(_ stream: UInt64) -> StreamKey { StreamKey(device: 7, stream: StreamID(stream)) }
 
     /// Sends one message on a new stream. Returns the reason if it is refused.
     private mutating func begin(_ stream: UInt64, from sender: Address, isStored: Bool = true) -> AppendDecision? {
@@ -27,7 +27,7 @@ import Testing
             return reason
         }
         mailbox.append(
-            key(stream), from: sender, number: 1, bodyHash: 1, bodyBytes: 10, sentAtMilliseconds: stream * 1000,
+            key(stream), from: sender, number: 1, bodyHash: 1, bodyBytes: 10, sentAt: WallTime(clamping: stream * 1000),
             location: LogLocation(segment: 1, blockOffset: 0, index: 0))
         if isStored { finish(stream, from: sender) }
         return nil
@@ -75,7 +75,7 @@ import Testing
         var cursor: UInt64 = 0
         var read: [UInt64] = []
         while let due = mailbox.next(after: cursor, for: phone) {
-            read.append(due.key.stream)
+            read.append(due.key.stream.rawValue)
             cursor = due.arrival
         }
         #expect(read == waiting)
@@ -99,10 +99,10 @@ import Testing
 
     /// A group continues its stream and does not depend on what a mailbox remembers.
     @Test mutating func `copies and group memberships are not pushed out by senders`() {
-        let copy = StreamKey(device: 2, stream: 1 << 63 | 7)
+        let copy = StreamKey(device: 2, stream: StreamID(1 << 63 | 7))
         let group = Address(group: 9)
         for (key, sender) in [(copy, alice), (StreamKey(device: 9, stream: 3), group)] {
-            mailbox.append(key, from: sender, number: 1, bodyHash: 1, bodyBytes: 1, sentAtMilliseconds: 1)
+            mailbox.append(key, from: sender, number: 1, bodyHash: 1, bodyBytes: 1, sentAt: 1)
             _ = mailbox.acknowledge(key, from: sender, by: .device(phone), upTo: 1, freed: &freed)
         }
         mailbox.beginDeletionCheck()
@@ -111,9 +111,9 @@ import Testing
         #expect(mailbox.streams[copy] != nil && mailbox.streams[StreamKey(device: 9, stream: 3)] != nil)
         // If somebody joins a group again and again, the latest memberships are remembered.
         for since in 4...40 as ClosedRange<UInt64> {
-            let key = StreamKey(device: 9, stream: since)
+            let key = StreamKey(device: 9, stream: StreamID(since))
             _ = mailbox.makeRoom(for: key, from: group, limits: limits, freed: &freed)
-            _ = mailbox.acknowledge(key, from: group, by: .skipped, upTo: since, freed: &freed)
+            _ = mailbox.acknowledge(key, from: group, by: .skipped, upTo: StreamNumber(clamping: since), freed: &freed)
         }
         #expect(mailbox.streams.keys.count { $0.device == 9 } <= 5)
         #expect(mailbox.streams[StreamKey(device: 9, stream: 40)] != nil)

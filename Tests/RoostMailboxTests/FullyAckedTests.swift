@@ -19,8 +19,8 @@ import Testing
 
     private mutating func append(_ number: StreamNumber, to key: StreamKey) {
         mailbox.append(
-            key, from: sender, number: number, bodyHash: number, bodyBytes: 10, sentAtMilliseconds: 1,
-            location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number)))
+            key, from: sender, number: number, bodyHash: number.rawValue, bodyBytes: 10, sentAt: 1,
+            location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number.rawValue)))
     }
 
     private mutating func acknowledge(_ device: DeviceID, _ upTo: StreamNumber) {
@@ -102,7 +102,7 @@ import Testing
         var group = Mailbox()
         group.setDevices([phone], areFixed: true, freed: &freed)
         group.append(
-            key, from: sender, number: 1, bodyHash: 1, bodyBytes: 10, sentAtMilliseconds: 1,
+            key, from: sender, number: 1, bodyHash: 1, bodyBytes: 10, sentAt: 1,
             location: LogLocation(segment: 1, blockOffset: 0, index: 1))
         _ = group.acknowledge(key, from: sender, by: .device(phone), upTo: 1, freed: &freed)
         #expect(group.heldMessages == 0 && !group.hasUncheckedStreams)
@@ -121,9 +121,9 @@ import Testing
             switch random.below(7) {
             case 0, 1:
                 append(next, to: key)
-                next += 1
-            case 2: acknowledge(phone, StreamNumber(random.below(Int(next))))
-            case 3: acknowledge(laptop, StreamNumber(random.below(Int(next))))
+                next = next.next
+            case 2: acknowledge(phone, StreamNumber(clamping: random.below(Int(next.rawValue))))
+            case 3: acknowledge(laptop, StreamNumber(clamping: random.below(Int(next.rawValue))))
             case 4: mailbox.setDevices(random.below(2) == 0 ? [phone] : [phone, laptop], freed: &freed)
             case 5: mailbox.beginDeletionCheck()
             default:

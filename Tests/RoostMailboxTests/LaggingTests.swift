@@ -21,8 +21,8 @@ import Testing
     private mutating func append(_ numbers: ClosedRange<StreamNumber>, on key: StreamKey, bytes: Int = 10) {
         for number in numbers {
             mailbox.append(
-                key, from: sender, number: number, bodyHash: number, bodyBytes: bytes, sentAtMilliseconds: 1,
-                location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number)))
+                key, from: sender, number: number, bodyHash: number.rawValue, bodyBytes: bytes, sentAt: 1,
+                location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number.rawValue)))
         }
     }
 
@@ -92,7 +92,7 @@ import Testing
         #expect(mailbox.streams[other]?.pending.count == 1)
         // With one message on each of many streams, the oldest ones are dropped as well.
         for stream in 3...40 as ClosedRange<UInt64> {
-            let key = StreamKey(device: 7, stream: stream)
+            let key = StreamKey(device: 7, stream: StreamID(stream))
             append(1...1, on: key)
             store(1, by: phone, on: key)
         }
@@ -108,7 +108,7 @@ import Testing
     }
 
     @Test mutating func `copies for one's other devices lag from the start`() {
-        let copies = StreamKey(device: phone, stream: 1 << 63 | 5)
+        let copies = StreamKey(device: phone, stream: StreamID(1 << 63 | 5))
         append(1...20, on: copies)
         #expect(mailbox.waiting == Volume())
         mailbox.dropForLaggingDevices(limit: limit)

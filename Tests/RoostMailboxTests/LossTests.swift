@@ -17,12 +17,12 @@ struct LossTests {
 
     private mutating func append(_ number: StreamNumber) {
         mailbox.append(
-            key, from: sender, number: number, bodyHash: number, bodyBytes: 10, sentAtMilliseconds: 0,
-            location: LogLocation(segment: 4, blockOffset: UInt32(number), index: 0))
+            key, from: sender, number: number, bodyHash: number.rawValue, bodyBytes: 10, sentAt: 0,
+            location: LogLocation(segment: 4, blockOffset: UInt32(number.rawValue), index: 0))
     }
 
     private mutating func decide(_ number: StreamNumber) -> AppendDecision {
-        mailbox.decide(key, from: sender, number: number, bodyHash: number, isRetry: true)
+        mailbox.decide(key, from: sender, number: number, bodyHash: number.rawValue, isRetry: true)
     }
 
     private mutating func lose(_ from: StreamNumber, _ upTo: StreamNumber) -> LostNumbers? {
@@ -93,8 +93,8 @@ struct LossTests {
         var random = SeededRandom(seed: UInt64(seed))
         var model: Set<StreamNumber> = []
         for _ in 0..<30 {
-            let from = StreamNumber(1 + random.below(60))
-            let upTo = from + StreamNumber(random.below(6))
+            let from = StreamNumber(clamping: 1 + random.below(60))
+            let upTo = from.advanced(by: random.below(6))
             let isNews = !model.isSuperset(of: from...upTo)
             #expect((lose(from, upTo) != nil) == isNews)
             model.formUnion(from...upTo)
@@ -102,6 +102,6 @@ struct LossTests {
         for number: StreamNumber in 1...70 {
             #expect(mailbox.streams[key]?.isLost(number) == model.contains(number), "\(number) of \(lost)")
         }
-        #expect(zip(lost, lost.dropFirst()).allSatisfy { $0.upperBound + 1 < $1.lowerBound }, "\(lost)")
+        #expect(zip(lost, lost.dropFirst()).allSatisfy { $0.upperBound.next < $1.lowerBound }, "\(lost)")
     }
 }

@@ -18,16 +18,16 @@ struct MailboxTests {
 
     private mutating func append(_ number: StreamNumber, durable: Bool = true) {
         mailbox.append(
-            key, from: sender, number: number, bodyHash: number, bodyBytes: 10, sentAtMilliseconds: 0,
+            key, from: sender, number: number, bodyHash: number.rawValue, bodyBytes: 10, sentAt: 0,
             location: durable ? location(number) : nil)
     }
 
     private func location(_ number: StreamNumber) -> LogLocation {
-        LogLocation(segment: 4, blockOffset: UInt32(number), index: 0)
+        LogLocation(segment: 4, blockOffset: UInt32(number.rawValue), index: 0)
     }
 
     private mutating func decide(_ number: StreamNumber, hash: UInt64? = nil, isRetry: Bool = false) -> AppendDecision {
-        mailbox.decide(key, from: sender, number: number, bodyHash: hash ?? number, isRetry: isRetry)
+        mailbox.decide(key, from: sender, number: number, bodyHash: hash ?? number.rawValue, isRetry: isRetry)
     }
 
     @Test mutating func `a message is held until the device has stored it, and is then deleted completely`() {
@@ -156,7 +156,7 @@ struct MailboxTests {
     @Test mutating func `without a known account, nothing is deleted`() {
         var orphan = Mailbox()
         orphan.append(
-            key, from: sender, number: 1, bodyHash: 1, bodyBytes: 1, sentAtMilliseconds: 0, location: location(1))
+            key, from: sender, number: 1, bodyHash: 1, bodyBytes: 1, sentAt: 0, location: location(1))
         var freed = FreedSpace()
         orphan.setDevices([], freed: &freed)
         #expect(orphan.pendingMessages == 1)
@@ -179,8 +179,8 @@ struct MailboxTests {
         var delivered: StreamNumber = 0
         var read: StreamNumber = 0
         for _ in 0..<50 {
-            let one = StreamNumber(random.below(100))
-            let other = StreamNumber(random.below(100))
+            let one = StreamNumber(clamping: random.below(100))
+            let other = StreamNumber(clamping: random.below(100))
             _ = mailbox.receipts.merge(receiptKey, .init(deliveredUpTo: one, readUpTo: other))
             read = max(read, other)
             delivered = max(delivered, one, read)

@@ -8,14 +8,14 @@ struct ReceiptTableTests {
     private let key: ReceiptTable.Key
     private var table = ReceiptTable()
     private var freed = FreedSpace()
-    private let day: UInt64 = 24 * 60 * 60 * 1000
+    private func day(_ number: Int) -> WallTime { 0 + .days(number) }
 
     init() throws {
         key = .init(stream: StreamKey(device: 1, stream: 5), reader: try #require(Address("bob")))
     }
 
-    private func numbers(unknownTo device: DeviceID, butReads: Bool = false, at wall: UInt64 = 0) -> [StreamNumber] {
-        table.unknown(to: device, butReads: butReads, wallMilliseconds: wall).map(\.progress.deliveredUpTo)
+    private func numbers(unknownTo device: DeviceID, butReads: Bool = false, at wall: WallTime = 0) -> [StreamNumber] {
+        table.unknown(to: device, butReads: butReads, wallTime: wall).map(\.progress.deliveredUpTo)
     }
 
     @Test mutating func `every device gets a receipt until it has confirmed both maxima`() {
@@ -40,12 +40,12 @@ struct ReceiptTableTests {
     }
 
     @Test mutating func `receipts are sent for thirty days after they rose`() {
-        _ = table.merge(key, .init(deliveredUpTo: 4, deliveredAtMilliseconds: 100 * day))
-        #expect(numbers(unknownTo: 1, at: 130 * day) == [4])
-        #expect(numbers(unknownTo: 1, at: 130 * day + 1).isEmpty)
-        #expect(numbers(unknownTo: 1, at: 99 * day) == [4], "clocks differ")
-        _ = table.merge(key, .init(readUpTo: 1, readAtMilliseconds: 110 * day))
-        #expect(numbers(unknownTo: 1, at: 130 * day + 1) == [4])
+        _ = table.merge(key, .init(deliveredUpTo: 4, deliveredAt: day(100)))
+        #expect(numbers(unknownTo: 1, at: day(130)) == [4])
+        #expect(numbers(unknownTo: 1, at: day(130) + .milliseconds(1)).isEmpty)
+        #expect(numbers(unknownTo: 1, at: day(99)) == [4], "clocks differ")
+        _ = table.merge(key, .init(readUpTo: 1, readAt: day(110)))
+        #expect(numbers(unknownTo: 1, at: day(130) + .milliseconds(1)) == [4])
     }
 
     @Test(arguments: 1...20)
@@ -53,15 +53,20 @@ struct ReceiptTableTests {
         var random = SeededRandom(seed: UInt64(seed))
         var parts = (1...8).map { _ in
             ReceiptProgress(
-                deliveredUpTo: UInt64(random.below(4)), readUpTo: UInt64(random.below(4)),
-                deliveredAtMilliseconds: UInt64(1 + random.below(90)), readAtMilliseconds: UInt64(1 + random.below(90)),
-                known: [.init(device: UInt64(random.below(3)), deliveredUpTo: UInt64(random.below(5)), readUpTo: 0)])
+                deliveredUpTo: StreamNumber(clamping: random.below(4)),
+                readUpTo: StreamNumber(clamping: random.below(4)),
+                deliveredAt: WallTime(clamping: 1 + random.below(90)), readAt: WallTime(clamping: 1 + random.below(90)),
+                known: [
+                    .init(
+                        device: DeviceID(UInt64(random.below(3))),
+                        deliveredUpTo: StreamNumber(clamping: random.below(5)), readUpTo: 0)
+                ])
         }
         var one = ReceiptProgress()
         for part in parts { _ = one.merge(part) }
         let highest = parts.map(\.deliveredUpTo).max() ?? 0
-        let first = parts.filter { $0.deliveredUpTo == highest }.map(\.deliveredAtMilliseconds).min()
-        #expect(one.deliveredUpTo == highest && (highest == 0 || one.deliveredAtMilliseconds == first))
+        let first = parts.filter { $0.deliveredUpTo == highest }.map(\.deliveredAt).min()
+        #expect(one.deliveredUpTo == highest && (highest == 0 || one.deliveredAt == first))
         parts.shuffle(using: &random)
         var other = ReceiptProgress()
         for part in parts { _ = other.merge(part) }
@@ -92,7 +97,7 @@ struct ReceiptTableTests {
         var mailbox = Mailbox()
         mailbox.setDevices([1, 2], freed: &freed)
         _ = mailbox.receipts.merge(key, .init(deliveredUpTo: 1))
-        for device in 1...2 as ClosedRange<DeviceID> {
+        for device in [1, 2] as [DeviceID] {
             _ = mailbox.receipts.learn(key, .init(device: device, deliveredUpTo: 1, readUpTo: 0))
         }
         mailbox.setDevices([2], freed: &freed)
@@ -107,7 +112,7 @@ struct ReceiptTableTests {
         mailbox.setDevices([1], freed: &freed)
         for number in 1...4 as ClosedRange<StreamNumber> {
             mailbox.append(
-                stream, from: sender, number: number, bodyHash: 1, bodyBytes: 1, sentAtMilliseconds: 1)
+                stream, from: sender, number: number, bodyHash: 1, bodyBytes: 1, sentAt: 1)
         }
         let person = StreamReader.person
         let rises = [3, 2].map { mailbox.acknowledge(stream, from: sender, by: person, upTo: $0, freed: &freed) }

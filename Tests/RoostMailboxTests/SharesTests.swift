@@ -37,21 +37,21 @@ import Testing
 
     /// Sends until the mailbox refuses, on one stream per sender. Returns the number of messages and the reason.
     private mutating func fill(from sender: Address, bytes: Int = 10, atMost most: Int = 100) -> (Int, AppendDecision) {
-        let key = StreamKey(device: SHA256.hash64(Array(sender.text.utf8)), stream: 1)
+        let key = StreamKey(device: DeviceID(SHA256.hash64(Array(sender.text.utf8))), stream: 1)
         for count in 0..<most {
-            let number = (mailbox.streams[key]?.top ?? 0) + 1
+            let number = (mailbox.streams[key]?.top ?? 0).next
             let decision = mailbox.decide(
-                key, from: sender, number: number, bodyHash: number, isRetry: false, limits: limits)
+                key, from: sender, number: number, bodyHash: number.rawValue, isRetry: false, limits: limits)
             guard decision == .append else { return (count, decision) }
             mailbox.append(
-                key, from: sender, number: number, bodyHash: number, bodyBytes: bytes, sentAtMilliseconds: 1000,
-                location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number)))
+                key, from: sender, number: number, bodyHash: number.rawValue, bodyBytes: bytes, sentAt: 1000,
+                location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number.rawValue)))
         }
         return (most, .append)
     }
 
     private mutating func store(from sender: Address, by device: DeviceID, upTo: StreamNumber) {
-        let key = StreamKey(device: SHA256.hash64(Array(sender.text.utf8)), stream: 1)
+        let key = StreamKey(device: DeviceID(SHA256.hash64(Array(sender.text.utf8))), stream: 1)
         _ = mailbox.acknowledge(key, from: sender, by: .device(device), upTo: upTo, freed: &freed)
     }
 
@@ -103,7 +103,7 @@ import Testing
         mailbox.setDevices([phone, tablet], freed: &freed)
         for round in 1...20 as ClosedRange<StreamNumber> {
             #expect(fill(from: alice, atMost: 5) == (5, .append))
-            store(from: alice, by: phone, upTo: 5 * round)
+            store(from: alice, by: phone, upTo: StreamNumber(clamping: 5 * round.rawValue))
         }
         #expect(mailbox.pendingMessages == 100 && mailbox.waiting == Volume())
     }
@@ -114,7 +114,7 @@ import Testing
         for number in 1...3 as ClosedRange<StreamNumber> {
             #expect(mailbox.decide(key, groupMessageOf: alice, number: number, limits: limits) == .append)
             mailbox.append(
-                key, from: group, author: alice, number: number, bodyHash: 0, bodyBytes: 10, sentAtMilliseconds: 1)
+                key, from: group, author: alice, number: number, bodyHash: 0, bodyBytes: 10, sentAt: 1)
         }
         #expect(mailbox.decide(key, groupMessageOf: alice, number: 4, limits: limits) == .mailboxFull)
         #expect(mailbox.decide(key, groupMessageOf: carol, number: 4, limits: limits) == .append)
@@ -131,13 +131,13 @@ import Testing
         for _ in 0..<600 {
             let sender = senders[random.below(senders.count)]
             if random.below(3) > 0 {
-                sent[sender, default: 0] += StreamNumber(fill(from: sender, atMost: 1 + random.below(3)).0)
+                sent[sender] = (sent[sender] ?? 0).advanced(by: fill(from: sender, atMost: 1 + random.below(3)).0)
             } else {
-                let upTo = (stored[sender] ?? 0) + StreamNumber(random.below(6))
+                let upTo = (stored[sender] ?? 0).advanced(by: random.below(6))
                 stored[sender] = min(upTo, sent[sender] ?? 0)
                 store(from: sender, by: phone, upTo: stored[sender] ?? 0)
             }
-            let waiting = senders.reduce(0) { $0 + Int((sent[$1] ?? 0) - (stored[$1] ?? 0)) }
+            let waiting = senders.reduce(0) { $0 + (stored[$1] ?? 0).distance(to: sent[$1] ?? 0) }
             #expect(mailbox.waiting == Volume(messages: waiting, bytes: 10 * waiting))
         }
         for sender in senders { store(from: sender, by: phone, upTo: sent[sender] ?? 0) }

@@ -15,8 +15,8 @@ import Testing
 
     private mutating func append(_ number: StreamNumber) {
         mailbox.append(
-            key, from: sender, number: number, bodyHash: number, bodyBytes: 10, sentAtMilliseconds: 1,
-            location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number)))
+            key, from: sender, number: number, bodyHash: number.rawValue, bodyBytes: 10, sentAt: 1,
+            location: LogLocation(segment: 1, blockOffset: 0, index: UInt32(number.rawValue)))
     }
 
     @Test mutating func `it begins after them for every device, and nothing counts as delivered`() {

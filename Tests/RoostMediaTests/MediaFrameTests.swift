@@ -8,8 +8,8 @@ import Testing
     private static let stored = StoredFile(
         length: 1_500_000, digests: [UInt8](repeating: 7, count: 64),
         holds: [
-            .init(account: user("bob"), sinceMilliseconds: 5, untilMilliseconds: 9),
-            .init(account: user("alice"), sinceMilliseconds: 6, untilMilliseconds: 8, isDeleted: true),
+            .init(account: user("bob"), since: 5, until: 9),
+            .init(account: user("alice"), since: 6, until: 8, isDeleted: true),
         ])
 
     private static let requests: [MediaRequest] = [
@@ -17,7 +17,7 @@ import Testing
         .append(token(3), claim, offset: UploadTerms.lengthMax), .sync(token(4), claim),
         .readUpload(token(5), offset: 7, count: MediaRequest.bodyBytesMax), .abandon(token(6), by: user("bob")),
         .find(file([2])), .read(file([3]), offset: 0, count: 1),
-        .delete(file([4]), by: user("carol"), atMilliseconds: 1_798_000_000_000), .copy(file([5]), stored),
+        .delete(file([4]), by: user("carol"), at: 1_798_000_000_000), .copy(file([5]), stored),
     ]
 
     private static let answers: [MediaAnswer] =

@@ -19,6 +19,6 @@ func token(_ number: UInt64, of file: FileID = file([1])) -> UploadToken {
     UploadToken(file: file, secret: UniqueID(high: number, low: ~number))
 }
 
-func terms(_ length: Int = 100, by account: String = "alice", begun: UInt64 = 1000) -> UploadTerms {
-    UploadTerms(account: user(account), length: length, begunMilliseconds: begun, keptUntilMilliseconds: begun + 5000)
+func terms(_ length: Int = 100, by account: String = "alice", begun: WallTime = 1000) -> UploadTerms {
+    UploadTerms(account: user(account), length: length, begunAt: begun, keptUntil: begun + .seconds(5))
 }

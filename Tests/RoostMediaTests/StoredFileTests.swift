@@ -4,9 +4,9 @@ import RoostMedia
 import Testing
 
 @Suite struct StoredFileTests {
-    private func hold(_ name: String, since: UInt64, until: UInt64, isDeleted: Bool = false) -> StoredFile.Hold {
+    private func hold(_ name: String, since: WallTime, until: WallTime, isDeleted: Bool = false) -> StoredFile.Hold {
         StoredFile.Hold(
-            account: user(name), sinceMilliseconds: since, untilMilliseconds: until, isDeleted: isDeleted)
+            account: user(name), since: since, until: until, isDeleted: isDeleted)
     }
 
     private func stored(_ holds: StoredFile.Hold...) -> StoredFile {
@@ -15,16 +15,16 @@ import Testing
 
     @Test func `a file stays until the last account gives it up`() {
         var file = stored(hold("alice", since: 1, until: 100), hold("bob", since: 2, until: 50))
-        #expect(file.keptUntilMilliseconds == 100)
+        #expect(file.keptUntil == 100)
         let (byEve, byAlice) = (
-            file.delete(by: user("eve"), atMilliseconds: 3), file.delete(by: user("alice"), atMilliseconds: 3)
+            file.delete(by: user("eve"), at: 3), file.delete(by: user("alice"), at: 3)
         )
         #expect(!byEve && byAlice)
-        #expect(file.isKept(atMilliseconds: 49) && !file.isKept(atMilliseconds: 50))
-        _ = file.delete(by: user("bob"), atMilliseconds: 4)
-        #expect(!file.isKept(atMilliseconds: 5))
-        #expect(!file.isOver(atMilliseconds: 99), "the deletions are remembered")
-        #expect(file.isOver(atMilliseconds: 100))
+        #expect(file.isKept(at: 49) && !file.isKept(at: 50))
+        _ = file.delete(by: user("bob"), at: 4)
+        #expect(!file.isKept(at: 5))
+        #expect(!file.isOver(at: 99), "the deletions are remembered")
+        #expect(file.isOver(at: 100))
     }
 
     @Test func `owners agree on a file in whatever order they learn of its holds`() {
@@ -37,54 +37,58 @@ import Testing
             var file = stored()
             for hold in holds[shift...] + holds[..<shift] { file.merge(hold) }
             results.insert(file.encode())
-            #expect(file.keptUntilMilliseconds == 40, "alice has deleted it, and bob's latest upload counts")
+            #expect(file.keptUntil == 40, "alice has deleted it, and bob's latest upload counts")
         }
         #expect(results.count == 1)
     }
 
     @Test func `a deleted file can be uploaded again`() {
         var file = stored(hold("alice", since: 1, until: 100))
-        _ = file.delete(by: user("alice"), atMilliseconds: 7)
+        _ = file.delete(by: user("alice"), at: 7)
         file.merge(hold("alice", since: 8, until: 200))
-        #expect(file.isKept(atMilliseconds: 150))
+        #expect(file.isKept(at: 150))
     }
 
     @Test func `the record of a file with many accounts stays small`() throws {
         var file = stored()
-        for number in 0..<100 as Range<UInt64> { file.merge(hold("u\(number)", since: 1, until: 1000 + number)) }
-        #expect(file.holds.count == 64 && file.keptUntilMilliseconds == 1099)
+        for number in 0..<100 as Range<UInt64> {
+            file.merge(hold("u\(number)", since: 1, until: WallTime(clamping: 1000 + number)))
+        }
+        #expect(file.holds.count == 64 && file.keptUntil == 1099)
         #expect(try StoredFile(decoding: file.encode()) == file)
     }
 
     @Test func `accounts that upload a file and delete it again cannot end the hold of another one`() {
         var file = stored(hold("mia", since: 1, until: 500))
         for number in 0..<64 as Range<UInt64> { file.merge(hold("a\(number)", since: 2, until: 1000)) }
-        for number in 0..<64 as Range<UInt64> { _ = file.delete(by: user("a\(number)"), atMilliseconds: 3) }
-        #expect(file.isKept(atMilliseconds: 499) && !file.isKept(atMilliseconds: 500))
-        #expect(!file.isOver(atMilliseconds: 999) && file.isOver(atMilliseconds: 1000))
+        for number in 0..<64 as Range<UInt64> { _ = file.delete(by: user("a\(number)"), at: 3) }
+        #expect(file.isKept(at: 499) && !file.isKept(at: 500))
+        #expect(!file.isOver(at: 999) && file.isOver(at: 1000))
     }
 
     @Test func `only an account that has kept a file without a break shows for how long it has been kept`() {
         var file = stored(hold("alice", since: 10, until: 100), hold("bob", since: 50, until: 300))
-        #expect(file.isKept(sinceMilliseconds: 10, atMilliseconds: 99))
-        #expect(!file.isKept(sinceMilliseconds: 9, atMilliseconds: 99))
-        #expect(!file.isKept(sinceMilliseconds: 49, atMilliseconds: 100), "alice's time is over")
-        _ = file.delete(by: user("bob"), atMilliseconds: 60)
-        #expect(!file.isKept(sinceMilliseconds: 60, atMilliseconds: 100))
+        #expect(file.isKept(since: 10, at: 99))
+        #expect(!file.isKept(since: 9, at: 99))
+        #expect(!file.isKept(since: 49, at: 100), "alice's time is over")
+        _ = file.delete(by: user("bob"), at: 60)
+        #expect(!file.isKept(since: 60, at: 100))
 
         for number in 0..<64 as Range<UInt64> { file.merge(hold("c\(number)", since: 1, until: 100)) }
         file.merge(hold("zoe", since: 150, until: 400))
-        #expect(file.isKept(atMilliseconds: 200) && !file.isKept(sinceMilliseconds: 200, atMilliseconds: 200))
+        #expect(file.isKept(at: 200) && !file.isKept(since: 200, at: 200))
     }
 
     @Test func `owners that learn of many accounts in different orders agree once they have compared`() throws {
-        let holds = (0..<100 as Range<UInt64>).map { hold("u\($0)", since: 1, until: 1000 + $0 * 7 % 100) }
+        let holds = (0..<100 as Range<UInt64>).map {
+            hold("u\($0)", since: 1, until: WallTime(clamping: 1000 + $0 * 7 % 100))
+        }
         var (first, second) = (stored(), stored())
         for hold in holds { first.merge(hold) }
         for hold in holds.reversed() { second.merge(hold) }
         first.merge(try StoredFile(decoding: second.encode()))
         second.merge(first)
-        #expect(first == second && first.keptUntilMilliseconds == 1099)
+        #expect(first == second && first.keptUntil == 1099)
     }
 
     @Test func `a link opens one file for ten minutes, and nothing in it can be changed`() {

@@ -4,7 +4,9 @@ import RoostMedia
 import Testing
 
 @Suite struct UploadTests {
-    private static let minute: UInt64 = 60 * 1000
+    private static let day: WallTime = 0 + UploadTable.lifetime
+
+    private static func minute(_ number: UInt64) -> WallTime { 0 + .seconds(60 * number) }
 
     @Test func `a token is one word for paths and file names, and has one spelling`() throws {
         let token = token(0x1234_5678_9ABC_DEF0)
@@ -19,17 +21,17 @@ import Testing
     }
 
     @Test func `an older request cannot continue once a newer one does`() throws {
-        var upload = OwnedUpload(terms: terms(), nowMilliseconds: 1)
-        try upload.accept(UploadClaim(number: 5, tieBreaker: 1), nowMilliseconds: 2)
-        try upload.accept(UploadClaim(number: 5, tieBreaker: 2), nowMilliseconds: 3)
+        var upload = OwnedUpload(terms: terms(), now: 1)
+        try upload.accept(UploadClaim(number: 5, tieBreaker: 1), now: 2)
+        try upload.accept(UploadClaim(number: 5, tieBreaker: 2), now: 3)
         #expect(throws: MediaRefusal.takenOver(by: 5)) {
-            try upload.accept(UploadClaim(number: 5, tieBreaker: 1), nowMilliseconds: 4)
+            try upload.accept(UploadClaim(number: 5, tieBreaker: 1), now: 4)
         }
-        try upload.accept(UploadClaim(number: 6, tieBreaker: 0), nowMilliseconds: 5)
+        try upload.accept(UploadClaim(number: 6, tieBreaker: 0), now: 5)
     }
 
     @Test func `repeated bytes are skipped, gaps and surplus bytes are refused`() throws {
-        var upload = OwnedUpload(terms: terms(100), nowMilliseconds: 1)
+        var upload = OwnedUpload(terms: terms(100), now: 1)
         upload.wrote(upTo: 60)
         #expect(try upload.known(of: 20, at: 60) == 0)
         #expect(try upload.known(of: 20, at: 50) == 10)
@@ -47,69 +49,68 @@ import Testing
         var table = UploadTable(limits: MediaLimits(uploads: 4, bytesPerDay: 1 << 40))
         var ended: [UploadToken] = []
         for number in 0..<10_000 as Range<UInt64> {
-            let begin = try table.begin(token(number), terms(), nowMilliseconds: number * Self.minute)
+            let begin = try table.begin(token(number), terms(), now: Self.minute(number))
             if case .new(let replaced?) = begin { ended.append(replaced) }
         }
         #expect(table.count == 4)
         #expect(ended == (0..<9996).map { token($0) }, "the oldest one ends")
         #expect(throws: MediaRefusal.tooManyUploads, "all four are in use") {
-            try table.begin(token(10_000), terms(), nowMilliseconds: 9996 * Self.minute)
+            try table.begin(token(10_000), terms(), now: Self.minute(9996))
         }
-        #expect(try table.begin(token(10_000), terms(by: "bob"), nowMilliseconds: 0) == .new(replacing: nil))
+        #expect(try table.begin(token(10_000), terms(by: "bob"), now: 0) == .new(replacing: nil))
     }
 
     @Test func `beginning again does no harm, and nobody joins another account's upload`() throws {
         var table = UploadTable(limits: MediaLimits())
-        #expect(try table.begin(token(1), terms(), nowMilliseconds: 1) == .new(replacing: nil))
-        #expect(try table.begin(token(1), terms(), nowMilliseconds: 2) == .known)
-        #expect(throws: MediaRefusal.gone) { try table.begin(token(1), terms(by: "eve"), nowMilliseconds: 3) }
+        #expect(try table.begin(token(1), terms(), now: 1) == .new(replacing: nil))
+        #expect(try table.begin(token(1), terms(), now: 2) == .known)
+        #expect(throws: MediaRefusal.gone) { try table.begin(token(1), terms(by: "eve"), now: 3) }
         table.finish(token(1))
         #expect(table.finishedTerms(of: token(1)) == terms() && table.count == 0)
-        #expect(try table.begin(token(1), terms(), nowMilliseconds: 4) == .known)
+        #expect(try table.begin(token(1), terms(), now: 4) == .known)
     }
 
     @Test func `an upload that was ended is remembered for as long as an owner that missed it may keep it`() throws {
         var table = UploadTable(limits: MediaLimits(uploads: 1))
-        _ = try table.begin(token(1), terms(begun: 0), nowMilliseconds: 0)
-        _ = try table.begin(token(2), terms(begun: 0), nowMilliseconds: Self.minute)
+        _ = try table.begin(token(1), terms(begun: 0), now: 0)
+        _ = try table.begin(token(2), terms(begun: 0), now: Self.minute(1))
         table.end(token(2))
         for number in 1...2 as ClosedRange<UInt64> {
             #expect(throws: MediaRefusal.ended) {
-                try table.begin(token(number), terms(begun: 0), nowMilliseconds: Self.minute)
+                try table.begin(token(number), terms(begun: 0), now: Self.minute(1))
             }
             #expect(throws: MediaRefusal.ended) { try table.update(token(number)) { _ throws(MediaRefusal) in } }
         }
-        _ = table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds)
+        _ = table.expire(now: Self.day)
         #expect(throws: MediaRefusal.gone) { try table.update(token(1)) { _ throws(MediaRefusal) in } }
     }
 
     @Test func `the daily quota counts what has arrived, and ends with the day`() throws {
         var table = UploadTable(limits: MediaLimits(fileBytes: 200, uploads: 9, bytesPerDay: 250))
         #expect(throws: MediaRefusal.tooLarge(limit: 200)) {
-            try table.begin(token(0), terms(201), nowMilliseconds: 0)
+            try table.begin(token(0), terms(201), now: 0)
         }
-        _ = try table.begin(token(1), terms(100), nowMilliseconds: 0)
-        _ = try table.begin(token(2), terms(100), nowMilliseconds: 0)
-        #expect(throws: MediaRefusal.quotaUsedUp) { try table.begin(token(3), terms(100), nowMilliseconds: 0) }
+        _ = try table.begin(token(1), terms(100), now: 0)
+        _ = try table.begin(token(2), terms(100), now: 0)
+        #expect(throws: MediaRefusal.quotaUsedUp) { try table.begin(token(3), terms(100), now: 0) }
         try table.update(token(2)) { upload throws(MediaRefusal) in upload.wrote(upTo: 40) }
         table.remove(token(2))
-        #expect(throws: MediaRefusal.quotaUsedUp) { try table.begin(token(3), terms(111), nowMilliseconds: 0) }
-        _ = try table.begin(token(3), terms(100), nowMilliseconds: 0)
+        #expect(throws: MediaRefusal.quotaUsedUp) { try table.begin(token(3), terms(111), now: 0) }
+        _ = try table.begin(token(3), terms(100), now: 0)
         table.finish(token(1))
         table.finish(token(3))
-        #expect(throws: MediaRefusal.quotaUsedUp) { try table.begin(token(4), terms(20), nowMilliseconds: 0) }
-        let day = UploadTable.lifetimeMilliseconds
-        _ = try table.begin(token(4), terms(100, begun: day), nowMilliseconds: day)
+        #expect(throws: MediaRefusal.quotaUsedUp) { try table.begin(token(4), terms(20), now: 0) }
+        _ = try table.begin(token(4), terms(100, begun: Self.day), now: Self.day)
     }
 
     @Test func `uploads end after a day`() throws {
         var table = UploadTable(limits: MediaLimits())
-        _ = try table.begin(token(1), terms(begun: 0), nowMilliseconds: 0)
-        _ = try table.begin(token(2), terms(begun: 10), nowMilliseconds: 10)
+        _ = try table.begin(token(1), terms(begun: 0), now: 0)
+        _ = try table.begin(token(2), terms(begun: 10), now: 10)
         table.finish(token(2))
-        #expect(table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds - 1) == [])
-        #expect(table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds) == [token(1)])
-        #expect(table.expire(nowMilliseconds: UploadTable.lifetimeMilliseconds + 10) == [token(2)])
+        #expect(table.expire(now: Self.day - .milliseconds(1)) == [])
+        #expect(table.expire(now: Self.day) == [token(1)])
+        #expect(table.expire(now: Self.day + .milliseconds(10)) == [token(2)])
         #expect(throws: MediaRefusal.gone) { try table.update(token(1)) { _ throws(MediaRefusal) in } }
     }
 }

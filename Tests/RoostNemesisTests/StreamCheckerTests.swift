@@ -5,14 +5,14 @@ import Testing
 @Suite struct StreamCheckerTests {
     @Test func `messages in order are accepted`() {
         var checker = StreamChecker()
-        for number: UInt64 in 1...5 { #expect(checker.arrived(number, writtenUpTo: 5) == .inOrder) }
+        for number: StreamNumber in 1...5 { #expect(checker.arrived(number, writtenUpTo: 5) == .inOrder) }
         #expect(checker.lost(upTo: 5) == 0)
         #expect(checker.highest == 5)
     }
 
     @Test func `a duplicate is recognised`() {
         var checker = StreamChecker()
-        for number: UInt64 in 1...3 { _ = checker.arrived(number, writtenUpTo: 3) }
+        for number: StreamNumber in 1...3 { _ = checker.arrived(number, writtenUpTo: 3) }
         #expect(checker.arrived(2, writtenUpTo: 3) == .again)
         #expect(checker.arrived(3, writtenUpTo: 3) == .again)
         #expect(checker.lost(upTo: 3) == 0)

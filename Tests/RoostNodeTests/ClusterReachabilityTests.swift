@@ -36,7 +36,7 @@ import Testing
         while now < end {
             now = min(end, max(now + .milliseconds(1), shard.nextDeadline))
             var actions: [ShardAction] = []
-            shard.timerFired(now: now, wallMilliseconds: 1, into: &actions)
+            shard.timerFired(now: now, wallTime: 1, into: &actions)
             for case .close(_, let code) in actions { codes.append(code) }
         }
         return codes

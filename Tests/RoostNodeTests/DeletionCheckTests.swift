@@ -34,11 +34,11 @@ import Testing
 
     /// A log in which bob's phone has stored both messages.
     private func records() -> [ReplicaRecord] {
-        let messages = (1...2).map { number in
+        let messages = (1...2).map { (number: StreamNumber) in
             ReplicaRecord.message(
                 .init(
-                    recipient: Address(bob), sender: alice, key: key, number: number, bodyHash: number,
-                    sentAtMilliseconds: 1))
+                    recipient: Address(bob), sender: alice, key: key, number: number, bodyHash: number.rawValue,
+                    sentAt: 1))
         }
         let stored = ReplicaRecord.watermark(
             .init(user: Address(bob), by: .device(1), key: key, sender: alice, upTo: 2))
@@ -49,7 +49,7 @@ import Testing
         let account = Account(
             name: bob, password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
             devices: devices.map {
-                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)
+                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)
             })
         return RegisterState(promised: ballot(promised ?? round), accepted: ballot(round), value: account.encode())
     }
@@ -63,7 +63,7 @@ import Testing
         while shard.nextDeadline <= end {
             now = max(now, shard.nextDeadline)
             var actions: [ShardAction] = []
-            shard.timerFired(now: now, wallMilliseconds: 0, into: &actions)
+            shard.timerFired(now: now, wallTime: 0, into: &actions)
             for case .send(let peer, .request(let request)) in actions { sent.append((peer, request)) }
         }
         now = end
@@ -144,7 +144,7 @@ import Testing
         var actions: [ShardAction] = []
         shard.ringAdopted(ring, now: now, into: &actions)
         actions = []
-        shard.timerFired(now: now + .seconds(1), wallMilliseconds: 0, into: &actions)
+        shard.timerFired(now: now + .seconds(1), wallTime: 0, into: &actions)
         #expect(actions.contains(.freed(segment: 1, bytes: 2 * 74)))
         #expect(!actions.contains { if case .send = $0 { true } else { false } })
         #expect(shard.counts.fullyAckedMessages == 0)

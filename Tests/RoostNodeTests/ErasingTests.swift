@@ -36,11 +36,11 @@ import Testing
                     .init(
                         user: alice, key: key, reader: bob,
                         ReceiptProgress(
-                            deliveredUpTo: 2, readUpTo: 1, deliveredAtMilliseconds: 5, readAtMilliseconds: 5))),
+                            deliveredUpTo: 2, readUpTo: 1, deliveredAt: 5, readAt: 5))),
                 .receipt(
                     .init(
                         user: alice, key: key, reader: carol,
-                        ReceiptProgress(deliveredUpTo: 2, deliveredAtMilliseconds: 5))),
+                        ReceiptProgress(deliveredUpTo: 2, deliveredAt: 5))),
             ]
         for (place, record) in records.enumerated() {
             let logged = record.logRecord(slot: table.slot(of: user(of: record)))
@@ -59,7 +59,7 @@ import Testing
     {
         .message(
             .init(
-                recipient: recipient, sender: sender, key: key, number: number, bodyHash: number, sentAtMilliseconds: 1)
+                recipient: recipient, sender: sender, key: key, number: number, bodyHash: number.rawValue, sentAt: 1)
         )
     }
 
@@ -111,7 +111,7 @@ import Testing
         func arrives(_ number: StreamNumber) -> GatewayReply.Kind? {
             let batch = ReplicaRequest.Replicate(
                 token: 5, recipient: bob, sender: alice, key: key,
-                messages: [.init(number: number, bodyHash: number, sentAtMilliseconds: 1, isRetry: true, body: [1])])
+                messages: [.init(number: number, bodyHash: number.rawValue, sentAt: 1, isRetry: true, body: [1])])
             let slot = table.slot(of: bob)
             var actions: [ShardAction] = []
             var copy = shard
@@ -128,7 +128,7 @@ import Testing
     @Test mutating func `receipts are erased, even if another owner still has them`() throws {
         _ = ask(.erase(user: bob, other: alice))
         let late = ReplicaRequest.Receipt(
-            user: alice, key: key, reader: bob, ReceiptProgress(deliveredUpTo: 3, deliveredAtMilliseconds: 6))
+            user: alice, key: key, reader: bob, ReceiptProgress(deliveredUpTo: 3, deliveredAt: 6))
         let slot = table.slot(of: alice)
         var actions: [ShardAction] = []
         shard.peerSent(

@@ -27,7 +27,7 @@ import Testing
     private func head(_ number: StreamNumber, expiry: MessageExpiry, hash: UInt64 = 7) -> ReplicaRecord {
         .message(
             .init(
-                recipient: bob, sender: alice, key: key, number: number, bodyHash: hash, sentAtMilliseconds: 1,
+                recipient: bob, sender: alice, key: key, number: number, bodyHash: hash, sentAt: 1,
                 expiry: expiry
             ))
     }
@@ -37,7 +37,7 @@ import Testing
             name: try #require(UserName("bob")),
             password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
             devices: devices.map {
-                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)
+                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)
             })
         let ballot = Ballot(round: 5, proposer: node)
         return .register(key: bob, RegisterState(promised: ballot, accepted: ballot, value: account.encode()))
@@ -60,7 +60,7 @@ import Testing
     private mutating func look(at wallSeconds: UInt64, after pause: TimeSpan = .seconds(1)) -> [ShardAction] {
         now = now + pause
         var actions: [ShardAction] = []
-        shard.timerFired(now: now, wallMilliseconds: wallSeconds * 1000, into: &actions)
+        shard.timerFired(now: now, wallTime: WallTime(clamping: wallSeconds * 1000), into: &actions)
         return actions
     }
 
@@ -197,7 +197,7 @@ import Testing
         func send(isRetry: Bool) -> GatewayReply.Kind? {
             let batch = ReplicaRequest.Replicate(
                 token: 5, recipient: bob, sender: alice, key: key,
-                messages: [.init(number: 1, bodyHash: 7, sentAtMilliseconds: 1, isRetry: isRetry, body: [1])])
+                messages: [.init(number: 1, bodyHash: 7, sentAt: 1, isRetry: isRetry, body: [1])])
             let request = ReplicaRequest(slot: slot, version: table.version(of: slot), kind: .replicate(batch))
             var actions: [ShardAction] = []
             var copy = shard

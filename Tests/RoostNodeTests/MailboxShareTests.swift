@@ -55,14 +55,15 @@ import Testing
     }
 
     private mutating func send(
-        _ numbers: ClosedRange<StreamNumber>, from sender: Address, on stream: UInt64 = 1, bytes: Int = 1
+        _ numbers: ClosedRange<StreamNumber>, from sender: Address, on stream: StreamID = 1, bytes: Int = 1
     ) -> GatewayReply.Kind? {
         let device: DeviceID = sender == alice ? 5 : 6
         let batch = ReplicaRequest.Replicate(
             token: 9, recipient: bob, sender: sender, key: StreamKey(device: device, stream: stream),
             messages: numbers.map {
                 .init(
-                    number: $0, bodyHash: $0, sentAtMilliseconds: 1000 * stream, isRetry: false,
+                    number: $0, bodyHash: $0.rawValue, sentAt: WallTime(clamping: 1000 * stream.rawValue),
+                    isRetry: false,
                     body: [UInt8](repeating: 0, count: bytes))
             })
         for case .send(_, .reply(let reply)) in hear(.replicate(batch)) where reply.token == 9 { return reply.kind }
@@ -70,7 +71,7 @@ import Testing
     }
 
     /// Adds a device to bob, which has stored a stream up to this number.
-    private mutating func store(_ stream: UInt64, of sender: Address, upTo: StreamNumber) {
+    private mutating func store(_ stream: StreamID, of sender: Address, upTo: StreamNumber) {
         let key = StreamKey(device: sender == alice ? 5 : 6, stream: stream)
         _ = hear(.acknowledge(.init(user: bob, by: .device(8), key: key, sender: sender, upTo: upTo)))
     }
@@ -79,14 +80,14 @@ import Testing
         let account = Account(
             name: try #require(bob.user),
             password: PasswordRecord(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
-            devices: [.init(id: 8, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)])
+            devices: [.init(id: 8, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)])
         let ballot = Ballot(round: 1, proposer: peer)
         _ = hear(.acceptRegister(token: 5, key: bob, ballot: ballot, value: account.encode()))
     }
 
     private mutating func checkDeletions(afterSeconds seconds: UInt64) {
         var actions: [ShardAction] = []
-        shard.timerFired(now: now + .seconds(seconds), wallMilliseconds: 0, into: &actions)
+        shard.timerFired(now: now + .seconds(seconds), wallTime: 0, into: &actions)
         _ = synced(actions)
     }
 
@@ -101,16 +102,16 @@ import Testing
 
     @Test mutating func `a new stream for every message closes the mailbox to nobody`() throws {
         try register()
-        for stream in 1...300 as ClosedRange<UInt64> {
+        for stream in (1...300).map({ StreamID($0) }) {
             #expect(send(1...1, from: mallory, on: stream) == .replicated)
             store(stream, of: mallory, upTo: 1)
-            if stream.isMultiple(of: 10) { checkDeletions(afterSeconds: 2 * stream) }
+            if stream.rawValue.isMultiple(of: 10) { checkDeletions(afterSeconds: 2 * stream.rawValue) }
         }
         checkDeletions(afterSeconds: 1000)
         #expect(send(1...1, from: alice) == .replicated)
         // Messages without acks count towards the sender's share.
         var taken = 0
-        while send(1...1, from: mallory, on: UInt64(1000 + taken)) == .replicated, taken < 1000 { taken += 1 }
+        while send(1...1, from: mallory, on: StreamID(UInt64(1000 + taken))) == .replicated, taken < 1000 { taken += 1 }
         #expect(taken == 64)
         #expect(send(2...2, from: alice) == .replicated)
     }
@@ -125,19 +126,19 @@ import Testing
     }
 
     @Test mutating func `after a replay, a log with many forgotten streams leaves only the remembered ones`() throws {
-        func record(_ stream: UInt64, _ reader: StreamReader) -> ReplicaRecord {
+        func record(_ stream: StreamID, _ reader: StreamReader) -> ReplicaRecord {
             var mark = ReplicaRequest.Acknowledge(
                 user: bob, by: reader, key: StreamKey(device: 6, stream: stream), sender: mallory, upTo: 1)
-            mark.lastSentAtSeconds = reader == .deleted ? UInt32(stream) : 0
+            mark.lastSentAtSeconds = reader == .deleted ? UInt32(stream.rawValue) : 0
             return .watermark(mark)
         }
         var next = ShardMachine(node: node, nodeName: "n1", shard: 0, random: SeededRandom(seed: 2))
-        for stream in 1...500 as ClosedRange<UInt64> {
+        for stream in (1...500).map({ StreamID($0) }) {
             for (place, reader) in [StreamReader.device(8), .deleted].enumerated() {
                 let logged = record(stream, reader).logRecord(slot: slot)
                 try next.replay(
                     slot: slot, kind: logged.kind, head: logged.head, bodyBytes: 0,
-                    at: LogLocation(segment: 3, blockOffset: UInt32(stream), index: UInt32(place)))
+                    at: LogLocation(segment: 3, blockOffset: UInt32(stream.rawValue), index: UInt32(place)))
             }
         }
         var actions: [ShardAction] = []

@@ -22,7 +22,7 @@ import Testing
         let body = MessageContent(MessageHeader(), body: [7]).bytes
         return [
             .push(
-                .init(slot: slot, key: key, sender: alice, number: 1, watermark: 0, sentAtMilliseconds: 1, body: body)),
+                .init(slot: slot, key: key, sender: alice, number: 1, watermark: 0, sentAt: 1, body: body)),
             .announce(slot: slot, key: key, sender: alice, number: 2, watermark: 0),
             .receipt(slot: slot, .init(reader: alice, key: key, deliveredUpTo: 3, readUpTo: 0)),
             .seen(slot: slot, key, sender: alice, upTo: 1), .requested(slot: slot, by: alice, group: nil),

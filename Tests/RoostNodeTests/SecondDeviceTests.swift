@@ -21,7 +21,7 @@ import Testing
         let account = Account(
             name: bob, password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
             devices: devices.map {
-                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)
+                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)
             })
         let ballot = Ballot(round: round, proposer: UniqueID(high: 1, low: 1))
         return .register(
@@ -31,8 +31,8 @@ import Testing
     private func message(_ number: StreamNumber) -> ReplicaRecord {
         .message(
             .init(
-                recipient: Address(bob), sender: alice, key: key, number: number, bodyHash: number,
-                sentAtMilliseconds: 1))
+                recipient: Address(bob), sender: alice, key: key, number: number, bodyHash: number.rawValue,
+                sentAt: 1))
     }
 
     private func stored(_ reader: StreamReader, upTo: StreamNumber) -> ReplicaRecord {

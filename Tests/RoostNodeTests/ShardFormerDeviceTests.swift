@@ -10,7 +10,7 @@ import Testing
         let account = Account(
             name: name, password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
             devices: devices.map {
-                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)
+                .init(id: $0, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)
             })
         let ballot = Ballot(round: round, proposer: UniqueID(high: 1, low: 1))
         return RegisterState(promised: ballot, accepted: ballot, value: account.encode())

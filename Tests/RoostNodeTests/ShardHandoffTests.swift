@@ -15,7 +15,7 @@ struct ShardHandoffTests {
     /// A user whose slot moves.
     private let user: Address
     private let slot: Slot
-    private let version: UInt64
+    private let version: SlotVersion
     private let ballot: Ballot
 
     init() throws {
@@ -39,7 +39,7 @@ struct ShardHandoffTests {
         for _ in 0..<1000 {
             var actions: [ShardAction] = []
             now = max(now, shard.nextDeadline)
-            shard.timerFired(now: now, wallMilliseconds: 0, into: &actions)
+            shard.timerFired(now: now, wallTime: 0, into: &actions)
             for case .send(_, .request(let request)) in actions {
                 guard case .pull(let token, _) = request.kind else { continue }
                 if request.slot == slot { return token }
@@ -118,7 +118,7 @@ struct ShardHandoffTests {
         for _ in 0..<100 where again == nil {
             now = max(now, shard.nextDeadline)
             actions = []
-            shard.timerFired(now: now, wallMilliseconds: 0, into: &actions)
+            shard.timerFired(now: now, wallTime: 0, into: &actions)
             again = ShardHandoffTests.append(.register, in: actions)
         }
         actions = []
@@ -136,7 +136,7 @@ struct ShardHandoffTests {
             token: 9, recipient: user, sender: user, key: key,
             messages: [
                 .init(
-                    number: 2, bodyHash: 1, sentAtMilliseconds: 1, isRetry: false,
+                    number: 2, bodyHash: 1, sentAt: 1, isRetry: false,
                     body: [UInt8](repeating: 1, count: 100))
             ])
         var before = shard
@@ -148,7 +148,7 @@ struct ShardHandoffTests {
         let account = Account(
             name: try #require(user.user),
             password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
-            devices: [.init(id: 4, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)])
+            devices: [.init(id: 4, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)])
         let register = ReplicaRecord.register(
             key: user, RegisterState(promised: ballot, accepted: ballot, value: account.encode()))
         let records = [register.logRecord(slot: slot), watermark.logRecord(slot: slot)] + messages

@@ -59,14 +59,14 @@ struct ShardLossTests {
             .init(
                 token: 9, recipient: bob, sender: alice, key: key,
                 messages: numbers.map {
-                    .init(number: $0, bodyHash: $0, sentAtMilliseconds: 1, isRetry: true, body: [UInt8($0)])
+                    .init(number: $0, bodyHash: $0.rawValue, sentAt: 1, isRetry: true, body: [UInt8($0.rawValue)])
                 }))
     }
 
     private func message(_ number: StreamNumber) -> ReplicaRecord {
         .message(
             .init(
-                recipient: bob, sender: alice, key: key, number: number, bodyHash: number, sentAtMilliseconds: 1))
+                recipient: bob, sender: alice, key: key, number: number, bodyHash: number.rawValue, sentAt: 1))
     }
 
     private func acknowledgement(_ upTo: StreamNumber) -> ReplicaRequest.Acknowledge {
@@ -114,8 +114,8 @@ struct ShardLossTests {
         let answer = GatewayReply.Fetched(
             key: key, sender: alice, watermark: 0,
             messages: [
-                .init(number: 4, lostFrom: 1, sentAtMilliseconds: 1, body: [4]),
-                .init(number: 5, sentAtMilliseconds: 1, body: [5]),
+                .init(number: 4, lostFrom: 1, sentAt: 1, body: [4]),
+                .init(number: 5, sentAt: 1, body: [5]),
             ])
         #expect(answered == [.send(peer, .reply(.init(token: 8, kind: .fetched(answer))))])
 
@@ -168,7 +168,7 @@ struct ShardLossTests {
         var pull: GatewayToken?
         for _ in 0..<20 where pull == nil {
             now = max(now, shard.nextDeadline)
-            shard.timerFired(now: now, wallMilliseconds: 0, into: &actions)
+            shard.timerFired(now: now, wallTime: 0, into: &actions)
             for case .send(peer, .request(let request)) in actions {
                 if case .pull(let token, _) = request.kind { pull = token }
             }
@@ -209,7 +209,7 @@ struct ShardLossTests {
         for _ in 0..<100 where !isMerged {
             actions = []
             now = max(now, shard.nextDeadline)
-            shard.timerFired(now: now, wallMilliseconds: 0, into: &actions)
+            shard.timerFired(now: now, wallTime: 0, into: &actions)
             for case .append(_, _, let token) in actions {
                 let place = LogLocation(segment: 1, blockOffset: 0, index: 0)
                 var ended: [ShardAction] = []

@@ -28,7 +28,7 @@ struct ShardTranscriptTests {
         #expect(actions.isEmpty)
     }
 
-    private mutating func peerSays(_ kind: ReplicaRequest.Kind, version: UInt64 = 1) -> [ShardAction] {
+    private mutating func peerSays(_ kind: ReplicaRequest.Kind, version: SlotVersion = 1) -> [ShardAction] {
         var actions: [ShardAction] = []
         let request = ReplicaRequest(slot: slot, version: version, kind: kind)
         shard.peerSent(.request(request), from: peer, now: now, into: &actions)
@@ -42,7 +42,9 @@ struct ShardTranscriptTests {
             .init(
                 token: 9, recipient: bob, sender: alice, key: StreamKey(device: 5, stream: 1),
                 messages: numbers.map {
-                    .init(number: $0, bodyHash: $0 + hash, sentAtMilliseconds: 1, isRetry: isRetry, body: [UInt8($0)])
+                    .init(
+                        number: $0, bodyHash: $0.rawValue + hash, sentAt: 1, isRetry: isRetry,
+                        body: [UInt8($0.rawValue)])
                 }))
     }
 
@@ -75,7 +77,7 @@ struct ShardTranscriptTests {
             .replicate(
                 .init(
                     token: 9, recipient: bob, sender: sender, key: key,
-                    messages: [.init(number: 1, bodyHash: 1, sentAtMilliseconds: 1, isRetry: false, body: [1])]))
+                    messages: [.init(number: 1, bodyHash: 1, sentAt: 1, isRetry: false, body: [1])]))
         }
         let refusal = GatewayReply(token: 9, kind: .refused(.notAClientStream, at: 1))
         #expect(peerSays(batch(from: alice)) == [.send(peer, .reply(refusal))])
@@ -148,7 +150,7 @@ struct ShardTranscriptTests {
         var actions: [ShardAction] = []
         let push = GatewayReply.Push(
             slot: slot, key: StreamKey(device: 5, stream: 1), sender: alice, number: 1, watermark: 0,
-            sentAtMilliseconds: 1, body: [1])
+            sentAt: 1, body: [1])
         shard.peerSent(.reply(.init(token: 12345, kind: .push(push))), from: peer, now: now, into: &actions)
         #expect(
             actions == [
@@ -161,7 +163,7 @@ struct ShardTranscriptTests {
         var head = ByteWriter(capacity: 64)
         for name in [alice, bob] { head.writeText(name.text) }
         head.write(key)
-        for number in [400, 3] as [StreamNumber] { head.writeVarint(number) }
+        for number in [400, 3] as [StreamNumber] { head.writeNumber(number) }
         let record = try ReplicaRecord(kind: ReplicaRecord.Kind.plainReceipt.rawValue, head: head.bytes)
         #expect(record == .receipt(.init(user: alice, key: key, reader: bob, .init(deliveredUpTo: 400, readUpTo: 3))))
     }
@@ -170,18 +172,18 @@ struct ShardTranscriptTests {
     func `encoding records is lossless, and damaged heads are refused without a crash`(seed: Int) throws {
         var random = SeededRandom(seed: UInt64(seed))
         /// A random number within the decoders' limits.
-        func number() -> StreamNumber { random.next() % Limits.streamNumberMax }
-        let key = StreamKey(device: random.next(), stream: random.next())
+        func number<Number: BoundedNumber>() -> Number { Number(clamping: random.next() % Limits.streamNumberMax) }
+        let key = StreamKey(device: DeviceID(random.next()), stream: StreamID(random.next()))
         let records: [ReplicaRecord] = [
-            .watermark(.init(user: bob, by: .device(random.next()), key: key, sender: alice, upTo: number())),
+            .watermark(.init(user: bob, by: .device(DeviceID(random.next())), key: key, sender: alice, upTo: number())),
             .receipt(
                 .init(
                     user: alice, key: key, reader: bob,
                     .init(
-                        deliveredUpTo: number(), readUpTo: 3, deliveredAtMilliseconds: number(),
-                        readAtMilliseconds: number(),
-                        known: [.init(device: random.next(), deliveredUpTo: 1, readUpTo: 2)]))),
-            .register(key: bob, .init(value: [1, 2])), .lastSeen(bob, milliseconds: number()),
+                        deliveredUpTo: number(), readUpTo: 3, deliveredAt: number(),
+                        readAt: number(),
+                        known: [.init(device: DeviceID(random.next()), deliveredUpTo: 1, readUpTo: 2)]))),
+            .register(key: bob, .init(value: [1, 2])), .lastSeen(bob, at: number()),
         ]
         for record in records {
             let logged = record.logRecord(slot: slot)

@@ -25,13 +25,13 @@ import Testing
         let (user, alice) = (Address(bob), try #require(Address("alice")))
         let account = Account(
             name: bob, password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
-            devices: [.init(id: 1, secretHash: [1], addedAtMilliseconds: 1)])
+            devices: [.init(id: 1, secretHash: [1], addedAt: 1)])
         let ballot = Ballot(round: 1, proposer: owners[0])
         var records: [ReplicaRecord] = (1...3).map {
             .message(
                 .init(
                     recipient: user, sender: alice, key: StreamKey(device: 9, stream: 1), number: $0, bodyHash: 0,
-                    sentAtMilliseconds: $0))
+                    sentAt: WallTime(clamping: $0.rawValue)))
         }
         for (key, value) in [(user, account.encode()), (user.part("push"), isSubscribed ? [1] : [])] {
             records.append(.register(key: key, RegisterState(promised: ballot, accepted: ballot, value: value)))

@@ -57,7 +57,7 @@ import Testing
         var list = SubscriptionList()
         #expect(list.encode().isEmpty)
         list.entries = [try .web(at: "a.example"), .apns(token: "0f"), .fcm(token: "a:b")].enumerated().map {
-            SubscriptionList.Entry(device: DeviceID($0), tokenMark: 7, subscription: $1)
+            SubscriptionList.Entry(device: DeviceID(UInt64($0)), tokenMark: 7, subscription: $1)
         }
         let bytes = list.encode()
         #expect(SubscriptionList(stored: bytes) == list)

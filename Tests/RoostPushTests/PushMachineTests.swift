@@ -90,7 +90,7 @@ import Testing
 
     @Test func `retries end with the message's life`() {
         world.answer = { _ in .failed }
-        world.reports[bob]?.devices[0].expiry = MessageExpiry(sentAtMilliseconds: world.wall, lifetimeSeconds: 10)
+        world.reports[bob]?.devices[0].expiry = MessageExpiry(sentAt: world.wall, lifetimeSeconds: 10)
         world.message(to: bob)
         world.pass(seconds: Self.day)
         #expect(world.times == [0, 5])
@@ -143,7 +143,7 @@ import Testing
     }
 
     @Test func `an idle device is warned once`() {
-        world.reports[bob]?.devices[0].warnedAtMilliseconds = world.wall
+        world.reports[bob]?.devices[0].warnedAt = world.wall
         for _ in 0..<3 {
             world.tell(.accountChanged, of: bob)
             world.pass(seconds: Self.day)

@@ -18,7 +18,7 @@ final class PushWorld {
     private(set) var inspections = 0
     private(set) var others: [PushAction] = []
 
-    var wall: UInt64 { 1_700_000_000_000 + now.nanoseconds / 1_000_000 }
+    var wall: WallTime { 1_700_000_000_000 + now.since(.zero) }
 
     init(services: Set<PushService> = [.webPush]) {
         machine = PushMachine(services: services, delay: .seconds(60), now: now, random: SeededRandom(seed: 1))
@@ -35,7 +35,7 @@ final class PushWorld {
     }
 
     func message(to user: Address, as event: WaitingEvent = .arrived) {
-        let message = MessageReference(key: StreamKey(device: 9, stream: 1), number: 1, sentAtMilliseconds: wall)
+        let message = MessageReference(key: StreamKey(device: 9, stream: 1), number: 1, sentAt: wall)
         reports[user]?.devices[0].newest = message
         tell(event, of: user)
     }
@@ -53,7 +53,7 @@ final class PushWorld {
     }
 
     func tell(_ event: WaitingEvent, of user: Address) {
-        step { machine.handle(event, of: user, now: now, wallMilliseconds: wall, into: &$0) }
+        step { machine.handle(event, of: user, now: now, wallTime: wall, into: &$0) }
     }
 
     func finishOldest() {
@@ -70,7 +70,7 @@ final class PushWorld {
     }
 
     private func finish(_ push: Push, _ outcome: PushOutcome, into actions: inout [PushAction]) {
-        machine.finished(push, outcome, retryAfter: retryAfter, now: now, wallMilliseconds: wall, into: &actions)
+        machine.finished(push, outcome, retryAfter: retryAfter, now: now, wallTime: wall, into: &actions)
     }
 
     private func step(_ event: (inout [PushAction]) -> Void) {
@@ -83,7 +83,7 @@ final class PushWorld {
             case .inspect(let user):
                 inspections += 1
                 let report = reports[user] ?? WaitingReport()
-                machine.handle(.report(report), of: user, now: now, wallMilliseconds: wall, into: &actions)
+                machine.handle(.report(report), of: user, now: now, wallTime: wall, into: &actions)
             case .send(let push):
                 sent.append(push)
                 times.append(now.nanoseconds / 1_000_000_000)

@@ -86,10 +86,10 @@ import Testing
 
     @Test func `numbers out of range are refused`() throws {
         let tooLarge = RingError.malformed(.numberTooLarge(.max, limit: Limits.counterMax))
-        #expect(try Self.refusal { $0.number = .max } == tooLarge)
-        #expect(try Self.refusal { $0.slots[7].version = .max } == tooLarge)
+        #expect(try Self.refusal { $0.number = Epoch(unchecked: .max) } == tooLarge)
+        #expect(try Self.refusal { $0.slots[7].version = SlotVersion(unchecked: .max) } == tooLarge)
         #expect(try Self.refusal { $0.rescues = .max } == tooLarge)
-        #expect(try Self.refusal { $0.losses = [(3, .max)] } == tooLarge)
+        #expect(try Self.refusal { $0.losses = [(3, SlotVersion(unchecked: .max))] } == tooLarge)
         let limit = Limits.copyBytesPerSecondMax
         #expect(try Self.refusal { $0.handoff.bytesPerSecondMax = limit } == nil)
         #expect(try Self.refusal { $0.handoff.bytesPerSecondMax = limit + 1 } != nil)
@@ -99,13 +99,13 @@ import Testing
     @Test func `a ring whose counters are used up has no successor that nobody can read`() throws {
         let first = try Self.record()
         var last = RecordSpelling(first)
-        last.number = Limits.counterMax
+        last.number = .highest
         last.previousHash = first.hash
         last.ancestors = Array(repeating: first.shortHash, count: EpochRecord.ancestorsMax)
         #expect(throws: RingChangeError.self) { try EpochRecord(decoding: last.bytes).changed(.pause) }
 
         var moving = RecordSpelling(try first.changed(.add(member(4))))
-        for slot in moving.slots.indices { moving.slots[slot].version = Limits.counterMax }
+        for slot in moving.slots.indices { moving.slots[slot].version = .highest }
         #expect(try EpochRecord(decoding: moving.bytes).advanced(hasMerged: { _, _ in true }) == nil)
     }
 

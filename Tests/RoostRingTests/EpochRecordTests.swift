@@ -125,7 +125,7 @@ import Testing
         other.clusterID = ClusterID(high: 1, low: 1)
         #expect(try !EpochRecord(decoding: other.bytes).follows(first))
         other = spelling
-        other.number = Limits.counterMax
+        other.number = .highest
         other.ancestors = Array(repeating: first.shortHash, count: EpochRecord.ancestorsMax)
         #expect(try !EpochRecord(decoding: other.bytes).follows(first))
         #expect(try !first.follows(EpochRecord(decoding: other.bytes)))

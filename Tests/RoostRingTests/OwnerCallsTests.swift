@@ -183,7 +183,7 @@ import Testing
             try EpochRecord.first(clusterID: EpochRecordTests.cluster, members: members(3), slotCount: thousand))
         spelling.number = 2
         spelling.ancestors = [0]
-        spelling.slots[0].version += 1
+        spelling.slots[0].version = spelling.slots[0].version.next
         let next = RingTable(try EpochRecord(decoding: spelling.bytes))
         step { calls, actions in calls.adopt(next, now: .zero, into: &actions) }
         #expect(sent.count == 6)

@@ -16,7 +16,7 @@ struct RecordSpelling {
     var slotCount: Int
     var slots: [SlotEntry]
     /// Slots, with the version at which each lost its majority.
-    var losses: [(slot: Int, version: UInt64)]
+    var losses: [(slot: Int, version: SlotVersion)]
 
     init(_ record: EpochRecord) {
         clusterID = record.clusterID
@@ -39,7 +39,7 @@ struct RecordSpelling {
         var writer = ByteWriter()
         writer.write(version)
         writer.write(clusterID)
-        writer.writeVarint(number)
+        writer.writeVarint(number.rawValue)
         writer.writeRaw(previousHash)
         writer.writeCount(ancestors.count)
         for ancestor in ancestors { writer.writeFixed(ancestor) }
@@ -59,7 +59,7 @@ struct RecordSpelling {
         writer.writeFixed(rescueMark)
         writer.writeCount(slotCount)
         for entry in slots {
-            writer.writeVarint(entry.version)
+            writer.writeVarint(entry.version.rawValue)
             for owners in [entry.owners, entry.next] {
                 writer.writeCount(owners.count)
                 for owner in owners { writer.writeVarint(UInt64(owner)) }
@@ -68,7 +68,7 @@ struct RecordSpelling {
         writer.writeCount(losses.count)
         for loss in losses {
             writer.writeVarint(UInt64(loss.slot))
-            writer.writeVarint(loss.version)
+            writer.writeVarint(loss.version.rawValue)
         }
         return writer.bytes
     }

@@ -11,7 +11,7 @@ import Testing
             guard let next = record.advanced(hasMerged: { _, _ in true }) else { return (record, epochs, moved) }
             try check(next, after: record)
             moved += zip(next.slots, record.slots).count {
-                !$0.next.isEmpty && $1.next.isEmpty || $0.version == $1.version + 2
+                !$0.next.isEmpty && $1.next.isEmpty || $0.version == $1.version.advanced(by: 2)
             }
             record = next
         }
@@ -133,7 +133,7 @@ import Testing
         let kept = try #require(RingTable(moving).owners(of: Slot(slot)).next.first { $0 != joiningNode })
         let arrived = try #require(
             moving.advanced(hasMerged: { $0 == Slot(slot) && [joiningNode, kept].contains($1) }))
-        #expect(arrived.slots[slot].next.isEmpty && arrived.slots[slot].version == moving.slots[slot].version + 1)
+        #expect(arrived.slots[slot].next.isEmpty && arrived.slots[slot].version == moving.slots[slot].version.next)
     }
 
     @Test func `a paused handoff finishes its moving slots and starts no others`() throws {
@@ -244,7 +244,8 @@ import Testing
         for round in 0..<70 {
             record = try record.changed(round % 2 == 0 ? .pause : .resume)
             #expect(record.descends(from: first))
-            #expect(record.descends(from: other) == (record.number - other.number > UInt64(EpochRecord.ancestorsMax)))
+            #expect(
+                record.descends(from: other) == (other.number.distance(to: record.number) > EpochRecord.ancestorsMax))
             #expect(try EpochRecord(decoding: record.encode()) == record)
         }
         #expect(!first.descends(from: record) && !record.descends(from: record))

@@ -68,7 +68,7 @@ import Testing
     @Test func `former owners are remembered until they own the slot again`() throws {
         let first = try EpochRecord.first(clusterID: EpochRecordTests.cluster, members: members(4), slotCount: thousand)
         let ids = first.members.map(\.id)
-        func table(_ version: UInt64, _ owners: [UInt16], next: [UInt16] = []) throws -> RingTable {
+        func table(_ version: SlotVersion, _ owners: [UInt16], next: [UInt16] = []) throws -> RingTable {
             var spelling = RecordSpelling(first)
             spelling.number = 2
             spelling.ancestors = [0]

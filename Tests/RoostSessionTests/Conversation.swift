@@ -29,7 +29,7 @@ struct Conversation {
     /// A live session whose stream to carol is open at number `top`.
     static func sending(top: StreamNumber = 0) -> Conversation {
         var session = Conversation.live()
-        _ = session.sends(top + 1)
+        _ = session.sends(top.next)
         _ = session.opened(top: top)
         _ = session.batchSent()
         return session
@@ -42,7 +42,7 @@ struct Conversation {
     /// Handles several frames from one read.
     mutating func hears(_ frames: [ClientFrame]) -> [SessionAction] {
         step { machine, now, actions in
-            for frame in frames { machine.received(frame, now: now, wallMilliseconds: wallTime, into: &actions) }
+            for frame in frames { machine.received(frame, now: now, wallTime: wallTime, into: &actions) }
             machine.readEnded(into: &actions)
         }
     }

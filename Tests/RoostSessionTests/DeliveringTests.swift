@@ -128,7 +128,7 @@ import Testing
         let body = [UInt8](repeating: 7, count: Limits.bodyBytesMax)
         for number in 1...4 as ClosedRange<StreamNumber> {
             let long = ServerFrame.Message(
-                from: alice, key: fromAlice, number: number, body: body, sentAtMilliseconds: wallTime)
+                from: alice, key: fromAlice, number: number, body: body, sentAt: wallTime)
             let actions = session.step { machine, now, actions in
                 machine.pushed(long, watermark: 0, now: now, into: &actions)
             }
@@ -143,7 +143,7 @@ import Testing
             ])
     }
 
-    @Test(arguments: [2, 0, UInt64.max])
+    @Test(arguments: [2, 0, StreamNumber(unchecked: .max)])
     func `an ack of an undelivered message is refused`(upTo: StreamNumber) {
         var session = Conversation.live()
         _ = session.pushed(1)

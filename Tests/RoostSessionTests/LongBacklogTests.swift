@@ -6,7 +6,7 @@ import Testing
 @Suite struct LongBacklogTests {
     /// The time to add this many streams with one message each: the shortest of several tries.
     private func learning(_ count: Int) -> Duration {
-        let streams = (1...UInt64(count)).map { pending(StreamKey(device: $0, stream: 1), top: 1) }
+        let streams = (1...UInt64(count)).map { pending(StreamKey(device: DeviceID($0), stream: 1), top: 1) }
         return (0..<3).map { _ in
             var session = Conversation.subscribing()
             return ContinuousClock().measure { _ = session.backlog(streams) }

@@ -16,7 +16,7 @@ import Testing
     }
 
     private func about(_ key: StreamKey, age: TimeSpan = .seconds(0), number: StreamNumber = 3) -> MessageReference {
-        MessageReference(key: key, number: number, sentAtMilliseconds: wallTime - age.nanoseconds / 1_000_000)
+        MessageReference(key: key, number: number, sentAt: wallTime - age)
     }
 
     @Test(arguments: [MessageHeader.Kind.edit, .deletion])

@@ -133,8 +133,9 @@ import Testing
     @Test func `failed streams make room for others if there is no idle one`() {
         var session = Conversation.live()
         for stream in 1...UInt64(Limits.openStreamsMax + 1) {
-            let key = OutboundKey(to: carol, stream: stream)
-            #expect(session.hears(.send(.init(to: "carol", stream: stream, number: 1, body: []))) == [.open(key)])
+            let key = OutboundKey(to: carol, stream: StreamID(stream))
+            #expect(
+                session.hears(.send(.init(to: "carol", stream: StreamID(stream), number: 1, body: []))) == [.open(key)])
             _ = session.fails(.unavailable, key: key)
         }
         let first = OutboundKey(to: carol, stream: 1)
@@ -184,18 +185,20 @@ import Testing
 
     @Test func `all messages of a batch have the same time, which the sender is told`() {
         var session = Conversation.live()
-        let frames: [(ClientFrame, UInt64)] = [(.send(send(1)), wallTime), (.send(send(2)), wallTime + 700)]
+        let frames: [(ClientFrame, WallTime)] = [
+            (.send(send(1)), wallTime), (.send(send(2)), wallTime + .milliseconds(700)),
+        ]
         for (frame, wall) in frames {
             _ = session.step { machine, now, actions in
-                machine.received(frame, now: now, wallMilliseconds: wall, into: &actions)
+                machine.received(frame, now: now, wallTime: wall, into: &actions)
             }
         }
         guard case .replicate(_, let batch) = session.opened(top: 0).last else {
             Issue.record("nothing was sent")
             return
         }
-        #expect(batch.map(\.sentAtMilliseconds) == [wallTime + 700, wallTime + 700])
-        let sent = ServerFrame.sent(to: carol, stream: 9, upTo: 2, sentAtMilliseconds: wallTime + 700)
+        #expect(batch.map(\.sentAt) == [wallTime + .milliseconds(700), wallTime + .milliseconds(700)])
+        let sent = ServerFrame.sent(to: carol, stream: 9, upTo: 2, sentAt: wallTime + .milliseconds(700))
         #expect(session.batchSent() == [.frame(sent)])
     }
 
@@ -241,17 +244,17 @@ import Testing
 
     @Test func `a session never uses the streams of the nodes`() {
         var machine = SessionMachine(
-            nodeName: "n1", bearerToken: "t", ownStream: StreamKey.clientStreamEnd - 1, now: .zero)
+            nodeName: "n1", bearerToken: "t", ownStream: StreamID(StreamKey.clientStreamEnd.rawValue - 1), now: .zero)
         var actions: [SessionAction] = []
-        func hear(_ frame: ClientFrame) { machine.received(frame, now: .zero, wallMilliseconds: 1, into: &actions) }
+        func hear(_ frame: ClientFrame) { machine.received(frame, now: .zero, wallTime: 1, into: &actions) }
         hear(.hello(.init()))
         machine.authenticated(user: bob, device: 1, into: &actions)
         for to in ["carol", "alice"] { hear(.send(.init(to: to, stream: 0, number: 0, body: []))) }
-        let opened = actions.compactMap { action -> UInt64? in
+        let opened = actions.compactMap { action -> StreamID? in
             guard case .open(let key) = action else { return nil }
             return key.stream
         }
-        #expect(opened == [StreamKey.clientStreamEnd - 1, 1])
+        #expect(opened == [StreamID(StreamKey.clientStreamEnd.rawValue - 1), 1])
     }
 
     @Test func `a stream without a number and a number without a stream are refused`() {
@@ -280,22 +283,22 @@ import Testing
 
     @Test func `the number of unsent messages is limited, and sent makes room`() {
         var session = Conversation.live()
-        let limit = StreamNumber(Limits.unsentMessagesMax)
+        let limit = StreamNumber(clamping: Limits.unsentMessagesMax)
         for number in 1...limit { #expect(refusals(session.sends(number)).isEmpty) }
-        #expect(refusals(session.sends(limit + 1)) == [Refusal(code: .tooManyUnsent, number: limit + 1)])
+        #expect(refusals(session.sends(limit.next)) == [Refusal(code: .tooManyUnsent, number: limit.next)])
         _ = session.opened(top: 0)
         _ = session.batchSent()
-        #expect(refusals(session.sends(limit + 1)).isEmpty)
+        #expect(refusals(session.sends(limit.next)).isEmpty)
     }
 
     @Test func `the size of unsent messages is limited, and a failure makes room`() {
         var session = Conversation.live()
         let body = String(repeating: "x", count: Limits.bodyBytesMax)
-        let fitting = StreamNumber(Limits.unsentBytesMax / (Limits.bodyBytesMax + 1))
+        let fitting = StreamNumber(clamping: Limits.unsentBytesMax / (Limits.bodyBytesMax + 1))
         for number in 1...fitting { #expect(refusals(session.sends(number, body)).isEmpty) }
-        #expect(refusals(session.sends(fitting + 1, body)) == [Refusal(code: .tooManyUnsent, number: fitting + 1)])
+        #expect(refusals(session.sends(fitting.next, body)) == [Refusal(code: .tooManyUnsent, number: fitting.next)])
         _ = session.opened(top: 0)
-        #expect(session.fails(.unavailable).count == Int(fitting))
+        #expect(session.fails(.unavailable).count == Int(fitting.rawValue))
         #expect(session.sends(1, body) == [.open(toCarol)])
         for number in 2...fitting { #expect(refusals(session.sends(number, body)).isEmpty) }
     }

@@ -11,8 +11,8 @@ func name(_ text: String) -> Address {
 let alice = name("alice")
 let bob = name("bob")
 let carol = name("carol")
-let ownStream: UInt64 = 0x5EED
-let wallTime: UInt64 = 1_700_000_000_000
+let ownStream: StreamID = 0x5EED
+let wallTime: WallTime = 1_700_000_000_000
 /// The stream from alice to bob.
 let fromAlice = StreamKey(device: 0xA11CE, stream: 7)
 /// A stream from dave to bob.
@@ -29,7 +29,7 @@ func send(_ number: StreamNumber, _ body: String = "x", isRetry: Bool = false) -
 func outbound(_ number: StreamNumber, _ body: String = "x", isRetry: Bool = true) -> OutboundMessage {
     OutboundMessage(
         number: number, body: MessageContent(body: Array(body.utf8)).bytes, isRetry: isRetry,
-        sentAtMilliseconds: wallTime)
+        sentAt: wallTime)
 }
 
 func message(
@@ -37,7 +37,7 @@ func message(
 ) -> ServerFrame.Message {
     .init(
         from: key == fromDave ? name("dave") : alice, key: key, number: number, body: Array("m\(number)".utf8),
-        lostFrom: lostFrom, sentAtMilliseconds: wallTime)
+        lostFrom: lostFrom, sentAt: wallTime)
 }
 
 func pending(_ key: StreamKey = fromAlice, watermark: StreamNumber = 0, top: StreamNumber)
@@ -78,5 +78,5 @@ struct Refusal: Equatable {
 
 /// All messages up to this number are stored by carol's owners.
 func sentToCarol(_ upTo: StreamNumber) -> SessionAction {
-    .frame(.sent(to: carol, stream: toCarol.stream, upTo: upTo, sentAtMilliseconds: wallTime))
+    .frame(.sent(to: carol, stream: toCarol.stream, upTo: upTo, sentAt: wallTime))
 }

@@ -11,14 +11,14 @@ struct WatchingTests {
     init() throws {
         machine = SessionMachine(nodeName: "n1", bearerToken: nil, ownStream: 1, now: now)
         var actions: [SessionAction] = []
-        machine.received(.hello(.init(token: "x")), now: now, wallMilliseconds: 1, into: &actions)
+        machine.received(.hello(.init(token: "x")), now: now, wallTime: 1, into: &actions)
         machine.authenticated(user: try #require(Address("alice")), device: 1, into: &actions)
     }
 
     private mutating func say(_ frame: ClientFrame, after milliseconds: UInt64 = 0) -> [SessionAction] {
         now = now + .milliseconds(milliseconds)
         var actions: [SessionAction] = []
-        machine.received(frame, now: now, wallMilliseconds: 1, into: &actions)
+        machine.received(frame, now: now, wallTime: 1, into: &actions)
         return actions
     }
 

@@ -1,4 +1,5 @@
 import Foundation
+import RoostCore
 import RoostStorage
 import Testing
 
@@ -9,7 +10,7 @@ import Testing
         let id = first.nodeID
         #expect(first.boot == 1)
         first.close()
-        for boot in 2...4 as ClosedRange<UInt64> {
+        for boot in 2...4 as ClosedRange<BootCounter> {
             let again = try DataDirectory.open(scratch.data)
             #expect(again.nodeID == id)
             #expect(again.boot == boot)

@@ -17,9 +17,9 @@ import Testing
 
     /// A clock that tests set.
     private final class WallClock: Sendable {
-        private let time = Mutex<UInt64>(1_000_000)
-        var now: UInt64 { time.withLock { $0 } }
-        func pass(_ milliseconds: UInt64) { time.withLock { $0 += milliseconds } }
+        private let time = Mutex<WallTime>(1_000_000)
+        var now: WallTime { time.withLock { $0 } }
+        func pass(_ milliseconds: UInt64) { time.withLock { $0 = $0 + .milliseconds(milliseconds) } }
     }
 
     init() throws {
@@ -65,8 +65,8 @@ import Testing
 
     private func terms(_ length: Int = bytes.count, by account: String = "alice") -> UploadTerms {
         UploadTerms(
-            account: Self.user(account), length: length, begunMilliseconds: clock.now,
-            keptUntilMilliseconds: clock.now + 1_000_000_000)
+            account: Self.user(account), length: length, begunAt: clock.now,
+            keptUntil: clock.now + .milliseconds(1_000_000_000))
     }
 
     /// Uploads a file in one go. Returns the last answer.
@@ -150,7 +150,7 @@ import Testing
         #expect(await store.ask(.sync(first, Self.claim)).offset == 3)
         #expect(await store.ask(.sync(second, Self.claim)).offset == 3)
         func delete(by account: String) async -> MediaAnswer {
-            await store.ask(.delete(first.file, by: Self.user(account), atMilliseconds: clock.now))
+            await store.ask(.delete(first.file, by: Self.user(account), at: clock.now))
         }
         #expect(await delete(by: "alice") == .done)
         #expect(await store.read(.read(first.file, offset: 0, count: 9)) == small, "bob still keeps it")
@@ -190,7 +190,7 @@ import Testing
         _ = await upload([1, 2, 3], to: store)
         store.close()
         store = try open()
-        #expect(await store.ask(.delete(Self.id([1, 2, 3]), by: alice, atMilliseconds: clock.now)) == .done)
+        #expect(await store.ask(.delete(Self.id([1, 2, 3]), by: alice, at: clock.now)) == .done)
         #expect(store.usage.files == 0 && store.usage.bytes == 0)
         store.close()
     }
@@ -281,7 +281,7 @@ import Testing
         let digests = (0..<4).flatMap { SHA256.hash(part($0)) }
         let record = StoredFile(
             length: Self.bytes.count, digests: digests,
-            holds: [.init(account: alice, sinceMilliseconds: clock.now, untilMilliseconds: clock.now + 1000)])
+            holds: [.init(account: alice, since: clock.now, until: clock.now + .milliseconds(1000))])
         let file = Self.id(Self.bytes)
         var store = try open()
         #expect(await store.put(0, part(0), file, record) == .bytes)
@@ -330,7 +330,7 @@ import Testing
         _ = await store.ask(.copy(file, listed.record))
         #expect(await store.read(.read(file, offset: 0, count: 9)) == [1, 2, 3])
         store.remove(file, listedAs: try #require(await store.files(in: Int(file.bytes[0])).first).record)
-        #expect(await store.ask(.delete(file, by: alice, atMilliseconds: clock.now)) == .refused(.gone))
+        #expect(await store.ask(.delete(file, by: alice, at: clock.now)) == .refused(.gone))
         store.close()
     }
 
@@ -338,7 +338,7 @@ import Testing
         let store = try open()
         _ = await upload([1, 2, 3], to: store)
         let file = Self.id([1, 2, 3])
-        #expect(await store.ask(.delete(file, by: alice, atMilliseconds: clock.now + 5000)) == .done)
+        #expect(await store.ask(.delete(file, by: alice, at: clock.now + .milliseconds(5000))) == .done)
         #expect(await upload([1, 2, 3], 2, to: store).offset == 3)
         #expect(await store.ask(.find(file)) != .refused(.gone))
         store.close()
@@ -350,10 +350,10 @@ import Testing
         _ = await upload([1, 2, 3], by: "bob", to: store)
         clock.pass(1000)
         _ = await upload([1, 2, 3], 2, to: store)
-        _ = await store.ask(.delete(file, by: alice, atMilliseconds: clock.now))
+        _ = await store.ask(.delete(file, by: alice, at: clock.now))
         clock.pass(1_000_000_000 - 500)
         let record = try #require(await store.files(in: Int(file.bytes[0])).first).record
-        #expect(!record.isOver(atMilliseconds: clock.now))
+        #expect(!record.isOver(at: clock.now))
         #expect(await store.ask(.copy(file, record)) == .done)
         #expect(store.usage == MediaUsage())
         #expect(await store.put(0, [1, 2, 3], file, record) == .refused(.gone), "a late part does not bring it back")
@@ -368,7 +368,7 @@ import Testing
             Issue.record("the file is gone")
             return
         }
-        _ = record.delete(by: alice, atMilliseconds: clock.now)
+        _ = record.delete(by: alice, at: clock.now)
         #expect(await store.ask(.copy(file, record)) == .done)
         #expect(await store.ask(.find(file)) == .refused(.gone))
         store.close()
@@ -378,7 +378,7 @@ import Testing
         let store = try open()
         _ = await store.ask(.begin(token(1), terms()))
         _ = await store.ask(.append(token(1), Self.claim, offset: 0), [1, 2, 3])
-        clock.pass(UploadTable.lifetimeMilliseconds - 1)
+        clock.pass(UploadTable.lifetime.nanoseconds / 1_000_000 - 1)
         store.expireUploads()
         #expect(await store.ask(.claim(token(1), by: alice, Self.claim)).offset == 3)
         clock.pass(1)

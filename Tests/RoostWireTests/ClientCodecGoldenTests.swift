@@ -15,7 +15,7 @@ import Testing
             #"{"send":{"id":"9","to":"bob","stream":"1","n":"2","body":"aGk=","retry":true}}"#
         ),
         (
-            .ack(StreamKey(device: .max, stream: 1), upTo: 12),
+            .ack(StreamKey(device: .highest, stream: 1), upTo: 12),
             #"{"ack":{"device":"18446744073709551615","stream":"1","upTo":"12"}}"#
         ),
         (
@@ -34,7 +34,7 @@ import Testing
             .welcome(
                 .init(
                     user: name("alice"), device: 255, node: "n1", window: 64,
-                    endingDevices: [.init(id: 7, name: "tablet", seenAtMilliseconds: 1, endsAtMilliseconds: 2)])),
+                    endingDevices: [.init(id: 7, name: "tablet", seenAt: 1, endsAt: 2)])),
             #"{"welcome":{"user":"alice","device":"255","node":"n1","window":64,"bodyBytesMax":65536,"#
                 + #""unsentMessagesMax":256,"#
                 + #""endingDevices":[{"device":"7","name":"tablet","lastSeenMs":"1","endsAtMs":"2"}]}}"#
@@ -50,7 +50,7 @@ import Testing
         ),
         (.sent(to: name("bob"), stream: 1, upTo: 2), #"{"sent":{"to":"bob","stream":"1","upTo":"2"}}"#),
         (
-            .sent(to: name("bob"), stream: 1, upTo: 2, sentAtMilliseconds: 1_700_000_000_000),
+            .sent(to: name("bob"), stream: 1, upTo: 2, sentAt: 1_700_000_000_000),
             #"{"sent":{"to":"bob","stream":"1","upTo":"2","sentAtMs":"1700000000000"}}"#
         ),
         (
@@ -61,7 +61,7 @@ import Testing
             .message(
                 .init(
                     from: name("alice"), key: StreamKey(device: 255, stream: 1), number: 2, body: Array("hi".utf8),
-                    sentAtMilliseconds: 1_700_000_000_000)),
+                    sentAt: 1_700_000_000_000)),
             #"{"message":{"from":"alice","device":"255","stream":"1","n":"2","body":"aGk=","#
                 + #""sentAtMs":"1700000000000"}}"#
         ),
@@ -69,7 +69,7 @@ import Testing
             .message(
                 .init(
                     from: name("alice"), key: StreamKey(device: 255, stream: 1), number: 7, body: [], lostFrom: 5,
-                    sentAtMilliseconds: 1)),
+                    sentAt: 1)),
             #"{"message":{"from":"alice","device":"255","stream":"1","n":"7","sentAtMs":"1","lostFrom":"5"}}"#
         ),
         (
@@ -101,7 +101,7 @@ import Testing
         (.presence(user: name("bob"), .unknown), #"{"presence":{"user":"bob"}}"#),
         (.presence(user: name("bob"), .online), #"{"presence":{"user":"bob","state":"ONLINE"}}"#),
         (
-            .presence(user: name("bob"), .offline(lastSeenMilliseconds: 1_700_000_000_000)),
+            .presence(user: name("bob"), .offline(lastSeen: 1_700_000_000_000)),
             #"{"presence":{"user":"bob","state":"OFFLINE","lastSeenMs":"1700000000000"}}"#
         ),
         (

@@ -56,12 +56,12 @@ import Testing
     }
 
     static let beyond: [ClientFrame] = [
-        .send(.init(id: 3, to: "bob", stream: 1 << 63, number: 1, body: [])),
-        .send(.init(id: 3, to: "bob", stream: 1, number: Limits.streamNumberMax + 1, body: [])),
-        .send(.init(id: 3, to: "bob", stream: .max, number: .max, body: [])),
-        .query(id: 3, to: "bob", stream: 1 << 63),
-        .ack(StreamKey(device: 1, stream: 1), upTo: .max),
-        .read(from: "bob", StreamKey(device: 1, stream: 1), upTo: Limits.streamNumberMax + 1),
+        .send(.init(id: 3, to: "bob", stream: StreamID(1 << 63), number: 1, body: [])),
+        .send(.init(id: 3, to: "bob", stream: 1, number: .highest.next, body: [])),
+        .send(.init(id: 3, to: "bob", stream: .highest, number: StreamNumber(unchecked: .max), body: [])),
+        .query(id: 3, to: "bob", stream: StreamID(1 << 63)),
+        .ack(StreamKey(device: 1, stream: 1), upTo: StreamNumber(unchecked: .max)),
+        .read(from: "bob", StreamKey(device: 1, stream: 1), upTo: .highest.next),
     ]
 
     @Test(arguments: ClientEncoding.allCases, beyond)
@@ -70,9 +70,9 @@ import Testing
     ) {
         let refusal: WireError =
             switch frame {
-            case .send(let send): .badNumber(id: 3, to: "bob", stream: send.stream, number: send.number)
+            case .send(let send): .badNumber(id: 3, to: "bob", stream: send.stream, number: send.number.rawValue)
             case .query(_, _, let stream): .badNumber(id: 3, to: "bob", stream: stream)
-            case .ack(_, let upTo), .read(_, _, let upTo): .badNumber(number: upTo)
+            case .ack(_, let upTo), .read(_, _, let upTo): .badNumber(number: upTo.rawValue)
             default: .unknownFrame
             }
         #expect(throws: refusal) {
@@ -184,10 +184,10 @@ struct RandomFrames {
         switch random.below(10) {
         case 0: .welcome(.init(user: user(), device: number(), node: text(), window: random.below(1 << 32)))
         case 1: .accepted(id: number(), to: user(), stream: number(), number: number())
-        case 2: .sent(to: user(), stream: number(), upTo: number(), sentAtMilliseconds: number())
+        case 2: .sent(to: user(), stream: number(), upTo: number(), sentAt: number())
         case 3:
             .message(
-                .init(from: user(), key: key(), number: max(1, number()), body: body(), sentAtMilliseconds: number()))
+                .init(from: user(), key: key(), number: max(1, number()), body: body(), sentAt: number()))
         case 4: .receipt(receipt())
         case 5:
             .state(
@@ -211,7 +211,9 @@ struct RandomFrames {
     /// A message number or a time.
     private mutating func number() -> UInt64 { random.next() >> UInt64(24 + random.below(40)) }
 
-    private mutating func key() -> StreamKey { StreamKey(device: id(), stream: id()) }
+    private mutating func number<Number: TypedNumber>() -> Number { Number(unchecked: number()) }
+
+    private mutating func key() -> StreamKey { StreamKey(device: DeviceID(id()), stream: StreamID(id())) }
 
     private mutating func flag() -> Bool { random.below(2) == 0 }
 

@@ -19,7 +19,7 @@ import Testing
         let key = StreamKey(device: 5, stream: 1)
         let batch = ReplicaRequest.Replicate(
             token: 1, recipient: group, sender: alice, key: key, floor: 3,
-            messages: [.init(number: 4, bodyHash: 5, sentAtMilliseconds: 6, isRetry: true, body: [7])],
+            messages: [.init(number: 4, bodyHash: 5, sentAt: 6, isRetry: true, body: [7])],
             listVersion: 8)
         let finish = ReplicaRequest.Finish(
             token: 2, group: group, streams: [.init(key: key, author: alice, upTo: 300)])
@@ -34,11 +34,11 @@ import Testing
     @Test func `replies about groups are read back from their encoding`() throws {
         let waiting = GatewayReply.Waiting(
             key: StreamKey(device: 5, stream: 1), author: name("alice"), watermark: 2,
-            numbers: [3, 4, 9, Limits.streamNumberMax])
+            numbers: [3, 4, 9, .highest])
         let reader = GroupReader(
             user: name("alice"), since: 300,
             progress: ReceiptProgress(
-                deliveredUpTo: 400, readUpTo: 3, deliveredAtMilliseconds: 1_700_000_000_000, readAtMilliseconds: 1))
+                deliveredUpTo: 400, readUpTo: 3, deliveredAt: 1_700_000_000_000, readAt: 1))
         let kinds: [GatewayReply.Kind] = [
             .collected([waiting]), .collected([]), .behind, .finished, .fanOutStored([Slot(1), Slot(1023)]),
             .refused(.notAMember, at: 3), .readers([]), .readers([reader]),
@@ -50,8 +50,8 @@ import Testing
         let fanOut = FanOut(
             token: 1, group: Address(group: 77),
             messages: [
-                .init(number: 3, sentAtMilliseconds: 4, body: [1, 2]),
-                .init(number: 4, sentAtMilliseconds: 5, body: []),
+                .init(number: 3, sentAt: 4, body: [1, 2]),
+                .init(number: 4, sentAt: 5, body: []),
             ],
             recipients: [.init(slot: Slot(9), version: 2, member: name("bob"), since: 3, floor: 2)])
         try check(.fanOut(fanOut))
@@ -62,7 +62,7 @@ import Testing
             FanOut.Recipient(slot: Slot($0), version: 1, member: name("user-\($0)"), since: 1, floor: 0)
         }
         let whole = FanOut(
-            token: 1, group: Address(group: 77), messages: [.init(number: 1, sentAtMilliseconds: 1, body: [1])],
+            token: 1, group: Address(group: 77), messages: [.init(number: 1, sentAt: 1, body: [1])],
             recipients: recipients)
         let parts = whole.parts(of: 4)
         #expect(parts.map(\.shard) == [0, 1, 2, 3])

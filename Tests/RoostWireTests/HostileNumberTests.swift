@@ -9,22 +9,23 @@ import Testing
         let alice = try #require(Address("alice"))
         let bob = try #require(Address("bob"))
         let key = StreamKey(device: 5, stream: 1)
-        func batch(floor: StreamNumber = 0, number: StreamNumber = 1, at time: UInt64 = 1) -> ReplicaRequest.Kind {
+        func batch(floor: StreamNumber = 0, number: StreamNumber = 1, at time: WallTime = 1) -> ReplicaRequest.Kind {
             .replicate(
                 .init(
                     token: 1, recipient: bob, sender: alice, key: key, floor: floor,
-                    messages: [.init(number: number, bodyHash: 1, sentAtMilliseconds: time, isRetry: false, body: [])]))
+                    messages: [.init(number: number, bodyHash: 1, sentAt: time, isRetry: false, body: [])]))
         }
-        func subscription(_ released: StreamNumber, number: UInt64 = 1) -> ReplicaRequest.Kind {
+        func subscription(_ released: StreamNumber, number: SessionNumber = 1) -> ReplicaRequest.Kind {
             .subscribe(
                 .init(
                     session: 1, sessionNumber: number, user: bob, device: 1, mode: .full, window: 64,
                     resume: [.init(key: key, released: released)]))
         }
-        let fetch = ReplicaRequest.Fetch(token: 1, user: bob, device: 1, key: key, from: .max, count: 1)
+        let fetch = ReplicaRequest.Fetch(token: 1, user: bob, device: 1, key: key, from: .outOfRange, count: 1)
         return [
-            batch(floor: .max), batch(number: .max), batch(at: .max), subscription(.max), subscription(1, number: .max),
-            .fetch(fetch), .acknowledge(.init(user: bob, by: .device(1), key: key, sender: alice, upTo: .max)),
+            batch(floor: .outOfRange), batch(number: .outOfRange), batch(at: .outOfRange), subscription(.outOfRange),
+            subscription(1, number: .outOfRange),
+            .fetch(fetch), .acknowledge(.init(user: bob, by: .device(1), key: key, sender: alice, upTo: .outOfRange)),
         ]
     }
 
@@ -56,7 +57,7 @@ import Testing
     }
 
     @Test func `a request with a number out of range is refused, and our own encoder writes none`() throws {
-        let confirm = ReplicaRequest(slot: Slot(1), version: .max, kind: .confirm(token: 1))
+        let confirm = ReplicaRequest(slot: Slot(1), version: .outOfRange, kind: .confirm(token: 1))
         let requests = [confirm] + (try Self.requests()).map { ReplicaRequest(slot: Slot(1), version: 1, kind: $0) }
         for request in requests {
             let frame = encoded(request)
@@ -69,4 +70,8 @@ import Testing
             }
         }
     }
+}
+
+extension BoundedNumber {
+    fileprivate static var outOfRange: Self { Self(unchecked: .max) }
 }

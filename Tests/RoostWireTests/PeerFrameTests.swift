@@ -27,46 +27,46 @@ import Testing
         .epochPromised(token: 1, ballot: ballot, accepted: .zero, value: [9, 9]),
         .acceptEpoch(token: 1, epoch: 2, ballot: ballot, value: [7]), .epochAccepted(token: 1, ballot: ballot),
         .epochConflict(token: 1, ballot: .zero, promised: ballot),
-        .merged([MergedSlot(slot: Slot(5), version: 6), MergedSlot(slot: Slot(1023), version: Limits.counterMax)]),
+        .merged([MergedSlot(slot: Slot(5), version: 6), MergedSlot(slot: Slot(1023), version: .highest)]),
         .merged([]),
     ]
 
     private static let progress = ReceiptProgress(
-        deliveredUpTo: 400, readUpTo: 3, deliveredAtMilliseconds: 1_700_000_000_000, readAtMilliseconds: 1,
+        deliveredUpTo: 400, readUpTo: 3, deliveredAt: 1_700_000_000_000, readAt: 1,
         expired: ended, erasedUpTo: 2,
         known: [
-            .init(device: .max, deliveredUpTo: 4, readUpTo: 3, expired: 300),
+            .init(device: .highest, deliveredUpTo: 4, readUpTo: 3, expired: 300),
             .init(device: 1, deliveredUpTo: 0, readUpTo: 0),
         ])
     private static let ended = NumberRuns(
         [
-            NumberRuns.Run(from: 7, upTo: 9), NumberRuns.Run(from: 11, upTo: Limits.streamNumberMax),
+            NumberRuns.Run(from: 7, upTo: 9), NumberRuns.Run(from: 11, upTo: .highest),
         ].compactMap(\.self))
 
     private static func receipts() throws -> [PeerMessage] {
         let alice = try #require(alice)
         let bob = try #require(bob)
         let receipt = StreamReceipt(
-            reader: bob, key: StreamKey(device: 6, stream: 7), deliveredUpTo: 400, readUpTo: Limits.streamNumberMax,
+            reader: bob, key: StreamKey(device: 6, stream: 7), deliveredUpTo: 400, readUpTo: .highest,
             expired: ended)
         let places = [
-            StreamPlace(key: receipt.key, upTo: 300), StreamPlace(key: receipt.key, upTo: Limits.streamNumberMax),
+            StreamPlace(key: receipt.key, upTo: 300), StreamPlace(key: receipt.key, upTo: .highest),
         ]
         var facts = GatewayReply.StreamFacts()
         facts.receipt = progress
         facts.keys = 300
         let kinds: [ReplicaRequest.Kind] = [
-            .receipt(.init(user: alice, key: receipt.key, reader: bob, progress), token: .max),
-            .receiptsKnown(.init(user: alice, device: .max, receipts: [receipt, receipt])),
+            .receipt(.init(user: alice, key: receipt.key, reader: bob, progress), token: .highest),
+            .receiptsKnown(.init(user: alice, device: .highest, receipts: [receipt, receipt])),
             .receiptsKnown(.init(user: alice, device: 1, receipts: [])), .askUnread(token: 3, user: bob),
-            .askRequests(token: .max, user: bob),
-            .erase(.init(token: .max, user: alice, other: bob, inbound: places, own: places)),
+            .askRequests(token: .highest, user: bob),
+            .erase(.init(token: .highest, user: alice, other: bob, inbound: places, own: places)),
             .erase(.init(token: 1, user: bob, other: alice, inbound: [], own: places)),
             .subscribe(
                 .init(
                     session: 1, sessionNumber: 2, user: alice, device: 3, mode: .full, window: 4,
                     resume: [.init(key: receipt.key, released: 5)], sharesReads: false,
-                    wallMilliseconds: 1_700_000_000_000, tokenMark: .max)),
+                    wallTime: 1_700_000_000_000, tokenMark: .max)),
         ]
         let replies: [GatewayReply.Kind] = [
             .receipt(slot: Slot(3), receipt), .settingsChanged(sharesReads: false, isOpen: true), .tokenChanged,
@@ -75,13 +75,13 @@ import Testing
             .unread([]), .requests([]),
             .requests([
                 .init(
-                    key: receipt.key, sender: bob, first: Limits.streamNumberMax, sentAtMilliseconds: 1_700_000_000_000,
+                    key: receipt.key, sender: bob, first: .highest, sentAt: 1_700_000_000_000,
                     messages: 300)
             ]),
             .requested(slot: Slot(3), by: bob, group: nil),
             .requested(slot: Slot(3), by: bob, group: Address(group: 7)),
             .erased(places), .erased([]),
-            .unread([.init(key: receipt.key, sender: bob, top: Limits.streamNumberMax, seenUpTo: 300)]),
+            .unread([.init(key: receipt.key, sender: bob, top: .highest, seenUpTo: 300)]),
         ]
         return kinds.map { .request(ReplicaRequest(slot: Slot(3), version: 5, kind: $0)) }
             + replies.map { .reply(GatewayReply(token: 6, kind: $0)) }
@@ -101,9 +101,9 @@ import Testing
                         key: key, sender: bob,
                         watermarks: [.init(by: .skipped, upTo: 1), .init(by: .device(1), upTo: 2)],
                         lost: [.init(from: 1, upTo: 2), .init(from: 5, upTo: 8)],
-                        pending: [3, 4, 9, Limits.streamNumberMax])),
+                        pending: [3, 4, 9, .highest])),
                 .receipt(.init(user: alice, key: key, reader: bob, Self.progress)),
-                .lastSeen(alice, milliseconds: 1_700_000_000_000),
+                .lastSeen(alice, at: 1_700_000_000_000),
             ], next: cursor)
         let kinds: [ReplicaRequest.Kind] = [
             .pull(token: 1, after: nil), .pull(token: 1, after: cursor), .compare(token: 2, digest: 3),
@@ -115,10 +115,10 @@ import Testing
             .fetched(
                 .init(
                     key: key, sender: bob, watermark: 1,
-                    messages: [.init(number: 7, lostFrom: 3, sentAtMilliseconds: 4, body: [5])])),
+                    messages: [.init(number: 7, lostFrom: 3, sentAt: 4, body: [5])])),
             .push(
                 .init(
-                    slot: Slot(3), key: key, sender: bob, number: 7, watermark: 1, lostFrom: 3, sentAtMilliseconds: 4,
+                    slot: Slot(3), key: key, sender: bob, number: 7, watermark: 1, lostFrom: 3, sentAt: 4,
                     body: [5])),
         ]
         return kinds.map { .request(ReplicaRequest(slot: Slot(3), version: 5, kind: $0)) }
@@ -166,10 +166,10 @@ import Testing
         let slot = Slot(3)
         let group = try #require(Address("~0123456789abcdef"))
         let progress = GroupProgress(
-            members: 3, delivered: [.init(upTo: Limits.streamNumberMax, members: 1), .init(upTo: 300, members: 3)],
+            members: 3, delivered: [.init(upTo: .highest, members: 1), .init(upTo: 300, members: 3)],
             read: [.init(upTo: 299, members: .max)])
         let states: [WatchedState] = [
-            .unknown, .person(.online), .person(.offline(lastSeenMilliseconds: 300)), .group(progress),
+            .unknown, .person(.online), .person(.offline(lastSeen: 300)), .group(progress),
         ]
         let report = states.map { state in
             PresenceMessage.Report(user: bob, version: 4, state: state, rule: state == .person(.online) ? 7 : nil)
@@ -178,16 +178,17 @@ import Testing
         let inGroup = TypingNotice(
             from: alice, to: bob, group: group, isRecording: false, stamp: Instant(nanoseconds: .max))
         let messages: [PresenceMessage] = [
-            .want(slot: slot, user: bob, shard: 1 << 56, isWanted: true),
-            .handed(2 << 56, report[1], source: Self.node),
-            .watch(slot: slot, version: 5, user: bob, hub: 1 << 56, isWatched: false), .report(1, report),
+            .want(slot: slot, user: bob, shard: GatewayToken(1 << 56), isWanted: true),
+            .handed(GatewayToken(2 << 56), report[1], source: Self.node),
+            .watch(slot: slot, version: 5, user: bob, hub: GatewayToken(1 << 56), isWatched: false), .report(1, report),
             .report(1, []),
             .askVisibility(slot: slot, version: 5, token: 1, user: bob, watchers: [alice, bob]),
             .visibility(1, user: bob, rule: .max, [.init(watcher: alice, isAllowed: true)]),
-            .seen(slot: slot, version: 5, [.init(user: bob, milliseconds: 1_700_000_000_000)]),
-            .sessionAudit(3 << 56, [.init(slot: slot, session: 77)]), .typing(slot: slot, version: 5, notice),
+            .seen(slot: slot, version: 5, [.init(user: bob, at: 1_700_000_000_000)]),
+            .sessionAudit(GatewayToken(3 << 56), [.init(slot: slot, session: 77)]),
+            .typing(slot: slot, version: 5, notice),
             .typingFor(78, slot: slot, inGroup), .clockRequest(1, asked: .zero),
-            .clockReply(1, asked: .zero, answered: Instant(nanoseconds: 9), wallMilliseconds: 7),
+            .clockReply(1, asked: .zero, answered: Instant(nanoseconds: 9), wallTime: 7),
         ]
         for message in messages { try check(.message(.presence(message))) }
     }

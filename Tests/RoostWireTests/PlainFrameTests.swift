@@ -14,6 +14,8 @@ import Testing
         random.below(4) == 0 ? 0 : random.next() >> UInt64(24 + random.below(40))
     }
 
+    private mutating func number<Number: TypedNumber>() -> Number { Number(unchecked: number()) }
+
     private mutating func body() -> [UInt8] {
         (0..<random.below(4) * random.below(100)).map { _ in UInt8(truncatingIfNeeded: random.next()) }
     }
@@ -28,7 +30,7 @@ import Testing
         return MessageHeader(
             kind: try #require(MessageHeader.Kind.allCases.randomElement(using: &random)),
             isForwarded: random.below(2) == 0,
-            about: random.below(2) == 0 ? .init(key: key, number: number(), sentAtMilliseconds: number()) : nil,
+            about: random.below(2) == 0 ? .init(key: key, number: number(), sentAt: number()) : nil,
             origin: random.below(2) == 0 ? author : nil, lifetimeSeconds: UInt32(truncatingIfNeeded: number()))
     }
 
@@ -46,7 +48,7 @@ import Testing
         let key = StreamKey(device: number(), stream: number())
         let address = try #require(Address(name()))
         switch random.below(3) {
-        case 0: return .sent(to: address, stream: key.stream, upTo: number(), sentAtMilliseconds: number())
+        case 0: return .sent(to: address, stream: key.stream, upTo: number(), sentAt: number())
         case 1:
             let run = try #require(NumberRuns.Run(from: 3, upTo: 5))
             return .receipt(
@@ -57,7 +59,7 @@ import Testing
             return try .message(
                 .init(
                     from: address, key: key, number: max(1, number()), content: MessageContent(header(), body: body()),
-                    lostFrom: number(), sentAtMilliseconds: number()))
+                    lostFrom: number(), sentAt: number()))
         }
     }
 
@@ -71,7 +73,7 @@ import Testing
     @Test func `a binary message, sent and receipt have these bytes`() throws {
         let bob = try #require(Address("bob"))
         let key = StreamKey(device: 5, stream: 300)
-        let message = ServerFrame.Message(from: bob, key: key, number: 1, body: [0xFF], sentAtMilliseconds: 0)
+        let message = ServerFrame.Message(from: bob, key: key, number: 1, body: [0xFF], sentAt: 0)
         #expect(
             ClientFrameCodec.encode(.message(message), .proto) == [
                 0x22, 22, 0x0A, 3, 0x62, 0x6F, 0x62, 0x11, 5, 0, 0, 0, 0, 0, 0, 0, 0x18, 0xAC, 2, 0x20, 1, 0x2A, 1,

@@ -21,7 +21,7 @@ final class ConnectedNodes {
     private var unacknowledged: (key: StreamKey, upTo: StreamNumber)?
     private var blockOffset: UInt32 = 0
 
-    private static let wall: UInt64 = 1_700_000_000_000
+    private static let wall: WallTime = 1_700_000_000_000
 
     static func record(nodes: Int) throws -> EpochRecord {
         let members = (1...nodes).map { number in
@@ -59,7 +59,7 @@ final class ConnectedNodes {
         let token = try ConnectedNodes.token(name)
         let account = Account(
             name: token.user, password: .none,
-            devices: [.init(id: token.device, secretHash: token.secretHash, addedAtMilliseconds: 1)])
+            devices: [.init(id: token.device, secretHash: token.secretHash, addedAt: 1)])
         var state = RegisterState(value: account.encode())
         state.accepted = Ballot(round: 1, proposer: ids[0])
         state.promised = state.accepted
@@ -87,10 +87,10 @@ final class ConnectedNodes {
     /// alice sends this many messages at once. When this returns, bob has acked them, alice has got the receipt, and a
     /// millisecond has passed.
     func send(_ count: Int) {
-        let frames = (1...StreamNumber(count)).map { offset in
-            ClientFrame.send(.init(to: "bob", stream: 7, number: sent + offset, body: Operation.body))
+        let frames = (1...count).map { offset in
+            ClientFrame.send(.init(to: "bob", stream: 7, number: sent.advanced(by: offset), body: Operation.body))
         }
-        sent += StreamNumber(count)
+        sent = sent.advanced(by: count)
         say(frames, alice, at: 0)
         while let (key, upTo) = unacknowledged {
             unacknowledged = nil
@@ -103,7 +103,7 @@ final class ConnectedNodes {
     private func say(_ frames: [ClientFrame], _ session: GatewayToken, at node: Int) {
         act(node) { machine, now, actions in
             machine.clientSent(
-                frames, session: session, now: now, wallMilliseconds: ConnectedNodes.wall, into: &actions)
+                frames, session: session, now: now, wallTime: ConnectedNodes.wall, into: &actions)
         }
     }
 
@@ -116,7 +116,7 @@ final class ConnectedNodes {
             now = max(now, next)
             for node in machines.indices where ConnectedNodes.nextDeadline(of: &machines[node]) <= now {
                 act(node) { machine, now, actions in
-                    machine.timerFired(now: now, wallMilliseconds: ConnectedNodes.wall, into: &actions)
+                    machine.timerFired(now: now, wallTime: ConnectedNodes.wall, into: &actions)
                 }
             }
         }

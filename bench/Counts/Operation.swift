@@ -32,7 +32,7 @@ struct Operation {
 
     /// Decodes a client's `send`.
     private static func readSend() throws -> Operation {
-        let frame = ClientFrame.send(.init(to: "bob", stream: 1 << 50, number: 1000, body: body))
+        let frame = ClientFrame.send(.init(to: "bob", stream: StreamID(1 << 50), number: 1000, body: body))
         let bytes = ClientFrameCodec.encode(frame, .proto)
         return Operation(name: "read-send") { rounds in
             for _ in 0..<rounds {
@@ -49,8 +49,9 @@ struct Operation {
     /// Encodes a `message` for a client.
     private static func writeMessage() throws -> Operation {
         let message = ServerFrame.Message(
-            from: try address("alice"), key: StreamKey(device: .max / 3, stream: 1 << 50), number: 1000, body: body,
-            sentAtMilliseconds: 1_700_000_000_000)
+            from: try address("alice"), key: StreamKey(device: DeviceID(.max / 3), stream: StreamID(1 << 50)),
+            number: 1000, body: body,
+            sentAt: 1_700_000_000_000)
         return Operation(name: "write-message") { rounds in
             var output = ByteWriter(capacity: 4096)
             for _ in 0..<rounds {
@@ -74,8 +75,9 @@ struct Operation {
     /// Writes a message's record, in blocks of sixteen, with compression and checksum.
     private static func logMessage() throws -> Operation {
         let head = ReplicaRecord.MessageHead(
-            recipient: try address("bob"), sender: try address("alice"), key: StreamKey(device: 5, stream: 1 << 50),
-            number: 1000, bodyHash: 77, sentAtMilliseconds: 1_700_000_000_000)
+            recipient: try address("bob"), sender: try address("alice"),
+            key: StreamKey(device: 5, stream: StreamID(1 << 50)),
+            number: 1000, bodyHash: 77, sentAt: 1_700_000_000_000)
         return Operation(name: "log-message") { rounds in
             var segment = SegmentWriter(
                 header: SegmentHeader(number: 1, id: .init(high: 1, low: 1), node: .init(high: 1, low: 2), firstLSN: 1))
@@ -91,10 +93,10 @@ struct Operation {
     /// Encodes and decodes a message on its way to an owner on another node.
     private static func forward() throws -> Operation {
         let entry = ReplicaRequest.Replicate.Entry(
-            number: 1000, bodyHash: 77, sentAtMilliseconds: 1_700_000_000_000, isRetry: true, body: body)
+            number: 1000, bodyHash: 77, sentAt: 1_700_000_000_000, isRetry: true, body: body)
         let batch = ReplicaRequest.Replicate(
-            token: 1 << 56, recipient: try address("bob"), sender: try address("alice"),
-            key: StreamKey(device: 5, stream: 1 << 50), floor: 0, messages: [entry], listVersion: nil)
+            token: GatewayToken(1 << 56), recipient: try address("bob"), sender: try address("alice"),
+            key: StreamKey(device: 5, stream: StreamID(1 << 50)), floor: 0, messages: [entry], listVersion: nil)
         let frame = PeerFrame.message(
             .request(ReplicaRequest(slot: Slot(7), version: 3, kind: .replicate(batch))))
         return Operation(name: "forward") { rounds in

@@ -21,7 +21,7 @@ extension RoostClient {
             return (listed + linked.filter { !listed.contains($0) }).map { id in
                 let entry = devices.first { $0.device == String(id) }
                 return Device(
-                    id: id, name: entry?.name ?? "",
+                    id: id.rawValue, name: entry?.name ?? "",
                     addedAt: entry.map { Date(milliseconds: Int64(remote: UInt64($0.addedAtMs) ?? 0)) },
                     isCurrent: id == current, isLinked: linked.contains(id))
             }
@@ -32,7 +32,7 @@ extension RoostClient {
     public func devices() async throws(Failure) -> [Device] {
         let list = try await request(.GET, "/v1/devices", as: DeviceList.self)
         try await refreshKeys(of: try RoostClient.userName(try credentials().user))
-        return list.devices(linked: linkedDevices, current: deviceID)
+        return list.devices(linked: linkedDevices, current: login.credentials?.device)
     }
 
     /// Gives a device of this account another name.
@@ -45,7 +45,7 @@ extension RoostClient {
         guard id != deviceID else { throw .invalid(reason: "this is the current device: log out instead") }
         if try await devices().contains(where: { $0.id == id && $0.isLinked }) {
             guard state == .ready else { throw .notLinked }
-            try await changeDevices(password: password) { try machine?.removeDevice(id) }
+            try await changeDevices(password: password) { try machine?.removeDevice(DeviceID(id)) }
         } else {
             try await request(.DELETE, "/v1/devices/\(id)")
         }
@@ -65,7 +65,7 @@ extension RoostClient {
 
     /// On a new device: returns when another device has taken the code of ``startLinking()``.
     public func waitUntilLinked() async throws(Failure) {
-        try await wait(to: "link this device", timeout: .milliseconds(LinkCode.lifetimeMilliseconds) + .seconds(30)) {
+        try await wait(to: "link this device", timeout: .nanoseconds(LinkCode.lifetime.nanoseconds) + .seconds(30)) {
             if state == .ready { return true }
             if case .failed(let reason) = deviceChanges.link { throw Failure.invalid(reason: reason) }
             return false
@@ -89,7 +89,7 @@ extension RoostClient {
         guard let added = linkedDevices.first(where: { !before.contains($0) }) else {
             throw .invalid(reason: "that device is linked already")
         }
-        return added
+        return added.rawValue
     }
 
     /// On a new device, if all others are lost: removes them and makes new keys for the account. Contacts are warned,

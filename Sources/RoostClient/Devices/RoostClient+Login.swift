@@ -89,7 +89,7 @@ extension RoostClient {
             if isLinked, others.isEmpty, !evenIfLastDevice { throw .lastDevice }
             do {
                 if isLinked, !others.isEmpty {
-                    try await changeDevices { try machine?.removeDevice(device) }
+                    try await changeDevices { try machine?.removeDevice(DeviceID(device)) }
                 } else {
                     try await request(.DELETE, "/v1/sessions")
                 }

@@ -25,7 +25,7 @@ package struct Arrival {
     /// Where another device of this account sent it. Receipts refer to this.
     let origin: Position?
 
-    package init(conversation: String, author: String, time: UInt64, position: Position, origin: Position? = nil) {
+    package init(conversation: String, author: String, time: WallTime, position: Position, origin: Position? = nil) {
         self.conversation = conversation
         self.author = author
         self.time = Int64(remote: time)

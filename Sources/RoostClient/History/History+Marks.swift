@@ -80,8 +80,9 @@ extension History {
 extension Arrival.Position {
     fileprivate init(_ row: Row) {
         let key = StreamKey(
-            device: UInt64(bitPattern: row["device"] as Int64), stream: UInt64(bitPattern: row["stream"] as Int64))
-        self.init(sender: row["sender"], key: key, number: row["number"])
+            device: DeviceID(UInt64(bitPattern: row["device"] as Int64)),
+            stream: StreamID(UInt64(bitPattern: row["stream"] as Int64)))
+        self.init(sender: row["sender"], key: key, number: StreamNumber(clamping: row["number"] as Int64))
     }
 }
 

@@ -36,7 +36,7 @@ extension History {
     }
 
     /// A draft is on the nodes' disks. `time` is the one that readers see, if the nodes have told it.
-    package func sent(_ draft: UInt64, hash: MessageID, at time: UInt64?) throws {
+    package func sent(_ draft: UInt64, hash: MessageID, at time: WallTime?) throws {
         guard let entry = try outbox(where: "draft = ?", [draft]).first else { return }
         try run("DELETE FROM outbox WHERE id = ?", [entry.id])
         let time = try time.map(Int64.init(remote:)) ?? nodeTime

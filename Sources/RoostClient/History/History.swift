@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import RoostCore
 import RoostEncryption
 
 /// The conversations of one device, and their rules, during one transaction. It knows neither keys nor the network.
@@ -130,6 +131,12 @@ extension MessageID {
 extension Int64 {
     /// A time or a number from the nodes, limited so that sums and differences cannot overflow.
     init(remote number: UInt64) { self.init(Swift.min(number, 1 << 53)) }
+
+    /// A time or a position as a column.
+    init(remote number: some BoundedNumber) { self.init(remote: number.rawValue) }
+
+    /// An id as a column. SQLite has no unsigned numbers.
+    init(bitPattern id: some OpaqueID) { self.init(bitPattern: id.rawValue) }
 }
 
 extension Date {

@@ -55,8 +55,8 @@ extension RoostClient {
             }
             for case .welcome(let welcome) in input.frames {
                 for device in welcome.endingDevices {
-                    let end = Date(milliseconds: Int64(remote: device.endsAtMilliseconds))
-                    emit(.notice(.deviceIdle(device.id, removedAt: end)))
+                    let end = Date(milliseconds: Int64(remote: device.endsAt))
+                    emit(.notice(.deviceIdle(device.id.rawValue, removedAt: end)))
                 }
             }
             if network.link === link, let end = input.end { ended(end) }

@@ -34,7 +34,8 @@ extension RoostClient {
         }
     }
 
-    private func apply(groupEvent json: [UInt8], _ delivery: Incoming.Delivery, at time: UInt64, in step: Step) throws {
+    private func apply(groupEvent json: [UInt8], _ delivery: Incoming.Delivery, at time: WallTime, in step: Step) throws
+    {
         let group = delivery.from.text
         let change: GroupChange?
         do {
@@ -60,7 +61,7 @@ extension RoostClient {
         case .strangers(let group, let users): try tell(.strangers(group: group.text, users: users.map(\.text)))
         case .membersUnconfirmed(let group): try tell(.membersUnconfirmed(group: group.text))
         case .membersDiffer(let group, let user): try tell(.membersDiffer(group: group.text, user: user.text))
-        case .deviceAdded(let device): try tell(.deviceAdded(device))
+        case .deviceAdded(let device): try tell(.deviceAdded(device.rawValue))
         case .restoredFromBackup: try tell(.databaseRestored)
         case .chainNotRestored(let reason): try tell(.devicesNotRestored(reason: reason))
         case .mustBeLinked: deviceChanges.needsLink = true

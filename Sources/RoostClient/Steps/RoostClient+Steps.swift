@@ -60,7 +60,7 @@ extension RoostClient {
     func read<Value>(_ body: (History) throws -> Value) throws(Failure) -> Value {
         guard let store else { throw .closed }
         return try Failure.converting {
-            try store.transaction(user: login.owner ?? "", now: Int64(clamping: now.wallMilliseconds), body)
+            try store.transaction(user: login.owner ?? "", now: Int64(clamping: now.wallTime.milliseconds), body)
         }
     }
 

@@ -26,7 +26,7 @@ extension RoostClient {
     var now: DeviceMachine.Time {
         DeviceMachine.Time(
             instant: Instant(nanoseconds: UInt64(timer.start.duration(to: .now) / .nanoseconds(1))),
-            wallMilliseconds: UInt64(max(0, Date().timeIntervalSince1970 * 1000)))
+            wallTime: WallTime(clamping: Int64(Date().timeIntervalSince1970 * 1000)))
     }
 
     func setTimer() {

@@ -29,12 +29,12 @@ public struct AccessToken: Equatable, Sendable {
             let user = UserName(String(decoding: bytes[..<first], as: UTF8.self)),
             let secret = Base64URL.decode(bytes[(second + 1)...]), secret.count == AccessToken.secretBytes
         else { return nil }
-        var device: DeviceID = 0
+        var device: UInt64 = 0
         for byte in bytes[(first + 1)..<second] {
             guard let digit = hexadecimalValue(of: byte) else { return nil }
-            device = device << 4 | DeviceID(digit)
+            device = device << 4 | UInt64(digit)
         }
-        self.init(user: user, device: device, secret: secret)
+        self.init(user: user, device: DeviceID(device), secret: secret)
     }
 
     /// SHA-256 of the secret.

@@ -16,10 +16,10 @@ extension Account {
         for device in devices {
             writer.writeFixed(device.id)
             writer.writeBytes(device.secretHash)
-            writer.writeMilliseconds(device.addedAtMilliseconds)
+            writer.writeNumber(device.addedAt)
             writer.writeText(device.name.text)
-            writer.writeMilliseconds(device.seenAtMilliseconds)
-            writer.writeMilliseconds(device.warnedAtMilliseconds)
+            writer.writeNumber(device.seenAt)
+            writer.writeNumber(device.warnedAt)
         }
         writer.writeText(profile.displayName.text)
         writer.writeText(profile.avatar.text)
@@ -53,11 +53,11 @@ extension Account {
         var devices: [Device] = []
         for _ in 0..<(try reader.readCount(limit: Limits.devicesMax)) {
             var device = Device(
-                id: try reader.readUInt64(), secretHash: try reader.readBytes(limit: SHA256.digestBytes),
-                addedAtMilliseconds: try reader.readMilliseconds(),
+                id: try reader.readID(), secretHash: try reader.readBytes(limit: SHA256.digestBytes),
+                addedAt: try reader.readWallTime(),
                 name: try reader.readCheckedText())
-            device.seenAtMilliseconds = try reader.readMilliseconds()
-            device.warnedAtMilliseconds = try reader.readMilliseconds()
+            device.seenAt = try reader.readWallTime()
+            device.warnedAt = try reader.readWallTime()
             devices.append(device)
         }
         let profile = Profile(

@@ -7,20 +7,20 @@ public struct Account: Equatable, Sendable {
         public var id: DeviceID
         /// SHA-256 of the token's secret, 32 bytes.
         public var secretHash: [UInt8]
-        /// When it was added, in milliseconds since 1970.
-        public var addedAtMilliseconds: UInt64
+        /// When it was added.
+        public var addedAt: WallTime
         /// The name that the user gave it, or empty.
         public var name: DeviceName
-        /// When it last connected, to the day, in milliseconds since 1970; 0 if never.
-        public internal(set) var seenAtMilliseconds: UInt64 = 0
+        /// When it last connected, to the day; 0 if never.
+        public internal(set) var seenAt: WallTime = 0
         /// When the other devices were first warned that this one will be removed; 0 if they were not.
-        public internal(set) var warnedAtMilliseconds: UInt64 = 0
+        public internal(set) var warnedAt: WallTime = 0
 
         /// Creates a device.
-        public init(id: DeviceID, secretHash: [UInt8], addedAtMilliseconds: UInt64, name: DeviceName = "") {
+        public init(id: DeviceID, secretHash: [UInt8], addedAt: WallTime, name: DeviceName = "") {
             self.id = id
             self.secretHash = secretHash
-            self.addedAtMilliseconds = addedAtMilliseconds
+            self.addedAt = addedAt
             self.name = name
         }
     }

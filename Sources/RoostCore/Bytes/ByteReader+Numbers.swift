@@ -11,32 +11,33 @@ extension ByteReader {
         return value
     }
 
-    /// Reads the number of a message in its stream, or 0 for none: at most ``Limits/streamNumberMax``.
+    /// Reads a number of at most its type's highest value.
     @inlinable
-    public mutating func readStreamNumber() throws(ByteReaderError) -> StreamNumber {
-        try readNumber(upTo: Limits.streamNumberMax)
+    public mutating func readNumber<Number: BoundedNumber>() throws(ByteReaderError) -> Number {
+        Number(unchecked: try readNumber(upTo: Number.highest.rawValue))
     }
 
-    /// Reads a version, an epoch or another counter: at most ``Limits/counterMax``.
+    /// Reads the number of a message in its stream, or 0 for none.
+    @inlinable
+    public mutating func readStreamNumber() throws(ByteReaderError) -> StreamNumber { try readNumber() }
+
+    /// Reads a time, or 0 for none.
+    @inlinable
+    public mutating func readWallTime() throws(ByteReaderError) -> WallTime { try readNumber() }
+
+    /// Reads a count that has no type of its own: at most ``Limits/counterMax``.
     @inlinable
     public mutating func readCounter() throws(ByteReaderError) -> UInt64 {
         try readNumber(upTo: Limits.counterMax)
     }
 
-    /// Reads a time in milliseconds since 1970, or 0 for none: at most ``Limits/wallMillisecondsMax``.
+    /// Reads an id of eight bytes.
     @inlinable
-    public mutating func readMilliseconds() throws(ByteReaderError) -> UInt64 {
-        try readNumber(upTo: Limits.wallMillisecondsMax)
-    }
-
-    /// Reads a boot counter. It has at most 32 bits because it is the upper half of an incarnation.
-    public mutating func readBoot() throws(ByteReaderError) -> BootCounter {
-        try readNumber(upTo: BootCounter(UInt32.max))
-    }
+    public mutating func readID<ID: OpaqueID>() throws(ByteReaderError) -> ID { ID(try readUInt64()) }
 
     /// Reads a stream key. Device and stream are identifiers and can be any number.
     @inlinable
     public mutating func readStreamKey() throws(ByteReaderError) -> StreamKey {
-        StreamKey(device: try readUInt64(), stream: try readVarint())
+        StreamKey(device: try readID(), stream: StreamID(try readVarint()))
     }
 }

@@ -9,32 +9,25 @@ extension ByteWriter {
         writeVarint(min(value, limit))
     }
 
-    /// Writes the number of a message in its stream, or 0 for none: at most ``Limits/streamNumberMax``.
+    /// Writes a number of at most its type's highest value.
     @inlinable
-    public mutating func writeStreamNumber(_ value: StreamNumber) {
-        writeNumber(value, upTo: Limits.streamNumberMax)
+    public mutating func writeNumber<Number: BoundedNumber>(_ number: Number) {
+        writeNumber(number.rawValue, upTo: Number.highest.rawValue)
     }
 
-    /// Writes a version, an epoch or another counter: at most ``Limits/counterMax``.
+    /// Writes a count that has no type of its own: at most ``Limits/counterMax``.
     @inlinable
     public mutating func writeCounter(_ value: UInt64) {
         writeNumber(value, upTo: Limits.counterMax)
     }
 
-    /// Writes a time in milliseconds since 1970, or 0 for none: at most ``Limits/wallMillisecondsMax``.
+    /// Writes an id in eight bytes.
     @inlinable
-    public mutating func writeMilliseconds(_ value: UInt64) {
-        writeNumber(value, upTo: Limits.wallMillisecondsMax)
-    }
-
-    /// Writes a boot counter: at most 32 bits.
-    public mutating func writeBoot(_ value: BootCounter) {
-        writeNumber(value, upTo: BootCounter(UInt32.max))
-    }
+    public mutating func writeFixed(_ id: some OpaqueID) { writeFixed(id.rawValue) }
 
     /// Writes the device in eight bytes and the stream as a varint.
     public mutating func write(_ key: StreamKey) {
         writeFixed(key.device)
-        writeVarint(key.stream)
+        writeVarint(key.stream.rawValue)
     }
 }

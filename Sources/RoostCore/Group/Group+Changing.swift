@@ -60,7 +60,7 @@ extension Group {
 
     /// Creates a group. Its author becomes the first member and the admin.
     public static func create(
-        by author: Address, name: GroupName, with others: [Address], id: UInt64, atMilliseconds: UInt64
+        by author: Address, name: GroupName, with others: [Address], id: UInt64, at: WallTime
     ) -> Result<Group, Refusal> {
         var group = Group(name: name)
         guard author.kind == .user, areUsers(others + [author], atMost: Limits.groupMembersMax) else {
@@ -70,7 +70,7 @@ extension Group {
         group.members = [Member(address: author, isAdmin: true, since: 1)]
         group.members += others.map { Member(address: $0, isAdmin: false, since: 1) }
         group.events = [
-            GroupEvent(version: 1, id: id, kind: .created, author: author, name: name, atMilliseconds: atMilliseconds)
+            GroupEvent(version: 1, id: id, kind: .created, author: author, name: name, at: at)
         ]
         group.note(id)
         return .success(group)
@@ -79,7 +79,7 @@ extension Group {
     /// Applies a change or throws the reason why not. A repeated change is ignored. Afterwards the group has at most
     /// `membersMax` members, or as many as before.
     public mutating func make(
-        _ edit: Edit, by author: Address, id: UInt64, atMilliseconds: UInt64,
+        _ edit: Edit, by author: Address, id: UInt64, at: WallTime,
         membersMax: Int = Limits.groupMembersMax, signature: GroupSignature? = nil
     ) throws(Refusal) {
         guard !recentChanges.contains(where: { $0.id == id }) else { return }
@@ -88,25 +88,27 @@ extension Group {
         guard isJoin || contains(author) else { throw .notAMember }
         guard events.count < Limits.groupChangesPendingMax else { throw .busy }
         // No honest group has that many versions.
-        guard version < Limits.counterMax else { throw .unreadable }
+        guard version < .highest else { throw .unreadable }
         var changed = self
-        changed.version += 1
+        changed.version = changed.version.next
         var event = try changed.apply(edit, by: author)
         // A group that is too large, from times with a higher limit, can still lose members.
         guard changed.count <= max(count, membersMax) else { throw .full }
         if let signature {
-            guard signature.isInvitation || signature.version == changed.version else { throw .changedMeanwhile }
+            guard signature.isInvitation || signature.version == changed.version.rawValue else {
+                throw .changedMeanwhile
+            }
             (event.signature, event.hasLink) = (signature, !changed.invitationHash.isEmpty)
         }
         event.id = id
-        event.atMilliseconds = atMilliseconds
+        event.at = at
         changed.events.append(event)
         changed.note(id)
         self = changed
     }
 
     private mutating func apply(_ edit: Edit, by author: Address) throws(Refusal) -> GroupEvent {
-        var event = GroupEvent(version: version, id: 0, kind: .renamed, author: author, atMilliseconds: 0)
+        var event = GroupEvent(version: version, id: 0, kind: .renamed, author: author, at: 0)
         switch edit {
         case .rename(let name):
             try checkAdmin(author)
@@ -198,7 +200,7 @@ extension Group {
     /// Marks changes as published: they are in order with the messages, and their events are stored for all recipients.
     /// Older states of the member list are forgotten.
     /// - Parameter numbers: the number of each published event in the group's order.
-    public mutating func markPublished(_ numbers: [(version: UInt64, number: StreamNumber)]) {
+    public mutating func markPublished(_ numbers: [(version: GroupVersion, number: StreamNumber)]) {
         guard let last = numbers.map(\.version).max(), last > publishedVersion else { return }
         for index in members.indices where members[index].firstNumber == 0 {
             if let first = numbers.first(where: { $0.version == members[index].since }) {

@@ -14,14 +14,14 @@ public struct Group: Equatable, Sendable {
         public var isAdmin: Bool
         /// The version that started the membership. It identifies the membership and the stream of the group's messages
         /// to this member.
-        public var since: UInt64
+        public var since: GroupVersion
         /// The version that ended the membership; 0 while it lasts.
-        public var until: UInt64 = 0
+        public var until: GroupVersion = 0
         /// The number of the stream's first event; 0 until that is known.
         public var firstNumber: StreamNumber = 0
 
         /// Creates a member.
-        public init(address: Address, isAdmin: Bool, since: UInt64) {
+        public init(address: Address, isAdmin: Bool, since: GroupVersion) {
             self.address = address
             self.isAdmin = isAdmin
             self.since = since
@@ -31,7 +31,7 @@ public struct Group: Equatable, Sendable {
         public var isPresent: Bool { until == 0 }
 
         /// Whether the user was a member at a version.
-        public func isIn(at version: UInt64) -> Bool { since <= version && (isPresent || until > version) }
+        public func isIn(at version: GroupVersion) -> Bool { since <= version && (isPresent || until > version) }
     }
 
     /// A recent change, remembered so that it is not applied twice.
@@ -39,10 +39,10 @@ public struct Group: Equatable, Sendable {
         /// The change's id.
         public var id: UInt64
         /// The version that it created.
-        public var version: UInt64
+        public var version: GroupVersion
 
         /// Creates an entry.
-        public init(id: UInt64, version: UInt64) {
+        public init(id: UInt64, version: GroupVersion) {
             self.id = id
             self.version = version
         }
@@ -53,9 +53,9 @@ public struct Group: Equatable, Sendable {
     /// The id of the group's picture, or empty.
     public internal(set) var avatar: AvatarID = ""
     /// The latest version.
-    public internal(set) var version: UInt64 = 0
+    public internal(set) var version: GroupVersion = 0
     /// The latest published version: it is in order with the messages, and its event is stored for all recipients.
-    public internal(set) var publishedVersion: UInt64 = 0
+    public internal(set) var publishedVersion: GroupVersion = 0
     /// The members, in the order in which they joined.
     public internal(set) var members: [Member] = []
     /// The changes after the published version, oldest first.
@@ -88,17 +88,17 @@ public struct Group: Equatable, Sendable {
 
     /// The members at a version, who receive the messages ordered at it. Versions before the published one are
     /// forgotten.
-    public func members(at version: UInt64) -> [Member] {
+    public func members(at version: GroupVersion) -> [Member] {
         members.filter { $0.isIn(at: version) }
     }
 
     /// The recipients of a version's event: the members before and after it.
-    public func audience(ofEvent version: UInt64) -> [Member] {
+    public func audience(ofEvent version: GroupVersion) -> [Member] {
         members.filter { $0.since <= version && ($0.isPresent || $0.until >= version) }
     }
 
     /// The event of a version that is not published yet.
-    public func event(_ version: UInt64) -> GroupEvent? { events.first { $0.version == version } }
+    public func event(_ version: GroupVersion) -> GroupEvent? { events.first { $0.version == version } }
 
     // MARK: Bytes
 
@@ -128,24 +128,24 @@ public struct Group: Equatable, Sendable {
         writer.write(isSigned ? Group.formatVersionWithSignatures : unsignedFormat)
         if hasAvatar || isSigned { writer.writeText(avatar.text) }
         writer.writeText(name.text)
-        writer.writeCounter(version)
-        writer.writeCounter(publishedVersion)
+        writer.writeNumber(version)
+        writer.writeNumber(publishedVersion)
         writer.write(isDissolved)
         writer.writeBytes(invitationHash)
         writer.writeCount(members.count)
         for member in members {
             writer.writeText(member.address.text)
             writer.write(member.isAdmin)
-            writer.writeCounter(member.since)
-            writer.writeCounter(member.until)
-            writer.writeStreamNumber(member.firstNumber)
+            writer.writeNumber(member.since)
+            writer.writeNumber(member.until)
+            writer.writeNumber(member.firstNumber)
         }
         writer.writeCount(events.count)
         for event in events { event.encode(to: &writer, withSignature: isSigned) }
         writer.writeCount(recentChanges.count)
         for recentChanges in recentChanges {
             writer.writeFixed(recentChanges.id)
-            writer.writeCounter(recentChanges.version)
+            writer.writeNumber(recentChanges.version)
         }
         return writer.bytes
     }
@@ -160,14 +160,14 @@ public struct Group: Equatable, Sendable {
         default: throw .invalidValue(field: "group version")
         }
         name = try reader.readCheckedText()
-        version = try reader.readCounter()
-        publishedVersion = try reader.readCounter()
+        version = try reader.readNumber()
+        publishedVersion = try reader.readNumber()
         isDissolved = try reader.readBool()
         invitationHash = try reader.readBytes(limit: SHA256.digestBytes)
         for _ in 0..<(try reader.readCount(limit: Group.membersMax)) {
             var member = Member(
-                address: try reader.readAddress(), isAdmin: try reader.readBool(), since: try reader.readCounter())
-            member.until = try reader.readCounter()
+                address: try reader.readAddress(), isAdmin: try reader.readBool(), since: try reader.readNumber())
+            member.until = try reader.readNumber()
             member.firstNumber = try reader.readStreamNumber()
             members.append(member)
         }
@@ -175,11 +175,11 @@ public struct Group: Equatable, Sendable {
             events.append(try GroupEvent(from: &reader, withSignature: format == Group.formatVersionWithSignatures))
         }
         // The sequencer goes through the versions one by one, so no event may be missing.
-        guard publishedVersion <= version, version - publishedVersion == UInt64(events.count),
-            zip(events, (publishedVersion + 1)...).allSatisfy({ $0.version == $1 })
+        guard publishedVersion <= version, publishedVersion.distance(to: version) == events.count,
+            zip(events, publishedVersion.next...).allSatisfy({ $0.version == $1 })
         else { throw .invalidValue(field: "versions of a group") }
         for _ in 0..<(try reader.readCount(limit: Group.recentChangesMax)) {
-            recentChanges.append(RecentChange(id: try reader.readUInt64(), version: try reader.readCounter()))
+            recentChanges.append(RecentChange(id: try reader.readUInt64(), version: try reader.readNumber()))
         }
         try reader.finish()
     }

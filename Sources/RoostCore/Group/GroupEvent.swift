@@ -31,7 +31,7 @@ public struct GroupEvent: Equatable, Sendable {
     }
 
     /// The version that the change created.
-    public var version: UInt64
+    public var version: GroupVersion
     /// A random id that identifies a repeated request.
     public var id: UInt64
     /// The kind of the change.
@@ -44,8 +44,8 @@ public struct GroupEvent: Equatable, Sendable {
     public var name: GroupName?
     /// The new picture of a `avatarChanged`.
     public var avatar: AvatarID = ""
-    /// When the change was requested, in milliseconds since 1970.
-    public var atMilliseconds: UInt64
+    /// When the change was requested.
+    public var at: WallTime
     /// The signature of one of the author's devices.
     public var signature: GroupSignature?
     /// In a signed event: whether the group has an invite link after it.
@@ -53,8 +53,8 @@ public struct GroupEvent: Equatable, Sendable {
 
     /// Creates an event.
     public init(
-        version: UInt64, id: UInt64, kind: Kind, author: Address, members: [Address] = [], name: GroupName? = nil,
-        atMilliseconds: UInt64
+        version: GroupVersion, id: UInt64, kind: Kind, author: Address, members: [Address] = [], name: GroupName? = nil,
+        at: WallTime
     ) {
         self.version = version
         self.id = id
@@ -62,25 +62,25 @@ public struct GroupEvent: Equatable, Sendable {
         self.author = author
         self.members = members
         self.name = name
-        self.atMilliseconds = atMilliseconds
+        self.at = at
     }
 
     func encode(to writer: inout ByteWriter, withSignature: Bool) {
-        writer.writeCounter(version)
+        writer.writeNumber(version)
         writer.writeFixed(id)
         writer.write(kind.rawValue)
         writer.writeText(author.text)
         writer.writeCount(members.count)
         for member in members { writer.writeText(member.text) }
         writer.writeText(name?.text ?? "")
-        writer.writeMilliseconds(atMilliseconds)
+        writer.writeNumber(at)
         if kind == .avatarChanged { writer.writeText(avatar.text) }
         if withSignature { GroupSignature.encode(signature, to: &writer) }
         if signature != nil { writer.write(hasLink) }
     }
 
     init(from reader: inout ByteReader, withSignature: Bool) throws(ByteReaderError) {
-        version = try reader.readCounter()
+        version = try reader.readNumber()
         id = try reader.readUInt64()
         guard let kind = Kind(rawValue: try reader.readByte()) else { throw .invalidValue(field: "group event") }
         self.kind = kind
@@ -92,7 +92,7 @@ public struct GroupEvent: Equatable, Sendable {
         let text = try reader.readText(limit: Limits.groupNameBytesMax)
         name = GroupName(text)
         guard name != nil || text.isEmpty else { throw .invalidText }
-        atMilliseconds = try reader.readMilliseconds()
+        at = try reader.readWallTime()
         if kind == .avatarChanged { avatar = try reader.readCheckedText() }
         if withSignature { signature = try GroupSignature.decode(from: &reader) }
         if signature != nil { hasLink = try reader.readBool() }

@@ -33,7 +33,7 @@ public struct GroupSignature: Equatable, Sendable {
     static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> GroupSignature? {
         guard try reader.readBool() else { return nil }
         return GroupSignature(
-            try reader.readRaw(byteCount), device: try reader.readUInt64(), version: try reader.readUInt32(),
+            try reader.readRaw(byteCount), device: try reader.readID(), version: try reader.readUInt32(),
             isInvitation: try reader.readBool())
     }
 

@@ -10,15 +10,15 @@ public struct JoinedGroups: Equatable, Sendable {
     public struct Entry: Equatable, Sendable {
         /// The group.
         public let group: GroupID
-        /// When it was added, in milliseconds since 1970.
-        public let notedAtMilliseconds: UInt64
+        /// When it was added.
+        public let notedAt: WallTime
         /// Whether somebody else added the user. Such groups have their own limit.
         public let isByOthers: Bool
 
         /// Creates an entry.
-        public init(group: GroupID, notedAtMilliseconds: UInt64, isByOthers: Bool = false) {
+        public init(group: GroupID, notedAt: WallTime, isByOthers: Bool = false) {
             self.group = group
-            self.notedAtMilliseconds = notedAtMilliseconds
+            self.notedAt = notedAt
             self.isByOthers = isByOthers
         }
     }
@@ -29,16 +29,16 @@ public struct JoinedGroups: Equatable, Sendable {
         public let group: GroupID
         /// The admin who sent the invitation.
         public let author: UserName
-        /// When it was sent, in milliseconds since 1970.
-        public let sentAtMilliseconds: UInt64
+        /// When it was sent.
+        public let sentAt: WallTime
         /// The author's signature, which the members get when the user accepts.
         public let signature: GroupSignature?
 
         /// Creates an invitation.
-        public init(group: GroupID, author: UserName, sentAtMilliseconds: UInt64, signature: GroupSignature? = nil) {
+        public init(group: GroupID, author: UserName, sentAt: WallTime, signature: GroupSignature? = nil) {
             self.group = group
             self.author = author
-            self.sentAtMilliseconds = sentAtMilliseconds
+            self.sentAt = sentAt
             self.signature = signature
         }
     }
@@ -74,7 +74,7 @@ public struct JoinedGroups: Equatable, Sendable {
         entries =
             others + [
                 Entry(
-                    group: entry.group, notedAtMilliseconds: entry.notedAtMilliseconds, isByOthers: isByOthers)
+                    group: entry.group, notedAt: entry.notedAt, isByOthers: isByOthers)
             ]
         return true
     }
@@ -99,8 +99,8 @@ public struct JoinedGroups: Equatable, Sendable {
     /// Stores an invitation until the user answers. Silently drops it if the user has declined its author. If the list
     /// is full, the oldest invitation makes room, preferably one of the same author.
     public mutating func invite(_ invitation: Invitation) {
-        let declinedUntil = declined.milliseconds(of: invitation.author) ?? 0
-        guard !isClosed, invitation.sentAtMilliseconds >= declinedUntil else { return }
+        let declinedUntil = declined.time(of: invitation.author) ?? 0
+        guard !isClosed, invitation.sentAt >= declinedUntil else { return }
         invitations.removeAll { $0.group == invitation.group }
         let own = invitations.count { $0.author == invitation.author }
         if own >= Limits.invitationsByOneMax {
@@ -118,11 +118,11 @@ public struct JoinedGroups: Equatable, Sendable {
 
     /// Declines an author: removes all invitations of that author and drops new ones until this time, in milliseconds
     /// since 1970.
-    public mutating func decline(_ author: UserName, untilMilliseconds: UInt64) {
+    public mutating func decline(_ author: UserName, until: WallTime) {
         invitations.removeAll { $0.author == author }
         declined.remove(author)
         if declined.entries.count >= Limits.declinedMax { declined.removeEarliest() }
-        declined.set(author, milliseconds: untilMilliseconds)
+        declined.set(author, time: until)
     }
 
     // MARK: Bytes
@@ -140,14 +140,14 @@ public struct JoinedGroups: Equatable, Sendable {
         writer.writeCount(entries.count)
         for entry in entries {
             writer.writeFixed(entry.group)
-            writer.writeMilliseconds(entry.notedAtMilliseconds)
+            writer.writeNumber(entry.notedAt)
             writer.write(entry.isByOthers)
         }
         writer.writeCount(invitations.count)
         for invitation in invitations {
             writer.writeFixed(invitation.group)
             writer.writeText(invitation.author.text)
-            writer.writeMilliseconds(invitation.sentAtMilliseconds)
+            writer.writeNumber(invitation.sentAt)
             if isSigned { GroupSignature.encode(invitation.signature, to: &writer) }
         }
         declined.encode(into: &writer)
@@ -167,14 +167,14 @@ public struct JoinedGroups: Equatable, Sendable {
         for _ in 0..<(try reader.readCount(limit: Limits.groupsJoinedMax)) {
             entries.append(
                 Entry(
-                    group: try reader.readUInt64(), notedAtMilliseconds: try reader.readMilliseconds(),
+                    group: try reader.readID(), notedAt: try reader.readWallTime(),
                     isByOthers: try reader.readBool()))
         }
         for _ in 0..<(try reader.readCount(limit: Limits.invitationsMax)) {
             invitations.append(
                 Invitation(
-                    group: try reader.readUInt64(), author: try reader.readUserName(),
-                    sentAtMilliseconds: try reader.readMilliseconds(),
+                    group: try reader.readID(), author: try reader.readUserName(),
+                    sentAt: try reader.readWallTime(),
                     signature: isSigned ? try GroupSignature.decode(from: &reader) : nil))
         }
         declined = try TimedNames(from: &reader, countMax: Limits.declinedMax)

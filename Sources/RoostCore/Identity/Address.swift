@@ -111,9 +111,9 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
         return text.withUTF8 { bytes in
             guard Address.isGroup(bytes) else { return nil }
             // All bytes are known to be digits. Those above 9 start with `a`, which is 0x61.
-            var id: GroupID = 0
-            for byte in bytes[1...] { id = id << 4 | GroupID(byte & 0xF) + (byte > UInt8(ascii: "9") ? 9 : 0) }
-            return id
+            var id: UInt64 = 0
+            for byte in bytes[1...] { id = id << 4 | UInt64(byte & 0xF) + (byte > UInt8(ascii: "9") ? 9 : 0) }
+            return GroupID(id)
         }
     }
 
@@ -157,6 +157,3 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
         text
     }
 }
-
-/// Identifies a group: 64 random bits that the server creates, never reused and never 0.
-public typealias GroupID = UInt64

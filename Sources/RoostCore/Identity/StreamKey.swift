@@ -1,32 +1,26 @@
-/// Identifies a device of a user: 64 random bits that the server creates with the device, never reused.
-public typealias DeviceID = UInt64
-
-/// The position of a message in its stream: 1, 2, 3… without gap.
-public typealias StreamNumber = UInt64
-
 /// Identifies a stream in its recipient's mailbox: the sending device, and that device's number for the stream.
 @frozen
 public struct StreamKey: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The sending device.
     public let device: DeviceID
     /// The stream's number, which the device chose. It is unique among its streams to one recipient.
-    public let stream: UInt64
+    public let stream: StreamID
 
     /// Creates the key of a device's stream.
     @inlinable
-    public init(device: DeviceID, stream: UInt64) {
+    public init(device: DeviceID, stream: StreamID) {
         self.device = device
         self.stream = stream
     }
 
     /// Streams from this number on are reserved for nodes. Clients cannot send on them.
-    public static let clientStreamEnd: UInt64 = 1 << 63
+    @inlinable public static var clientStreamEnd: StreamID { StreamID(1 << 63) }
 
     /// The stream that copies the messages of `device` to `recipient` to the sender's other devices. Its number is a
     /// hash of recipient and stream: a device that provokes a collision only confuses its own user's other devices.
-    public static func copy(of device: DeviceID, to recipient: Address, stream: UInt64) -> StreamKey {
+    public static func copy(of device: DeviceID, to recipient: Address, stream: StreamID) -> StreamKey {
         let hash = SHA256.hash64(Array("\(recipient)/\(stream)".utf8))
-        return StreamKey(device: device, stream: clientStreamEnd | hash)
+        return StreamKey(device: device, stream: StreamID(clientStreamEnd.rawValue | hash))
     }
 
     /// Whether this is a stream of ``copy(of:to:stream:)``, which all devices of the mailbox except the sending one

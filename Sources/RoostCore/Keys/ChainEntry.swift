@@ -34,9 +34,9 @@ public struct ChainEntry: Equatable, Sendable {
     /// The hash of the entry before, or the ``start(of:)`` of the chain.
     public var previousHash: ArraySlice<UInt8> { bytes[..<32] }
     /// The device that is added or removed.
-    public var device: DeviceID { number(at: 33) }
+    public var device: DeviceID { DeviceID(number(at: 33)) }
     /// The device that has signed.
-    public var signer: DeviceID { number(at: 105) }
+    public var signer: DeviceID { DeviceID(number(at: 105)) }
     /// SHA-256 of the entry. That of the first entry is the account's identity.
     public var hash: [UInt8] { SHA256.hash(bytes) }
 

@@ -12,33 +12,33 @@ public struct DeviceLink: Equatable, Sendable {
     public let keys: [UInt8]
     /// The new device's tag over its keys.
     public let request: [UInt8]
-    /// When the request ends, in milliseconds since 1970.
-    public let endsAtMilliseconds: UInt64
+    /// When the request ends.
+    public let endsAt: WallTime
     /// The tag over the entry that has added the device; `nil` if there is none yet.
     public internal(set) var answer: [UInt8]?
 
     /// Creates a request; `nil` if a length is wrong.
-    public init?(device: DeviceID, keys: [UInt8], request: [UInt8], endsAtMilliseconds: UInt64) {
+    public init?(device: DeviceID, keys: [UInt8], request: [UInt8], endsAt: WallTime) {
         guard keys.count == DeviceLink.keysByteCount, request.count == DeviceLink.tagByteCount else { return nil }
         self.device = device
         self.keys = keys
         self.request = request
-        self.endsAtMilliseconds = endsAtMilliseconds
+        self.endsAt = endsAt
     }
 
     func encode(into writer: inout ByteWriter) {
         writer.writeFixed(device)
         writer.writeRaw(keys)
         writer.writeRaw(request)
-        writer.writeMilliseconds(endsAtMilliseconds)
+        writer.writeNumber(endsAt)
         writer.writeBytes(answer ?? [])
     }
 
     init(from reader: inout ByteReader) throws(ByteReaderError) {
-        device = try reader.readUInt64()
+        device = try reader.readID()
         keys = try reader.readRaw(DeviceLink.keysByteCount)
         request = try reader.readRaw(DeviceLink.tagByteCount)
-        endsAtMilliseconds = try reader.readMilliseconds()
+        endsAt = try reader.readWallTime()
         let answer = try reader.readBytes(limit: DeviceLink.tagByteCount)
         guard answer.isEmpty || answer.count == DeviceLink.tagByteCount else { throw .invalidValue(field: "link tag") }
         self.answer = answer.isEmpty ? nil : answer

@@ -21,7 +21,7 @@ public struct Prekey: Equatable, Sendable {
     /// Whether this device has signed the prekey with the private half of `key`.
     public func isSigned(by key: [UInt8], of device: DeviceID, _ user: UserName) -> Bool {
         var owner = [UInt8(user.text.utf8.count)] + Array(user.text.utf8)
-        withUnsafeBytes(of: device.bigEndian) { owner += $0 }
+        withUnsafeBytes(of: device.rawValue.bigEndian) { owner += $0 }
         return Ed25519.isSignature(
             bytes[Prekey.signedByteCount...], by: key, label: "Roost 1 prekey", owner + bytes[..<Prekey.signedByteCount]
         )

@@ -52,7 +52,7 @@ extension PublishedKeys {
         let identity = try reader.readRaw(SHA256.digestBytes)
         var devices: [Device] = []
         for _ in 0..<(try reader.readCount(limit: Limits.devicesMax)) {
-            let (id, key) = (try reader.readUInt64(), try reader.readRaw(Ed25519.keyBytes))
+            let (id, key) = (try reader.readID() as DeviceID, try reader.readRaw(Ed25519.keyBytes))
             var device = Device(id: id, signingKey: key)
             if try reader.readBool() {
                 guard let prekey = Prekey(try reader.readRaw(Prekey.byteCount)) else {
@@ -63,7 +63,7 @@ extension PublishedKeys {
             devices.append(device)
         }
         var former: [DeviceID] = []
-        for _ in 0..<(try reader.readCount(limit: Limits.chainEntriesMax)) { former.append(try reader.readUInt64()) }
+        for _ in 0..<(try reader.readCount(limit: Limits.chainEntriesMax)) { former.append(try reader.readID()) }
         let pagesLimit = Limits.chainEntriesMax / ChainPage.entryCount
         let (pages, pagesMax) = (try reader.readCount(limit: pagesLimit), try reader.readCount(limit: pagesLimit))
         var recent: [ChainEntry] = []

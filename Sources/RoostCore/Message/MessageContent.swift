@@ -43,7 +43,7 @@ public struct MessageContent: Equatable, Sendable {
     }
 
     /// When a message with these bytes expires, given the time at which it was sent.
-    public static func expiry(of bytes: [UInt8], sentAtMilliseconds: UInt64) -> MessageExpiry {
+    public static func expiry(of bytes: [UInt8], sentAt: WallTime) -> MessageExpiry {
         // Most messages are plain.
         guard let first = bytes.first, first != 0 else { return .never }
         let header = MessageContent(bytes: bytes).header
@@ -51,7 +51,7 @@ public struct MessageContent: Equatable, Sendable {
         case .expired: return .expired
         case .lifetimeChange, .control, .groupEvent, .unknown: return .never
         case .plain, .edit, .deletion, .reaction, .erasure:
-            return MessageExpiry(sentAtMilliseconds: sentAtMilliseconds, lifetimeSeconds: header.lifetimeSeconds)
+            return MessageExpiry(sentAt: sentAt, lifetimeSeconds: header.lifetimeSeconds)
         }
     }
 

@@ -16,8 +16,8 @@ public struct MessageExpiry: Hashable, Comparable, Sendable {
     public static let expired = MessageExpiry(seconds: .max)
 
     /// The end of a message that was sent at this time and has this lifetime; ``never`` for a lifetime of 0.
-    public init(sentAtMilliseconds: UInt64, lifetimeSeconds: UInt32) {
-        let end = sentAtMilliseconds / 1000 + UInt64(lifetimeSeconds) + 1
+    public init(sentAt: WallTime, lifetimeSeconds: UInt32) {
+        let end = sentAt.seconds + UInt64(lifetimeSeconds) + 1
         let last = MessageExpiry.expired.seconds - 1
         seconds = lifetimeSeconds == 0 ? 0 : min(UInt32(clamping: end), last)
     }
@@ -26,8 +26,8 @@ public struct MessageExpiry: Hashable, Comparable, Sendable {
     public var isAhead: Bool { self != .never && self != .expired }
 
     /// Whether the message must expire now.
-    public func isDue(wallMilliseconds: UInt64) -> Bool {
-        isAhead && UInt64(seconds) <= wallMilliseconds / 1000
+    public func isDue(wallTime: WallTime) -> Bool {
+        isAhead && UInt64(seconds) <= wallTime.seconds
     }
 
     /// Sorts by time.

@@ -72,14 +72,14 @@ public struct MessageHeader: Equatable, Sendable {
         writer.write(first)
         if let about {
             writer.write(about.key)
-            writer.writeStreamNumber(about.number)
-            writer.writeMilliseconds(about.sentAtMilliseconds)
+            writer.writeNumber(about.number)
+            writer.writeNumber(about.sentAt)
         }
         if let origin {
             writer.writeText(origin.author.text)
             writer.writeText(origin.to.text)
             writer.write(origin.key)
-            writer.writeStreamNumber(origin.number)
+            writer.writeNumber(origin.number)
         }
         if lifetimeSeconds > 0 { writer.writeCount(Int(lifetimeSeconds)) }
     }
@@ -94,7 +94,7 @@ public struct MessageHeader: Equatable, Sendable {
         if first & Flag.about != 0 {
             about = MessageReference(
                 key: try reader.readStreamKey(),
-                number: try reader.readStreamNumber(), sentAtMilliseconds: try reader.readMilliseconds())
+                number: try reader.readStreamNumber(), sentAt: try reader.readWallTime())
         }
         if first & Flag.origin != 0 {
             let author = try reader.readAddress()
@@ -115,13 +115,13 @@ public struct MessageReference: Equatable, Hashable, Sendable {
     public var number: StreamNumber
     /// When the message was sent, in milliseconds since 1970, as stated by an author who edits or deletes it. Readers
     /// compare it with the time that they know. 0 if it does not matter.
-    public var sentAtMilliseconds: UInt64
+    public var sentAt: WallTime
 
     /// Creates a reference.
-    public init(key: StreamKey, number: StreamNumber, sentAtMilliseconds: UInt64 = 0) {
+    public init(key: StreamKey, number: StreamNumber, sentAt: WallTime = 0) {
         self.key = key
         self.number = number
-        self.sentAtMilliseconds = sentAtMilliseconds
+        self.sentAt = sentAt
     }
 }
 

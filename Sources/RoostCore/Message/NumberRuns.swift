@@ -7,9 +7,9 @@ public struct NumberRuns: Equatable, Sendable {
         /// The last number.
         public let upTo: StreamNumber
 
-        /// Creates a run; `nil` if it starts at 0 or its end is below its start.
+        /// Creates a run; `nil` if it starts at 0, or ends below its start or above the highest number.
         public init?(from: StreamNumber, upTo: StreamNumber) {
-            guard from > 0, from <= upTo, upTo < .max else { return nil }
+            guard from > 0, from <= upTo, upTo <= .highest else { return nil }
             self.from = from
             self.upTo = upTo
         }
@@ -35,7 +35,7 @@ public struct NumberRuns: Equatable, Sendable {
     /// The count of numbers in the set.
     public var count: UInt64 {
         // The runs do not overlap, so the sum cannot overflow.
-        runs.reduce(0) { $0 + ($1.upTo - $1.from + 1) }
+        runs.reduce(0) { $0 + $1.upTo.count(after: $1.from.previous) }
     }
 
     /// The count of numbers in the set above a given one.
@@ -54,7 +54,7 @@ public struct NumberRuns: Equatable, Sendable {
     @discardableResult
     public mutating func insert(_ run: Run) -> Bool {
         let before = runs
-        let touched = runs.filter { $0.from <= run.upTo + 1 && $0.upTo + 1 >= run.from }
+        let touched = runs.filter { $0.from <= run.upTo.next && $0.upTo.next >= run.from }
         guard
             let whole = Run(
                 from: min(run.from, touched.first?.from ?? run.from),
@@ -77,7 +77,7 @@ public struct NumberRuns: Equatable, Sendable {
     public mutating func remove(upTo number: StreamNumber) {
         guard let first = runs.first, first.from <= number else { return }
         runs = runs.compactMap { run in
-            run.upTo <= number ? nil : Run(from: max(run.from, number + 1), upTo: run.upTo)
+            run.upTo <= number ? nil : Run(from: max(run.from, number.next), upTo: run.upTo)
         }
     }
 }

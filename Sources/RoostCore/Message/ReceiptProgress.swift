@@ -48,9 +48,9 @@ public struct ReceiptProgress: Equatable, Sendable {
     public private(set) var readUpTo: StreamNumber
     /// When `deliveredUpTo` last increased, by the clock of the reader's node, in milliseconds since 1970; 0 if
     /// unknown.
-    public private(set) var deliveredAtMilliseconds: UInt64
+    public private(set) var deliveredAt: WallTime
     /// When `readUpTo` last increased.
-    public private(set) var readAtMilliseconds: UInt64
+    public private(set) var readAt: WallTime
     /// Messages that expired before any device of the reader had stored them.
     public private(set) var expired: NumberRuns
     /// The conversation was erased up to this number: earlier progress is dropped.
@@ -60,14 +60,14 @@ public struct ReceiptProgress: Equatable, Sendable {
 
     /// Creates a progress. A read message also counts as delivered.
     public init(
-        deliveredUpTo: StreamNumber = 0, readUpTo: StreamNumber = 0, deliveredAtMilliseconds: UInt64 = 0,
-        readAtMilliseconds: UInt64 = 0, expired: NumberRuns = NumberRuns(), erasedUpTo: StreamNumber = 0,
+        deliveredUpTo: StreamNumber = 0, readUpTo: StreamNumber = 0, deliveredAt: WallTime = 0,
+        readAt: WallTime = 0, expired: NumberRuns = NumberRuns(), erasedUpTo: StreamNumber = 0,
         known: [Known] = []
     ) {
         self.deliveredUpTo = max(deliveredUpTo, readUpTo)
         self.readUpTo = readUpTo
-        self.deliveredAtMilliseconds = deliveredUpTo < readUpTo ? readAtMilliseconds : deliveredAtMilliseconds
-        self.readAtMilliseconds = readAtMilliseconds
+        self.deliveredAt = deliveredUpTo < readUpTo ? readAt : deliveredAt
+        self.readAt = readAt
         self.expired = expired
         self.erasedUpTo = erasedUpTo
         self.known = known.sorted { $0.device < $1.device }
@@ -77,29 +77,30 @@ public struct ReceiptProgress: Equatable, Sendable {
     /// Drops the progress up to the erased number.
     private mutating func erase() {
         guard erasedUpTo > 0 else { return }
-        if deliveredUpTo <= erasedUpTo { (deliveredUpTo, deliveredAtMilliseconds) = (0, 0) }
-        if readUpTo <= erasedUpTo { (readUpTo, readAtMilliseconds) = (0, 0) }
+        if deliveredUpTo <= erasedUpTo { (deliveredUpTo, deliveredAt) = (0, 0) }
+        if readUpTo <= erasedUpTo { (readUpTo, readAt) = (0, 0) }
         expired.remove(upTo: erasedUpTo)
     }
 
     /// When the progress last increased.
-    public var roseAtMilliseconds: UInt64 { max(deliveredAtMilliseconds, readAtMilliseconds) }
+    public var roseAt: WallTime { max(deliveredAt, readAt) }
 
     /// Merges another progress by taking the maximum of each value. For equal numbers the earlier time counts, because
     /// that is when the number was reached.
     public mutating func merge(_ other: ReceiptProgress) -> Rise {
         var rise = Rise()
         let (delivered, read, ended, erased) = (deliveredUpTo, readUpTo, expired.count, erasedUpTo)
-        func merge(_ number: inout StreamNumber, _ time: inout UInt64, _ otherNumber: StreamNumber, _ otherTime: UInt64)
-        {
+        func merge(
+            _ number: inout StreamNumber, _ time: inout WallTime, _ otherNumber: StreamNumber, _ otherTime: WallTime
+        ) {
             if otherNumber > number {
                 (number, time) = (otherNumber, otherTime)
             } else if otherNumber == number, otherTime > 0 {
                 time = time == 0 ? otherTime : min(time, otherTime)
             }
         }
-        merge(&deliveredUpTo, &deliveredAtMilliseconds, other.deliveredUpTo, other.deliveredAtMilliseconds)
-        merge(&readUpTo, &readAtMilliseconds, other.readUpTo, other.readAtMilliseconds)
+        merge(&deliveredUpTo, &deliveredAt, other.deliveredUpTo, other.deliveredAt)
+        merge(&readUpTo, &readAt, other.readUpTo, other.readAt)
         _ = expired.formUnion(other.expired)
         erasedUpTo = max(erasedUpTo, other.erasedUpTo)
         erase()

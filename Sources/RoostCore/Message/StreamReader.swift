@@ -74,11 +74,11 @@ extension StreamReader {
     /// Decodes the output of ``encode(to:)``.
     public init(from reader: inout ByteReader) throws(ByteReaderError) {
         switch Tag(rawValue: try reader.readByte()) {
-        case .device: self = .device(try reader.readUInt64())
+        case .device: self = .device(try reader.readID())
         case .person: self = .person
         case .skipped: self = .skipped
         case .deleted: self = .deleted
-        case .missed: self = .missed(try reader.readUInt64())
+        case .missed: self = .missed(try reader.readID())
         case nil: throw .invalidValue(field: "reader of a stream")
         }
     }

@@ -34,7 +34,7 @@ public struct Consent: Equatable, Sendable {
     public func standing(of sender: Address) -> SenderRelation {
         guard let name = sender.user, name != owner else { return .accepted }
         if people.has(name, on: .blocked) { return .blocked }
-        if people.accepted.milliseconds(of: name) != nil { return .accepted }
+        if people.accepted.time(of: name) != nil { return .accepted }
         guard people.belongs(name, to: firstMessages) else { return .asking }
         return people.has(name, on: .contacts) ? .contact : .stranger
     }
@@ -50,8 +50,8 @@ public struct Consent: Equatable, Sendable {
 
     /// Whether a message that the sender wrote at this time (in milliseconds since 1970) is dropped: the sender is
     /// blocked, or a declined request still has effect.
-    public func refuses(_ sender: Address, atMilliseconds: UInt64) -> Bool {
+    public func refuses(_ sender: Address, at: WallTime) -> Bool {
         guard !isOpen, let name = sender.user, name != owner else { return false }
-        return people.refuses(name, atMilliseconds: atMilliseconds)
+        return people.refuses(name, at: at)
     }
 }

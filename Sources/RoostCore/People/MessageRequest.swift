@@ -6,22 +6,22 @@ public struct MessageRequest: Equatable, Sendable {
     public var sender: Address
     /// The number of the first waiting message.
     public var first: StreamNumber
-    /// When the first message was sent, in milliseconds since 1970.
-    public var sentAtMilliseconds: UInt64
+    /// When the first message was sent.
+    public var sentAt: WallTime
     /// The number of waiting messages.
     public var messages: Int
 
     /// Creates a request.
-    public init(key: StreamKey, sender: Address, first: StreamNumber, sentAtMilliseconds: UInt64, messages: Int) {
+    public init(key: StreamKey, sender: Address, first: StreamNumber, sentAt: WallTime, messages: Int) {
         self.key = key
         self.sender = sender
         self.first = first
-        self.sentAtMilliseconds = sentAtMilliseconds
+        self.sentAt = sentAt
         self.messages = messages
     }
 
     /// Sorts older requests first.
     public static func isBefore(_ left: MessageRequest, _ right: MessageRequest) -> Bool {
-        (left.sentAtMilliseconds, left.key) < (right.sentAtMilliseconds, right.key)
+        (left.sentAt, left.key) < (right.sentAt, right.key)
     }
 }

@@ -59,9 +59,9 @@ public struct People: Equatable, Sendable {
         }
     }
 
-    /// Whether a message that this user wrote at this time (in milliseconds since 1970) is dropped.
-    public func refuses(_ name: UserName, atMilliseconds: UInt64) -> Bool {
-        has(name, on: .blocked) || declined.milliseconds(of: name).map { atMilliseconds < $0 } ?? false
+    /// Whether a message that this user wrote at this time is dropped.
+    public func refuses(_ name: UserName, at: WallTime) -> Bool {
+        has(name, on: .blocked) || declined.time(of: name).map { at < $0 } ?? false
     }
 
     /// Adds a user to a list. Returns `false` if the list, or all lists together, are full. Adding a declined user to
@@ -88,22 +88,22 @@ public struct People: Equatable, Sendable {
 
     /// Allows a user to write from now on. A block stays in effect. Returns `false` if contacts and blocks leave no
     /// room.
-    public mutating func accept(_ name: UserName, atMilliseconds: UInt64) -> Bool {
+    public mutating func accept(_ name: UserName, at: WallTime) -> Bool {
         declined.remove(name)
-        guard accepted.milliseconds(of: name) == nil else { return true }
+        guard accepted.time(of: name) == nil else { return true }
         if accepted.entries.count >= Limits.acceptedMax { accepted.removeEarliest() }
         guard makeRoom(for: TimedNames.bytes(of: name)) else { return false }
-        accepted.set(name, milliseconds: atMilliseconds)
+        accepted.set(name, time: at)
         return true
     }
 
-    /// Declines a user until a time in milliseconds since 1970. Returns `false` if contacts and blocks leave no room.
-    public mutating func decline(_ name: UserName, untilMilliseconds: UInt64) -> Bool {
+    /// Declines a user until a time. Returns `false` if contacts and blocks leave no room.
+    public mutating func decline(_ name: UserName, until: WallTime) -> Bool {
         accepted.remove(name)
         declined.remove(name)
         if declined.entries.count >= Limits.declinedMax { declined.removeEarliest() }
         guard makeRoom(for: TimedNames.bytes(of: name)) else { return false }
-        declined.set(name, milliseconds: untilMilliseconds)
+        declined.set(name, time: until)
         return true
     }
 

@@ -4,8 +4,8 @@ public struct TimedNames: Equatable, Sendable {
     public struct Entry: Equatable, Sendable {
         /// The user's name.
         public let name: UserName
-        /// The time, in milliseconds since 1970.
-        public let milliseconds: UInt64
+        /// The time.
+        public let time: WallTime
     }
 
     /// The entries, sorted by name.
@@ -18,15 +18,15 @@ public struct TimedNames: Equatable, Sendable {
     public var isEmpty: Bool { entries.isEmpty }
 
     /// The time of a name; `nil` if the list does not contain it.
-    public func milliseconds(of name: UserName) -> UInt64? {
+    public func time(of name: UserName) -> WallTime? {
         let index = entries.position(of: name, \.name)
-        return index < entries.count && entries[index].name == name ? entries[index].milliseconds : nil
+        return index < entries.count && entries[index].name == name ? entries[index].time : nil
     }
 
     /// Adds a name or changes its time.
-    mutating func set(_ name: UserName, milliseconds: UInt64) {
+    mutating func set(_ name: UserName, time: WallTime) {
         remove(name)
-        entries.insert(Entry(name: name, milliseconds: milliseconds), at: entries.position(of: name, \.name))
+        entries.insert(Entry(name: name, time: time), at: entries.position(of: name, \.name))
     }
 
     /// Removes a name if the list contains it.
@@ -37,7 +37,7 @@ public struct TimedNames: Equatable, Sendable {
 
     /// Removes the entry with the earliest time.
     mutating func removeEarliest() {
-        if let earliest = entries.min(by: { $0.milliseconds < $1.milliseconds }) { remove(earliest.name) }
+        if let earliest = entries.min(by: { $0.time < $1.time }) { remove(earliest.name) }
     }
 
     // MARK: Bytes
@@ -52,13 +52,13 @@ public struct TimedNames: Equatable, Sendable {
         writer.writeCount(entries.count)
         for entry in entries {
             writer.writeText(entry.name.text)
-            writer.writeMilliseconds(entry.milliseconds)
+            writer.writeNumber(entry.time)
         }
     }
 
     init(from reader: inout ByteReader, countMax: Int) throws(ByteReaderError) {
         for _ in 0..<(try reader.readCount(limit: countMax)) {
-            let entry = Entry(name: try reader.readUserName(), milliseconds: try reader.readMilliseconds())
+            let entry = Entry(name: try reader.readUserName(), time: try reader.readWallTime())
             if let last = entries.last, last.name >= entry.name { throw .invalidValue(field: "people order") }
             entries.append(entry)
         }

@@ -62,6 +62,12 @@ public struct TimeSpan: Comparable, Hashable, Sendable {
         TimeSpan(nanoseconds: count * 1_000_000_000)
     }
 
+    /// A duration of `count` days, at most 500 years.
+    @inlinable
+    public static func days(_ count: Int) -> TimeSpan {
+        .seconds(min(UInt64(clamping: count), 500 * 365) * 24 * 3600)
+    }
+
     /// Sorts shorter durations first.
     @inlinable
     public static func < (left: TimeSpan, right: TimeSpan) -> Bool {

@@ -19,7 +19,7 @@ extension DeviceMachine {
             open(
                 ServerFrame.Message(
                     from: message.from, key: message.key, number: message.number, content: message.content,
-                    sentAtMilliseconds: message.sentAtMilliseconds))
+                    sentAt: message.sentAt))
         case .readElsewhere(let from, let key, let upTo):
             step.history.append(.readElsewhere(Incoming.Delivery(from: from, key: key, number: upTo)))
         case .groupReceipt(let group, let progress): step.history.append(.groupReceipt(group, progress))

@@ -53,7 +53,7 @@ extension DeviceMachine {
         }
     }
 
-    private mutating func sent(_ draft: DraftID, at: UInt64?) {
+    private mutating func sent(_ draft: DraftID, at: WallTime?) {
         if let id = encryption.composedMessage(draft) { step.history.append(.sent(draft, id, at: at)) }
         perform(encryption.sent(draft, now: wall))
     }
@@ -98,10 +98,10 @@ extension DeviceMachine {
 
     private mutating func reportMissed(before message: ServerFrame.Message) {
         guard message.lostFrom > 0, message.number > 0 else { return }
-        let last = max(message.lostFrom - 1, session.watermark(from: message.from, message.key))
-        guard last < message.number - 1 else { return }
+        let last = max(message.lostFrom.previous, session.watermark(from: message.from, message.key))
+        guard last < message.number.previous else { return }
         let conversation = message.content.header.origin?.to ?? message.from
-        step.history.append(.missed(in: conversation, count: message.number - 1 - last))
+        step.history.append(.missed(in: conversation, count: message.number.previous.count(after: last)))
     }
 
     /// Handles a message that is new by its number.
@@ -120,7 +120,7 @@ extension DeviceMachine {
         let delivery = Incoming.Delivery(from: message.from, key: message.key, number: message.number)
         do throws(Refused) {
             let news = try GroupNews(event: message.body, in: message.from)
-            step.history.append(.groupEvent(delivery, body: message.body, sentAt: message.sentAtMilliseconds))
+            step.history.append(.groupEvent(delivery, body: message.body, sentAt: message.sentAt))
             perform(encryption.takeNews(news, now: wall, random: &random))
         } catch {
             encryption.count(error.code)
@@ -137,7 +137,7 @@ extension Incoming {
         else { return nil }
         let place = Place(
             from: author, to: header.origin?.to ?? Address(reader), key: header.origin?.key ?? message.key,
-            number: header.origin?.number ?? message.number, sentAt: message.sentAtMilliseconds,
+            number: header.origin?.number ?? message.number, sentAt: message.sentAt,
             delivery: Delivery(from: message.from, key: message.key, number: message.number))
         self.init(
             place: place, isControl: header.kind == .control, lifetimeSeconds: header.lifetimeSeconds,

@@ -11,13 +11,13 @@ public struct DeviceMachine: Sendable {
     public struct Time: Equatable, Sendable {
         /// The monotonic clock.
         public var instant: Instant
-        /// Milliseconds since 1970. They may be wrong: the machine never compares them with another clock.
-        public var wallMilliseconds: UInt64
+        /// The wall clock. It may be wrong: the machine never compares it with another clock.
+        public var wallTime: WallTime
 
         /// Creates a time.
-        public init(instant: Instant, wallMilliseconds: UInt64) {
+        public init(instant: Instant, wallTime: WallTime) {
             self.instant = instant
-            self.wallMilliseconds = wallMilliseconds
+            self.wallTime = wallTime
         }
     }
 
@@ -36,7 +36,7 @@ public struct DeviceMachine: Sendable {
     /// The time of the current event.
     private(set) var instant = Instant.zero
     /// The wall clock at the zero of the monotonic one. It never falls, or a corrected clock would stop all timers.
-    private var wallAtZero: UInt64 = 0
+    private var wallAtZero: WallTime = 0
     private var wokenAt = Instant.zero
 
     private static let wakePause = TimeSpan.seconds(1)
@@ -153,11 +153,11 @@ public struct DeviceMachine: Sendable {
 
     // MARK: Time
 
-    /// The time of the current event, in milliseconds since 1970.
-    var wall: UInt64 { wallAtZero + instant.nanoseconds / 1_000_000 }
+    /// The time of the current event.
+    var wall: WallTime { wallAtZero + instant.since(.zero) }
 
     mutating func advance(to now: Time) {
         instant = now.instant
-        if now.wallMilliseconds > wall { wallAtZero += now.wallMilliseconds - wall }
+        if now.wallTime > wall { wallAtZero = wallAtZero + now.wallTime.since(wall) }
     }
 }

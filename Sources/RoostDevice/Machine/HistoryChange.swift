@@ -6,9 +6,8 @@ import RoostSession
 public enum HistoryChange: Equatable, Sendable {
     /// A draft has its id and its place in this device's stream. Both can change until it is `sent`.
     case encrypted(DraftID, MessageID, StreamKey, StreamNumber)
-    /// A draft is on the disks of a majority. `at` is the time that readers see, in milliseconds since 1970; `nil` if
-    /// the nodes did not tell it.
-    case sent(DraftID, MessageID, at: UInt64?)
+    /// A draft is on the disks of a majority. `at` is the time that readers see; `nil` if the nodes did not tell it.
+    case sent(DraftID, MessageID, at: WallTime?)
     /// A draft will never be sent.
     case refused(DraftID, ErrorCode, text: String)
     /// A message of this device has come back, from a group or as a note to oneself. This can precede `sent`.
@@ -29,7 +28,7 @@ public enum HistoryChange: Equatable, Sendable {
     /// The nodes have dropped messages of a conversation before this device got them.
     case missed(in: Address, count: UInt64)
     /// A group has changed. `body` is the event's JSON.
-    case groupEvent(Incoming.Delivery, body: [UInt8], sentAt: UInt64)
+    case groupEvent(Incoming.Delivery, body: [UInt8], sentAt: WallTime)
     /// On another device, the person has read a stream up to this message.
     case readElsewhere(Incoming.Delivery)
     /// Tell the person.

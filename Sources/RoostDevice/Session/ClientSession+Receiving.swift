@@ -53,7 +53,7 @@ extension ClientSession {
             // The cluster has lost the acknowledgement of this message, and perhaps its `read` too.
             guard message.number <= state.inbound[index].readUpTo else { return }
             state.inbound[index].readConfirmedUpTo = min(
-                state.inbound[index].readConfirmedUpTo, message.number - 1)
+                state.inbound[index].readConfirmedUpTo, message.number.previous)
             hasRedeliveredReadMessage = true
             return
         }
@@ -62,7 +62,7 @@ extension ClientSession {
             .show(
                 ReceivedMessage(
                     from: message.from, key: message.key, number: message.number, content: message.content,
-                    sentAtMilliseconds: message.sentAtMilliseconds)))
+                    sentAt: message.sentAt)))
     }
 
     mutating func acknowledge(into actions: inout [Action]) {

@@ -69,7 +69,7 @@ extension ClientSession {
     }
 
     mutating func raise(
-        to tick: Tick, _ to: Address, _ stream: UInt64, upTo: StreamNumber, into actions: inout [Action]
+        to tick: Tick, _ to: Address, _ stream: StreamID, upTo: StreamNumber, into actions: inout [Action]
     ) {
         guard upTo > 0, let index = index(to: to.text, stream: stream) else { return }
         state.outbound[index].raise(to: tick, upTo: upTo) { actions.append(.tick($0, tick)) }
@@ -78,29 +78,29 @@ extension ClientSession {
 
     /// Reports the official time of messages that are about to become `sent`.
     func reportSentTimes(
-        _ to: Address, _ stream: UInt64, upTo: StreamNumber, _ sentAtMilliseconds: UInt64, into actions: inout [Action]
+        _ to: Address, _ stream: StreamID, upTo: StreamNumber, _ sentAt: WallTime, into actions: inout [Action]
     ) {
-        guard sentAtMilliseconds > 0, let index = index(to: to.text, stream: stream) else { return }
+        guard sentAt > 0, let index = index(to: to.text, stream: stream) else { return }
         for message in state.outbound[index].unsent.prefix(while: { $0.number <= upTo }) {
-            actions.append(.time(message.id, sentAtMilliseconds: sentAtMilliseconds))
+            actions.append(.time(message.id, sentAt: sentAt))
         }
     }
 
     /// Messages expired before any device of the recipient had stored them.
     mutating func end(
-        _ numbers: NumberRuns, _ to: Address, _ stream: UInt64, into actions: inout [Action]
+        _ numbers: NumberRuns, _ to: Address, _ stream: StreamID, into actions: inout [Action]
     ) {
         guard !numbers.isEmpty, let index = index(to: to.text, stream: stream) else { return }
         state.outbound[index].end(numbers) { actions.append(.tick($0, .expired)) }
         dropIfSpent(index)
     }
 
-    mutating func accept(_ to: Address, _ stream: UInt64, _ number: StreamNumber, into actions: inout [Action]) {
+    mutating func accept(_ to: Address, _ stream: StreamID, _ number: StreamNumber, into actions: inout [Action]) {
         guard let index = index(to: to.text, stream: stream) else { return }
         if let id = state.outbound[index].accept(number) { actions.append(.tick(id, .accepted)) }
     }
 
-    mutating func noteSuccess(_ to: Address, _ stream: UInt64) {
+    mutating func noteSuccess(_ to: Address, _ stream: StreamID) {
         guard let index = index(to: to.text, stream: stream) else { return }
         state.outbound[index].failures = 0
     }
@@ -145,8 +145,8 @@ extension ClientSession {
         let unsent = Array(state.outbound[index].unsent)
         guard !unsent.isEmpty else { return }
         state.outbound[index].messages.removeLast(unsent.count)
-        state.outbound[index].cursor = .max
-        var fresh = OutboundStream(to: state.outbound[index].to, stream: newStreamNumber())
+        state.outbound[index].cursor = .highest.next
+        var fresh = OutboundStream(to: state.outbound[index].to, stream: newStreamID())
         for var message in unsent {
             // Readers may have the body from the old stream, so `STALE_KEYS` must not replace it.
             message.seen = nil
@@ -174,7 +174,7 @@ extension ClientSession {
         for index in state.outbound.indices where state.outbound[index].to == to {
             gone += state.outbound[index].unsent.map(\.id)
             state.outbound[index].messages.removeLast(state.outbound[index].unsent.count)
-            state.outbound[index].nextNumber = state.outbound[index].sentUpTo + 1
+            state.outbound[index].nextNumber = state.outbound[index].sentUpTo.next
             state.outbound[index].rewind()
         }
         guard !gone.isEmpty else { return }
@@ -186,17 +186,17 @@ extension ClientSession {
     /// The stream for new messages to `to`: the newest one.
     private mutating func currentStream(to: String) -> Int {
         if let index = state.outbound.lastIndex(where: { $0.to == to }) { return index }
-        state.outbound.append(OutboundStream(to: to, stream: newStreamNumber()))
+        state.outbound.append(OutboundStream(to: to, stream: newStreamID()))
         return state.outbound.endIndex - 1
     }
 
     /// Random, so that a device that lost its state never continues a stream that it does not know. Below 2^53, which
     /// every JSON parser represents exactly.
-    private mutating func newStreamNumber() -> UInt64 {
-        UInt64.random(in: 1..<(1 << 53), using: &random)
+    private mutating func newStreamID() -> StreamID {
+        StreamID(.random(in: 1..<(1 << 53), using: &random))
     }
 
-    func index(to: String, stream: UInt64) -> Int? {
+    func index(to: String, stream: StreamID) -> Int? {
         state.outbound.firstIndex { $0.stream == stream && $0.to == to }
     }
 

@@ -138,8 +138,8 @@ public struct ClientSession: Sendable {
         case .welcome(let welcome): welcomed(welcome, now: now, into: &actions)
         case .accepted(_, let to, let stream, let number):
             accept(to, stream, number, into: &actions)
-        case .sent(let to, let stream, let upTo, let sentAtMilliseconds):
-            reportSentTimes(to, stream, upTo: upTo, sentAtMilliseconds, into: &actions)
+        case .sent(let to, let stream, let upTo, let sentAt):
+            reportSentTimes(to, stream, upTo: upTo, sentAt, into: &actions)
             raise(to: .sent, to, stream, upTo: upTo, into: &actions)
             noteSuccess(to, stream)
             pump(now: now, into: &actions)

@@ -13,9 +13,8 @@ extension ClientSession {
         case show(ReceivedMessage)
         /// A message of this device has reached a tick. Ticks never go back.
         case tick(MessageID, Tick)
-        /// The time that readers see on a message of this device, in milliseconds since 1970. An edit or a deletion
-        /// refers to it.
-        case time(MessageID, sentAtMilliseconds: UInt64)
+        /// The time that readers see on a message of this device. An edit or a deletion refers to it.
+        case time(MessageID, sentAt: WallTime)
         /// On another device, the user has read a stream up to here.
         case readElsewhere(from: Address, StreamKey, upTo: StreamNumber)
         /// The progress of messages that another device of this user sent.
@@ -81,18 +80,18 @@ extension ClientSession {
         public let number: StreamNumber
         /// The message itself.
         public let content: MessageContent
-        /// When the sender's node received it, in milliseconds since 1970.
-        public let sentAtMilliseconds: UInt64
+        /// When the sender's node received it.
+        public let sentAt: WallTime
 
         /// Creates a message.
         public init(
-            from: Address, key: StreamKey, number: StreamNumber, content: MessageContent, sentAtMilliseconds: UInt64
+            from: Address, key: StreamKey, number: StreamNumber, content: MessageContent, sentAt: WallTime
         ) {
             self.from = from
             self.key = key
             self.number = number
             self.content = content
-            self.sentAtMilliseconds = sentAtMilliseconds
+            self.sentAt = sentAt
         }
 
         /// The text without the header.

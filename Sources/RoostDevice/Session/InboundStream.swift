@@ -5,7 +5,7 @@ extension ClientSession {
     struct InboundStream: Codable, Equatable, Sendable {
         let from: String
         let device: DeviceID
-        let stream: UInt64
+        let stream: StreamID
         /// Everything up to this number is stored and never shown again.
         var watermark: StreamNumber
         /// The user has seen everything up to this number.

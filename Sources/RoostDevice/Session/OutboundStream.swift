@@ -35,7 +35,7 @@ extension ClientSession {
         }
 
         let to: String
-        let stream: UInt64
+        let stream: StreamID
         var nextNumber: StreamNumber = 1
         var sentUpTo: StreamNumber = 0
         var messages: [Message] = []
@@ -49,7 +49,7 @@ extension ClientSession {
             case to, stream, nextNumber, sentUpTo, messages
         }
 
-        init(to: String, stream: UInt64) {
+        init(to: String, stream: StreamID) {
             self.to = to
             self.stream = stream
         }
@@ -66,21 +66,21 @@ extension ClientSession {
             message.tick = .waiting
             message.writes = 0
             messages.append(message)
-            nextNumber += 1
+            nextNumber = nextNumber.next
         }
 
         /// Restarts at the lowest unsent number, for a new connection.
         mutating func rewind() {
-            cursor = sentUpTo + 1
+            cursor = sentUpTo.next
         }
 
         /// Returns the next message to write on this connection and marks it as written.
         mutating func takeNext() -> Message? {
-            let index = index(above: max(cursor, sentUpTo + 1) - 1)
+            let index = index(above: max(cursor, sentUpTo.next).previous)
             guard index < messages.endIndex else { return nil }
             let message = messages[index]
             messages[index].writes += 1
-            cursor = message.number + 1
+            cursor = message.number.next
             return message
         }
 

@@ -37,7 +37,7 @@ extension ClientSession.State {
             }
             var value = ByteWriter()
             for number in [stream.watermark, stream.readUpTo, stream.readConfirmedUpTo] {
-                value.writeStreamNumber(number)
+                value.writeNumber(number)
             }
             records.append(DeviceStep.Record(key: key, value: value.bytes))
         }
@@ -51,7 +51,7 @@ extension ClientSession.State {
     private static func bytes(_ stream: Outbound) -> [UInt8] {
         var writer = ByteWriter()
         writer.writeFixed(stream.stream)
-        writer.writeStreamNumber(stream.sentUpTo)
+        writer.writeNumber(stream.sentUpTo)
         return writer.bytes
     }
 
@@ -59,7 +59,7 @@ extension ClientSession.State {
     private static func bytes(_ message: Outbound.Message, to: String) -> [UInt8] {
         var writer = ByteWriter()
         writer.writeText(to)
-        writer.writeStreamNumber(message.number)
+        writer.writeNumber(message.number)
         writer.writeFixed(message.draft ?? 0)
         writer.write(message.kind ?? 0)
         writer.writeFixed(message.lifetimeSeconds ?? 0)
@@ -76,7 +76,7 @@ extension ClientSession.State {
             switch try RecordKind(of: bytes) {
             case .encryption: continue
             case .outbound:
-                var stream = Outbound(to: try key.readAddress().text, stream: try value.readUInt64())
+                var stream = Outbound(to: try key.readAddress().text, stream: try value.readID())
                 stream.sentUpTo = try value.readStreamNumber()
                 outbound.append(stream)
             case .unsent:
@@ -102,7 +102,7 @@ extension ClientSession.State {
         inbound.sort { ($0.from, $0.key) < ($1.from, $1.key) }
         for (index, stream) in outbound.enumerated() {
             outbound[index].messages = unsent[stream.to, default: []].sorted { $0.number < $1.number }
-            outbound[index].nextNumber = (outbound[index].messages.last?.number ?? stream.sentUpTo) + 1
+            outbound[index].nextNumber = (outbound[index].messages.last?.number ?? stream.sentUpTo).next
         }
     }
 }

@@ -18,7 +18,7 @@ package struct SimulatedDevice: Sendable {
         package var drafts: [DraftID: String] = [:]
     }
 
-    static let firstWall: UInt64 = 1_800_000_000_000
+    static let firstWall: WallTime = 1_800_000_000_000
 
     let token: AccessToken
     /// Its private signing key, for a device that signs bad keys.

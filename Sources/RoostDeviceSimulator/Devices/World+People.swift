@@ -9,8 +9,8 @@ extension World {
     @discardableResult
     package mutating func logIn(_ name: String) -> Int {
         let user = surely { UserName(name) }
-        let new = SimulatedDevice(user: user, device: DeviceID(devices.count + 1), seed: random.next())
-        let listed = Account.Device(id: new.id, secretHash: new.token.secretHash, addedAtMilliseconds: 1)
+        let new = SimulatedDevice(user: user, device: DeviceID(UInt64(devices.count) + 1), seed: random.next())
+        let listed = Account.Device(id: new.id, secretHash: new.token.secretHash, addedAt: 1)
         let password = PasswordRecord(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2])
         let sibling = devices.first { $0.user == user }
         let change: AccountChange =
@@ -110,7 +110,7 @@ extension World {
 
     /// Creates the group, with this device's person as its admin and only member.
     package mutating func createGroup(by device: Int) {
-        let group = Group.create(by: Address(devices[device].user), name: "hens", with: [], id: 1, atMilliseconds: 1)
+        let group = Group.create(by: Address(devices[device].user), name: "hens", with: [], id: 1, at: 1)
         _ = insist(.change(World.group, .group(.create(surely { try group.get() }))))
         ledger.members = [devices[device].user]
     }
@@ -146,7 +146,9 @@ extension World {
     package mutating func editGroup(_ edit: Group.Edit, by device: Int, signature: GroupSignature? = nil) -> UInt32? {
         log("\(name(device)) changes the group: \(edit)")
         let change = GroupChange.edit(
-            edit, by: Address(devices[device].user), id: random.next(), atMilliseconds: 1, signature: signature)
-        return insist(.change(World.group, .group(change))).flatMap(Group.init(stored:)).map { UInt32($0.version) }
+            edit, by: Address(devices[device].user), id: random.next(), at: 1, signature: signature)
+        return insist(.change(World.group, .group(change))).flatMap(Group.init(stored:)).map {
+            UInt32($0.version.rawValue)
+        }
     }
 }

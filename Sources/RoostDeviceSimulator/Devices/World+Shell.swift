@@ -132,7 +132,7 @@ extension World {
     }
 
     func time(of device: Int) -> DeviceMachine.Time {
-        .init(instant: nodes.now, wallMilliseconds: devices[device].wallAtZero + nodes.now.nanoseconds / 1_000_000)
+        .init(instant: nodes.now, wallTime: devices[device].wallAtZero + nodes.now.since(.zero))
     }
 
     private mutating func carryOut(_ effect: DeviceStep.Effect, on device: Int) {

@@ -61,13 +61,13 @@ extension World {
 
     mutating func mutated(_ send: ClientFrame.Send, from device: Int) -> ClientFrame.Send {
         guard mutant != nil, send.content.header.kind == .plain else { return send }
-        var source = GeneratedRandomness(SeededRandom(seed: send.number))
+        var source = GeneratedRandomness(SeededRandom(seed: send.number.rawValue))
         var send = send
         do throws(Refused) {
             let json = try Content.answer.json()
             if mutant == .retryEncryptedAgain, send.isRetry, let user = UserName(send.to) {
                 var keys = devices[device].keys
-                let now = time(of: device).wallMilliseconds
+                let now = time(of: device).wallTime
                 send.content = MessageContent(body: try keys.seal(json, to: user, now: now, random: &source).body)
             } else if send.to == World.group.text, device < ledger.keysBeforeRemoval.count,
                 !excluded(from: send, of: device).isEmpty

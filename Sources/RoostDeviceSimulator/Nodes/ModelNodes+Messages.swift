@@ -43,10 +43,10 @@ extension ModelNodes {
         let token = connections[index].token
         let stream = Stream(to: surely { Address(send.to) }, key: StreamKey(device: token.device, stream: send.stream))
         var error = ErrorFrame(.givenUp, "")
-        if send.number <= connections[index].refused[stream] ?? .max {
+        if send.number <= connections[index].refused[stream] ?? .highest {
             connections[index].refused[stream] = nil
             guard let refusal = take(send, stream, on: index) else {
-                return .sent(to: stream.to, stream: send.stream, upTo: send.number, sentAtMilliseconds: wall)
+                return .sent(to: stream.to, stream: send.stream, upTo: send.number, sentAt: wall)
             }
             connections[index].refused[stream] = send.number
             error = refusal
@@ -67,10 +67,11 @@ extension ModelNodes {
                 return ErrorFrame(.staleKeys, "", seen: current)
             }
         }
-        let top = StreamNumber(streams[stream]?.count ?? 0)
-        guard send.number <= top + 1 else { return ErrorFrame(.sequenceGap, "", expected: top + 1) }
+        let top = StreamNumber(clamping: streams[stream]?.count ?? 0)
+        guard send.number <= top.next else { return ErrorFrame(.sequenceGap, "", expected: top.next) }
         guard send.number > top else {
-            return streams[stream]?[Int(send.number) - 1] == send.content ? nil : ErrorFrame(.sequenceReused, "")
+            return streams[stream]?[Int(send.number.rawValue) - 1] == send.content
+                ? nil : ErrorFrame(.sequenceReused, "")
         }
         let isUnavailable = random.below(100) < unavailablePercent
         if !isUnavailable || random.below(2) == 0 { store(send, stream, from: author) }
@@ -78,7 +79,7 @@ extension ModelNodes {
     }
 
     private func version(of address: Address) -> UInt32 {
-        guard let keys = address.publishedKeys else { return UInt32(groups[address]?.version ?? 0) }
+        guard let keys = address.publishedKeys else { return UInt32(groups[address]?.version.rawValue ?? 0) }
         return UInt32(PublishedKeys.length(stored: registers[keys] ?? []))
     }
 
@@ -96,7 +97,7 @@ extension ModelNodes {
     }
 
     mutating func fanOut(_ content: MessageContent, in group: Address, to members: [Group.Member]) {
-        let number = groupNumbers[group, default: 0] + 1
+        let number = groupNumbers[group, default: 0].next
         groupNumbers[group] = number
         for member in members {
             deliver(
@@ -108,7 +109,7 @@ extension ModelNodes {
         _ content: MessageContent, from: Address, _ key: StreamKey, _ number: StreamNumber, to readers: [DeviceID]
     ) {
         let message = ServerFrame.Message(
-            from: from, key: key, number: number, content: content, sentAtMilliseconds: wall)
+            from: from, key: key, number: number, content: content, sentAt: wall)
         for reader in readers { mailboxes[reader, default: []].append(message) }
         for index in connections.indices
         where connections[index].isWelcomed && readers.contains(connections[index].token.device) {
@@ -116,5 +117,5 @@ extension ModelNodes {
         }
     }
 
-    private var wall: UInt64 { SimulatedDevice.firstWall + now.nanoseconds / 1_000_000 }
+    private var wall: WallTime { SimulatedDevice.firstWall + now.since(.zero) }
 }

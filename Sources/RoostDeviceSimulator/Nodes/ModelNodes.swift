@@ -103,7 +103,8 @@ struct ModelNodes: Nodes, Sendable {
         guard let group = Group(stored: value), let event = group.events.last else { return }
         groups[address] = group
         let origin = MessageOrigin(
-            author: event.author, to: address, key: .ofGroup(address, since: 0), number: event.version)
+            author: event.author, to: address, key: .ofGroup(address, since: 0),
+            number: StreamNumber(clamping: event.version.rawValue))
         let content = MessageContent(MessageHeader(kind: .groupEvent, origin: origin), body: event.body(in: group))
         fanOut(content, in: address, to: group.audience(ofEvent: event.version))
     }

@@ -43,7 +43,7 @@ extension World {
             guard let device = try keys(of: user).device(caller.device) else { throw .refused("NO_KEYS") }
             try change(user, .putPrekey(surely { Prekey(prekey) }, of: device.id, signingKey: device.signingKey))
         case .requestLink(let keys, let tag):
-            let link = DeviceLink(device: caller.device, keys: keys, request: tag, endsAtMilliseconds: 1)
+            let link = DeviceLink(device: caller.device, keys: keys, request: tag, endsAt: 1)
             try change(user, .ask(surely { link }))
         case .answerLink(let device, let tag): try change(user, .answer(device, tag))
         case .fetchLink:
@@ -54,7 +54,7 @@ extension World {
             guard let group = try group(of: user) else { throw .refused("UNKNOWN_GROUP") }
             return .members(
                 MembersAnswer(
-                    group: World.group, version: UInt32(group.version), isLinkOpen: false,
+                    group: World.group, version: UInt32(group.version.rawValue), isLinkOpen: false,
                     members: group.presentMembers.compactMap(\.address.user)))
         }
         return .done

@@ -21,8 +21,7 @@ enum ChainChange: Equatable, Sendable {
 /// chain.
 struct Linking: Equatable, Sendable {
     let code: LinkCode
-    /// In milliseconds since 1970.
-    let startedAt: UInt64
+    let startedAt: WallTime
     /// The tag with which an old device has answered.
     var answer: [UInt8]?
 }

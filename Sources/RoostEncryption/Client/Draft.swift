@@ -33,8 +33,8 @@ struct Draft: Equatable, Sendable {
 
 /// A message that was sent, for readers who could not decrypt it.
 struct SentCopy: Equatable, Sendable {
-    /// How long copies are kept, in milliseconds.
-    static let lifetime: UInt64 = 14 * 24 * 3600 * 1000
+    /// How long copies are kept.
+    static let lifetime = TimeSpan.days(14)
     /// The maximum number of copies. The oldest ones are deleted first.
     static let countMax = 2000
 
@@ -43,17 +43,17 @@ struct SentCopy: Equatable, Sendable {
     var readers: [Reader]
     /// JSON.
     let content: SecretBytes
-    let sentAt: UInt64
+    let sentAt: WallTime
 }
 
 /// A message that cannot be read yet.
 struct UnreadMessage: Equatable, Sendable {
     /// How often the sender is asked for the message.
     static let triesMax = 5
-    /// The time between two tries, in milliseconds. Each one begins a session.
-    static let pause: UInt64 = 3600 * 1000
-    /// The delay from `drained` to the first try, in milliseconds: the sender may be resending already.
-    static let firstTryDelay: UInt64 = 10 * 1000
+    /// The time between two tries. Each one begins a session.
+    static let pause = TimeSpan.seconds(3600)
+    /// The delay from `drained` to the first try: the sender may be resending already.
+    static let firstTryDelay = TimeSpan.seconds(10)
     /// The maximum number of such messages, and again of those that wait for a chain. Further ones are lost.
     static let countMax = 1000
     /// The maximum number from one person, so that nobody can use up the whole limit.
@@ -65,7 +65,7 @@ struct UnreadMessage: Equatable, Sendable {
     var message: MessageID?
     var tries = 0
     /// `nil` before the connection has drained.
-    var nextTryAt: UInt64?
+    var nextTryAt: WallTime?
 }
 
 /// Facts about a person besides the keys.
@@ -85,10 +85,10 @@ struct PersonState: Equatable, Sendable {
     /// A verified contact has a new identity, which the user has not accepted.
     var newIdentity: [UInt8]?
     var mismatch: Mismatch?
-    /// When this device last replied automatically to each of their devices, in milliseconds since 1970.
-    var answeredAt: [DeviceID: UInt64] = [:]
-    /// When the user last wrote to this person or, having accepted them, heard from them; in milliseconds since 1970.
-    var talkedAt: UInt64 = 0
+    /// When this device last replied automatically to each of their devices.
+    var answeredAt: [DeviceID: WallTime] = [:]
+    /// When the user last wrote to this person or, having accepted them, heard from them.
+    var talkedAt: WallTime = 0
     /// The id at which a group said that this person's keys may have changed; 0 once they are fetched.
     var keysChangedAt: UInt64 = 0
 

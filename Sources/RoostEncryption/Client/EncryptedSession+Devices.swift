@@ -90,7 +90,7 @@ extension EncryptedSession {
         }
     }
 
-    mutating func changeAnswered(_ answer: Answer, now: UInt64) {
+    mutating func changeAnswered(_ answer: Answer, now: WallTime) {
         link.changeRequest = nil
         switch (answer, ownChange) {
         case (.link(let device, let keys, let tag, _), .find(let code)): takeOffer(of: device, keys, tag: tag, code)
@@ -101,7 +101,7 @@ extension EncryptedSession {
         case (.refused("CHANGED_MEANWHILE", _), _) where link.changeConflicts < EncryptedSession.changeTriesMax:
             link.changeConflicts += 1
         case (.refused(let code, let text), _): return endChange(.refused(code: code, text: text))
-        default: return scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause))
+        default: return scheduleRefetch(user, at: now + EncryptedSession.failurePause)
         }
         fetchKeys(of: user)
     }
@@ -123,9 +123,9 @@ extension EncryptedSession {
 
     /// Tells recent contacts that the chain has grown. Their nodes compare `seen` only when a connection first uses a
     /// stream.
-    mutating func announceChain(now: UInt64) {
+    mutating func announceChain(now: WallTime) {
         let recent = people.filter {
-            $0.value.talkedAt > 0 && now.elapsed(since: $0.value.talkedAt) < SentCopy.lifetime
+            $0.value.talkedAt > 0 && now.since($0.value.talkedAt) < SentCopy.lifetime
         }
         for other in Set(recent.keys).union([user]).sorted() {
             write(.answer, to: other, only: keys[other].chain.devices.map(\.id))
@@ -146,7 +146,7 @@ extension EncryptedSession {
         }
     }
 
-    mutating func uploadAnswered(_ answer: Answer, now: UInt64) {
+    mutating func uploadAnswered(_ answer: Answer, now: WallTime) {
         switch answer {
         case .done, .refused("CHANGED_MEANWHILE", _): fetchKeys(of: user)
         case .refused(_, let text): tell(.chainNotRestored(text))

@@ -29,10 +29,10 @@ public struct KeysAnswer: Equatable, Sendable {
 }
 
 extension EncryptedSession {
-    /// The pause after a request without an answer, in milliseconds.
-    static let failurePause: UInt64 = 2 * 1000
-    private static let missPauseMax: UInt64 = 10 * 60 * 1000
-    private static let newDevicePause: UInt64 = 1000
+    /// The pause after a request without an answer.
+    static let failurePause = TimeSpan.seconds(2)
+    private static let missPauseMax = TimeSpan.seconds(10 * 60)
+    private static let newDevicePause = TimeSpan.seconds(1)
 
     /// Fetches the keys of an account, if there is a connection.
     public mutating func refreshKeys(of user: UserName) -> [Action] {
@@ -53,18 +53,18 @@ extension EncryptedSession {
         ask(.fetchKeys(user, from: keys[user].chain.entries.count))
     }
 
-    mutating func scheduleRefetch(_ user: UserName, at: UInt64) {
-        link.refetchAt[user] = min(link.refetchAt[user] ?? .max, at)
+    mutating func scheduleRefetch(_ user: UserName, at: WallTime) {
+        link.refetchAt[user] = min(link.refetchAt[user] ?? .highest, at)
     }
 
     /// Asks again after a pause that doubles each time.
-    mutating func backOff(_ user: UserName, now: UInt64) {
+    mutating func backOff(_ user: UserName, now: WallTime) {
         let misses = link.misses[user, default: 0]
         link.misses[user] = min(misses + 1, 10)
-        scheduleRefetch(user, at: now.adding(min(1000 << UInt64(misses), EncryptedSession.missPauseMax)))
+        scheduleRefetch(user, at: now + min(.seconds(1 << UInt64(misses)), EncryptedSession.missPauseMax))
     }
 
-    mutating func keysAnswered(of user: UserName, _ answer: Answer, now: UInt64, random: inout some Randomness) {
+    mutating func keysAnswered(of user: UserName, _ answer: Answer, now: WallTime, random: inout some Randomness) {
         guard link.fetching.remove(user) != nil else { return }
         link.refetchAt[user] = nil
         let unanswered = link.unanswered.removeValue(forKey: user) ?? 0
@@ -92,7 +92,7 @@ extension EncryptedSession {
             openWaiting(from: user, now: now)
         default:
             link.unanswered[user] = unanswered + 1
-            scheduleRefetch(user, at: now.adding(EncryptedSession.failurePause * UInt64(min(unanswered + 1, 15))))
+            scheduleRefetch(user, at: now + EncryptedSession.failurePause * UInt64(min(unanswered + 1, 15)))
         }
     }
 
@@ -101,7 +101,7 @@ extension EncryptedSession {
         if link.reportedKeyless.insert(user).inserted { tell(.hasNoKeys(user)) }
     }
 
-    private mutating func append(_ answer: KeysAnswer, now: UInt64, random: inout some Randomness) {
+    private mutating func append(_ answer: KeysAnswer, now: WallTime, random: inout some Randomness) {
         let user = answer.user
         let before = keys[user].chain
         let known = before.entries.count
@@ -150,7 +150,7 @@ extension EncryptedSession {
         tell(.chainsDiffer(user))
     }
 
-    private mutating func takePrekeys(_ answer: KeysAnswer, now: UInt64) {
+    private mutating func takePrekeys(_ answer: KeysAnswer, now: WallTime) {
         var prekeys: [Reader: [UInt8]] = [:]
         var isIncomplete = false
         for device in keys[answer.user].chain.devices {
@@ -158,15 +158,15 @@ extension EncryptedSession {
             if let published = answer.prekeys[device.id] {
                 prekeys[reader] = published
             } else if let learnedAt = link.learnedAt[reader], reader != Reader(user: user, device: keys.own.device) {
-                isIncomplete = isIncomplete || now.elapsed(since: learnedAt) < EncryptedSession.newDeviceTimeout
+                isIncomplete = isIncomplete || now.since(learnedAt) < EncryptedSession.newDeviceTimeout
             }
         }
         link.fetched[answer.user] = Fetched(at: now, nextID: nextID, prekeys: prekeys)
-        if isIncomplete { scheduleRefetch(answer.user, at: now.adding(EncryptedSession.newDevicePause)) }
+        if isIncomplete { scheduleRefetch(answer.user, at: now + EncryptedSession.newDevicePause) }
     }
 
     /// The prekeys of those devices with which a session must begin. A bad one leaves out only its device.
-    mutating func checkedPrekeys(of readers: [Reader], renews: Bool, now: UInt64) -> [Reader: CheckedPrekey] {
+    mutating func checkedPrekeys(of readers: [Reader], renews: Bool, now: WallTime) -> [Reader: CheckedPrekey] {
         var checked: [Reader: CheckedPrekey] = [:]
         for reader in readers where renews || keys.lacksSession(with: reader, now: now) {
             guard let published = link.fetched[reader.user]?.prekeys[reader] else { continue }
@@ -180,7 +180,7 @@ extension EncryptedSession {
     }
 
     /// Opens the messages that waited for this account's chain.
-    private mutating func openWaiting(from user: UserName, now: UInt64) {
+    private mutating func openWaiting(from user: UserName, now: WallTime) {
         for waiting in unread
         where waiting.message == nil && waiting.incoming.place.from == user {
             dropUnread(waiting.id)
@@ -194,7 +194,7 @@ extension EncryptedSession {
     private mutating func takeNewIdentity(_ identity: [UInt8], of user: UserName) {
         if user == self.user, isVerified(user) {
             tell(.removed)
-            scheduleRefetch(user, at: .max)
+            scheduleRefetch(user, at: .highest)
         } else if user == self.user {
             forgetIdentity(of: user)
             fetchKeys(of: user)

@@ -2,12 +2,12 @@ import RoostCore
 
 /// How a new device comes to trust its account's chain.
 extension EncryptedSession {
-    /// The time between two questions for the old device's answer, in milliseconds.
-    private static let pollPause: UInt64 = 1000
+    /// The time between two questions for the old device's answer.
+    private static let pollPause = TimeSpan.seconds(1)
 
     /// Makes the code that this new device shows to the person.
     public mutating func startLinking(
-        now: UInt64, random: inout some Randomness
+        now: WallTime, random: inout some Randomness
     ) -> (code: LinkCode, actions: [Action]) {
         let valid = linking.flatMap { $0.answer != nil || !$0.hasExpired(now: now) ? $0 : nil }
         let started = valid ?? Linking(code: LinkCode(random: &random), startedAt: now)
@@ -17,16 +17,16 @@ extension EncryptedSession {
         return (started.code, finish())
     }
 
-    mutating func continueLinking(now: UInt64) {
+    mutating func continueLinking(now: WallTime) {
         guard let linking, linking.answer == nil, link.isOnline, !isListed, now >= link.pollAt else { return }
-        link.pollAt = .max
+        link.pollAt = .highest
         let tag = linking.code.request(from: keys.own.party)
         ask(link.isOffered ? .fetchLink : .requestLink(keys: keys.own.keys.bytes, tag: tag))
     }
 
-    mutating func linkAnswered(_ answer: Answer, now: UInt64) {
+    mutating func linkAnswered(_ answer: Answer, now: WallTime) {
         guard let hasExpired = linking?.hasExpired(now: now) else { return }
-        link.pollAt = now.adding(EncryptedSession.pollPause)
+        link.pollAt = now + EncryptedSession.pollPause
         switch answer {
         case .done:
             link.isOffered = true
@@ -65,7 +65,7 @@ extension EncryptedSession {
 }
 
 extension Linking {
-    fileprivate func hasExpired(now: UInt64) -> Bool {
-        now.elapsed(since: startedAt) >= LinkCode.lifetimeMilliseconds
+    fileprivate func hasExpired(now: WallTime) -> Bool {
+        now.since(startedAt) >= LinkCode.lifetime
     }
 }

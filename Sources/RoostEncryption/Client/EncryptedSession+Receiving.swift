@@ -1,15 +1,15 @@
 import RoostCore
 
 extension EncryptedSession {
-    /// The minimum time between two answers that this device gives by itself, in milliseconds. Otherwise silent
-    /// messages could be used to observe it.
-    private static let answerPause: UInt64 = 3600 * 1000
+    /// The minimum time between two answers that this device gives by itself. Otherwise silent messages could be used
+    /// to observe it.
+    private static let answerPause = TimeSpan.seconds(3600)
     /// How many differing views of one person are checked in ten minutes.
     private static let comparisonsMax = 10
 
     /// A message has arrived. Acknowledge it after the transaction.
     public mutating func receive(
-        _ incoming: Incoming, now: UInt64, random: inout some Randomness
+        _ incoming: Incoming, now: WallTime, random: inout some Randomness
     ) -> [Action] {
         if incoming.place.to.isGroup {
             receiveFromGroup(incoming, now: now)
@@ -28,7 +28,7 @@ extension EncryptedSession {
     }
 
     /// `mayFetch` says whether the sender's chain was not just fetched.
-    mutating func open(_ incoming: Incoming, now: UInt64, mayFetch: Bool, hasWaited: Bool = false) {
+    mutating func open(_ incoming: Incoming, now: WallTime, mayFetch: Bool, hasWaited: Bool = false) {
         do throws(Refused) {
             let opened: KeyStore.Opened
             if incoming.place.to.isGroup {
@@ -53,7 +53,7 @@ extension EncryptedSession {
         failures[code, default: 0] += 1
     }
 
-    private mutating func refused(_ incoming: Incoming, _ code: Refused.Code, now: UInt64, mayFetch: Bool) {
+    private mutating func refused(_ incoming: Incoming, _ code: Refused.Code, now: WallTime, mayFetch: Bool) {
         let isRemoved = keys[incoming.place.from].chain.index(removing: incoming.writer.device) != nil
         switch code {
         case .device where mayFetch && link.isOnline:
@@ -67,7 +67,7 @@ extension EncryptedSession {
             // The sender key of a group can arrive after the message.
             if code != .session || !incoming.place.to.isGroup { count(code) }
             guard let message = incoming.id else { return }
-            keep(incoming, as: message, nextTryAt: link.hasDrained ? now.adding(UnreadMessage.firstTryDelay) : nil)
+            keep(incoming, as: message, nextTryAt: link.hasDrained ? now + UnreadMessage.firstTryDelay : nil)
             if !incoming.isControl, isListed { output.transaction.append(.waiting(incoming.place, message)) }
         case .format where !incoming.isControl && ![PersonBody.format, GroupBody.format].contains(incoming.body.first):
             let id = MessageID(
@@ -83,7 +83,7 @@ extension EncryptedSession {
         }
     }
 
-    mutating func keep(_ incoming: Incoming, as message: MessageID?, nextTryAt: UInt64? = nil) {
+    mutating func keep(_ incoming: Incoming, as message: MessageID?, nextTryAt: WallTime? = nil) {
         // Unreadable messages stay for hours. They must leave room for those that only wait for a chain.
         let alike = unread.lazy.filter { ($0.message == nil) == (message == nil) }
         let ofPerson = alike.count { $0.incoming.place.from == incoming.place.from }
@@ -105,7 +105,7 @@ extension EncryptedSession {
 
     // MARK: What a message says
 
-    private mutating func apply(_ content: Content, _ id: MessageID, _ incoming: Incoming, now: UInt64) {
+    private mutating func apply(_ content: Content, _ id: MessageID, _ incoming: Incoming, now: WallTime) {
         if incoming.place.to.isGroup, !content.isForWholeGroup { return }
         switch content {
         case .answer: break
@@ -122,15 +122,15 @@ extension EncryptedSession {
     }
 
     /// Remembers who must be told of changed devices. What another own device writes accepts its recipient here too.
-    private mutating func noteTalk(_ place: Incoming.Place, now: UInt64) {
+    private mutating func noteTalk(_ place: Incoming.Place, now: WallTime) {
         guard let other = place.conversation(of: user).user, place.from == user || people[other]?.isAccepted == true,
-            now.elapsed(since: people[other]?.talkedAt ?? 0) >= EncryptedSession.answerPause
+            now.since(people[other]?.talkedAt ?? 0) >= EncryptedSession.answerPause
         else { return }
         changePerson(other) { ($0.isAccepted, $0.talkedAt) = (true, now) }
     }
 
     /// Decrypts messages on a copy of the keys. `shown` is their author's chain from entry 0 on.
-    public func preview(_ messages: [Incoming], keys shown: KeysAnswer, now: UInt64) -> [Message] {
+    public func preview(_ messages: [Incoming], keys shown: KeysAnswer, now: WallTime) -> [Message] {
         var copy = keys
         return messages.compactMap { incoming in
             do throws(Refused) {
@@ -147,7 +147,7 @@ extension EncryptedSession {
 
     /// The author of an unread message has sent it again; `nil` if it is gone.
     mutating func replace(
-        _ id: MessageID, _ json: [UInt8]?, to: Address?, from user: UserName, in group: Address?, now: UInt64
+        _ id: MessageID, _ json: [UInt8]?, to: Address?, from user: UserName, in group: Address?, now: WallTime
     ) {
         guard let waiting = unread.first(where: { $0.message == id && $0.incoming.place.from == user }) else { return }
         let incoming = waiting.incoming
@@ -173,17 +173,17 @@ extension EncryptedSession {
     // MARK: Answers and views
 
     /// Answers a device so that both get new keys, or so that it learns of this account's devices.
-    private mutating func answer(_ reader: Reader, now: UInt64) {
+    private mutating func answer(_ reader: Reader, now: WallTime) {
         let person = people[reader.user]
         guard reader.user == user || person?.isAccepted == true, person?.isBlocked != true else { return }
-        if let last = person?.answeredAt[reader.device], now.elapsed(since: last) < EncryptedSession.answerPause {
+        if let last = person?.answeredAt[reader.device], now.since(last) < EncryptedSession.answerPause {
             return
         }
         changePerson(reader.user) { $0.answeredAt[reader.device] = now }
         write(.answer, to: reader.user, only: [reader.device])
     }
 
-    private mutating func compare(_ opened: KeyStore.Opened, _ place: Incoming.Place, now: UInt64) {
+    private mutating func compare(_ opened: KeyStore.Opened, _ place: Incoming.Place, now: WallTime) {
         if opened.agreement == .same {
             if people[place.from]?.mismatch != nil { changePerson(place.from) { $0.mismatch = nil } }
             return
@@ -201,7 +201,7 @@ extension EncryptedSession {
     }
 
     /// Decides about views that did not agree, as soon as both chains were fetched.
-    mutating func recheckMismatches(about fetched: UserName, now: UInt64) {
+    mutating func recheckMismatches(about fetched: UserName, now: WallTime) {
         for (user, person) in people.sorted(by: { $0.key < $1.key }) {
             guard let mismatch = person.mismatch, fetched == user || fetched == mismatch.to,
                 [user, mismatch.to].allSatisfy({ !link.fetching.contains($0) && link.unanswered[$0] == nil })

@@ -2,7 +2,7 @@ import RoostCore
 
 extension EncryptedSession {
     /// Asks the authors of unread messages to send them again, each device at most once an hour.
-    mutating func repair(now: UInt64, random: inout some Randomness) {
+    mutating func repair(now: WallTime, random: inout some Randomness) {
         var due: [RepairPeer: [MessageID]] = [:]
         let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
         for index in unread.indices {
@@ -10,7 +10,7 @@ extension EncryptedSession {
             let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
             unread[index].tries += 1
-            unread[index].nextTryAt = now.adding(UnreadMessage.pause)
+            unread[index].nextTryAt = now + UnreadMessage.pause
             changes.insert(.unread(unread[index].id))
             if unread[index].tries <= UnreadMessage.triesMax { due[writer, default: []].append(message) }
         }
@@ -26,7 +26,7 @@ extension EncryptedSession {
             }
             // If the device was removed, another one of the account may have the messages.
             let isRemoved = !devices.isEmpty && !devices.contains(writer.device)
-            let renews = now.elapsed(since: link.repairedAt[writer] ?? 0) >= UnreadMessage.pause
+            let renews = now.since(link.repairedAt[writer] ?? 0) >= UnreadMessage.pause
             if renews { link.repairedAt[writer] = now }
             write(.resend(messages), to: peer, only: isRemoved ? devices : [writer.device], renews: renews)
         }
@@ -52,7 +52,7 @@ extension EncryptedSession {
     }
 
     /// Sends messages again to a device that could not read them, if it was meant to.
-    mutating func resend(_ ids: [MessageID], to reader: Reader, in group: Address?, now: UInt64) {
+    mutating func resend(_ ids: [MessageID], to reader: Reader, in group: Address?, now: WallTime) {
         // A stranger has got nothing from this device. An answer would accept it, and show that the device is online.
         guard group != nil || reader.user == user || people[reader.user]?.isAccepted == true else { return }
         let peer = RepairPeer(reader: reader, group: group)

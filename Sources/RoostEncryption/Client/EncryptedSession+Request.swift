@@ -53,7 +53,7 @@ extension EncryptedSession {
 
     /// Handles the outcome of a request of this connection.
     public mutating func answered(
-        _ request: Request, with answer: Answer, now: UInt64, random: inout some Randomness
+        _ request: Request, with answer: Answer, now: WallTime, random: inout some Randomness
     ) -> [Action] {
         switch request {
         case .fetchKeys(let user, _): keysAnswered(of: user, answer, now: now, random: &random)

@@ -1,17 +1,17 @@
 import RoostCore
 
 extension EncryptedSession {
-    /// How long the prekeys of an answer are used, in milliseconds.
-    static let prekeysFresh: UInt64 = 10 * 60 * 1000
-    /// How long messages wait for the first prekey of a new device, in milliseconds.
-    static let newDeviceTimeout: UInt64 = 10 * 1000
+    /// How long the prekeys of an answer are used.
+    static let prekeysFresh = TimeSpan.seconds(10 * 60)
+    /// How long messages wait for the first prekey of a new device.
+    static let newDeviceTimeout = TimeSpan.seconds(10)
 
     /// Writes a message to a user or a group. It is safe on this device when the transaction ends, and leaves as soon
     /// as it can be encrypted.
     ///
     /// - Returns: The message's id in ``Post/id``; `nil` if too many messages wait.
     public mutating func compose(
-        _ content: Content, to address: Address, now: UInt64, random: inout some Randomness
+        _ content: Content, to address: Address, now: WallTime, random: inout some Randomness
     ) throws(Refused) -> (id: DraftID, actions: [Action])? {
         let json = try content.json()
         guard json.count <= EncryptedSession.contentBytesMax else {
@@ -36,7 +36,7 @@ extension EncryptedSession {
 
     /// Begins new sessions each week, with an empty message. Later messages move there after the answer. This brings in
     /// new secrets of ML-KEM.
-    private mutating func renewSessions(with other: UserName, now: UInt64) {
+    private mutating func renewSessions(with other: UserName, now: WallTime) {
         for user in Set([other, user]).sorted() where !drafts.contains(where: { $0.to == Address(user) && $0.renews }) {
             let due = keys[user].chain.devices.map(\.id).filter { keys[user].sessions(with: $0).isRenewalDue(now: now) }
             if !due.isEmpty { write(.answer, to: user, only: due, renews: true) }
@@ -87,7 +87,7 @@ extension EncryptedSession {
     }
 
     /// Encrypts the drafts whose keys are there, in order for each recipient.
-    mutating func pump(now: UInt64, random: inout some Randomness) {
+    mutating func pump(now: WallTime, random: inout some Randomness) {
         handleGroupItems(now: now)
         guard link.isOnline, isListed else { return }
         var held: Set<Address> = []
@@ -104,7 +104,7 @@ extension EncryptedSession {
         pumpGroups(now: now, random: &random)
     }
 
-    private func readiness(of draft: Draft, to other: UserName, now: UInt64) -> Readiness {
+    private func readiness(of draft: Draft, to other: UserName, now: WallTime) -> Readiness {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
         // `STALE_KEYS` comes only once, and does not show a new identity. So each connection needs its own answers.
@@ -123,20 +123,21 @@ extension EncryptedSession {
             guard let learnedAt = link.learnedAt[reader], link.fetched[reader.user]?.prekeys[reader] == nil else {
                 return false
             }
-            return now.elapsed(since: learnedAt) < EncryptedSession.newDeviceTimeout
+            return now.since(learnedAt) < EncryptedSession.newDeviceTimeout
         }
         return isNew ? .waits : .ready
     }
 
     /// Whether the last answer is too old to begin a session. A missing prekey is looked for once for each draft.
-    func needsPrekey(of reader: Reader, for draft: Draft, now: UInt64) -> Bool {
+    func needsPrekey(of reader: Reader, for draft: Draft, now: WallTime) -> Bool {
         guard let fetched = link.fetched[reader.user] else { return true }
         return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id
-            || now.elapsed(since: fetched.at) >= EncryptedSession.prekeysFresh
+            || now.since(fetched.at) >= EncryptedSession.prekeysFresh
     }
 
     /// Returns whether later messages to the same person may follow.
-    private mutating func post(_ draft: Draft, to other: UserName, now: UInt64, random: inout some Randomness) -> Bool {
+    private mutating func post(_ draft: Draft, to other: UserName, now: WallTime, random: inout some Randomness) -> Bool
+    {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return true }
         let readers = keys.readers(of: other, only: draft.only)
         if other == user, readers.isEmpty {
@@ -200,7 +201,7 @@ extension EncryptedSession {
     // MARK: Answers of the nodes
 
     /// A posted message is on the disks of a majority.
-    public mutating func sent(_ id: DraftID, now: UInt64) -> [Action] {
+    public mutating func sent(_ id: DraftID, now: WallTime) -> [Action] {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
         let draft = drafts[index]
         drop(index)
@@ -245,9 +246,9 @@ extension EncryptedSession {
         return finish()
     }
 
-    mutating func dropOldCopies(now: UInt64) {
+    mutating func dropOldCopies(now: WallTime) {
         let excess = copies.count - SentCopy.countMax
-        let old = copies.prefix { now.elapsed(since: $0.sentAt) >= SentCopy.lifetime }.count
+        let old = copies.prefix { now.since($0.sentAt) >= SentCopy.lifetime }.count
         for copy in copies.prefix(max(excess, old)) { changes.insert(.copy(copy.message)) }
         copies.removeFirst(max(excess, old))
     }

@@ -46,7 +46,7 @@ extension EncryptedSession {
 
     /// The person wants to write to somebody in spite of a ``Notice/newIdentity(_:mustAgree:)`` or a
     /// ``Notice/chainsDiffer(_:)``.
-    public mutating func agree(to user: UserName, now: UInt64, random: inout some Randomness) -> [Action] {
+    public mutating func agree(to user: UserName, now: WallTime, random: inout some Randomness) -> [Action] {
         if people[user]?.hasNewIdentity == true { forgetIdentity(of: user) }
         changePerson(user) { $0.mismatch = nil }
         link.agreed.insert(user)

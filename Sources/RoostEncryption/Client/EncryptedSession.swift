@@ -11,7 +11,7 @@ public struct EncryptedSession: Equatable, Sendable {
     /// The maximum number of messages that wait to be sent.
     public static let draftsMax = 10_000
 
-    private static let day: UInt64 = 24 * 3600 * 1000
+    private static let day = TimeSpan.days(1)
 
     /// All keys.
     public internal(set) var keys: KeyStore
@@ -44,7 +44,7 @@ public struct EncryptedSession: Equatable, Sendable {
     struct Link: Equatable, Sendable {
         var isOnline = false
         /// When what was sent before had arrived. After a day, the same holds again.
-        var drainedAt: UInt64?
+        var drainedAt: WallTime?
         /// The accounts whose keys were requested.
         var fetching: Set<UserName> = []
         /// Of these, the ones to fetch again: the answer on its way may be too old.
@@ -52,9 +52,9 @@ public struct EncryptedSession: Equatable, Sendable {
         /// The last answers, by account.
         var fetched: [UserName: Fetched] = [:]
         /// Accounts to ask again at a time: the last answer was an error, or lacked a new device's prekey.
-        var refetchAt: [UserName: UInt64] = [:]
+        var refetchAt: [UserName: WallTime] = [:]
         /// When a device was first seen in a chain that was known before.
-        var learnedAt: [Reader: UInt64] = [:]
+        var learnedAt: [Reader: WallTime] = [:]
         var hasReportedLinking = false
         /// People of whom the person was told that they have no keys.
         var reportedKeyless: Set<UserName> = []
@@ -69,7 +69,7 @@ public struct EncryptedSession: Equatable, Sendable {
         /// How often the views of a person have made this device fetch chains.
         var comparisons: [UserName: Budget] = [:]
         /// When a repair last began a session with a device.
-        var repairedAt: [Reader: UInt64] = [:]
+        var repairedAt: [Reader: WallTime] = [:]
         var hasRetiredSessions = false
 
         /// The id of the prekey that the server has, 0 for none; `nil` before its answer.
@@ -77,7 +77,7 @@ public struct EncryptedSession: Equatable, Sendable {
         /// The server's prekey is newer than this device's database.
         var lacksPrivatePrekey = false
         /// The earliest time for the next upload of a prekey.
-        var uploadAt: UInt64 = 0
+        var uploadAt: WallTime = 0
 
         /// The request for `ownChange` that is on its way.
         var changeRequest: Request?
@@ -87,16 +87,16 @@ public struct EncryptedSession: Equatable, Sendable {
         /// Whether the nodes have the request to link this device.
         var isOffered = false
         /// When to ask for the answer to it.
-        var pollAt: UInt64 = 0
+        var pollAt: WallTime = 0
         /// When to ask for the account's groups.
-        var groupsAt: UInt64 = 0
+        var groupsAt: WallTime = 0
         var groups = GroupLookups()
 
         var hasDrained: Bool { drainedAt != nil }
     }
 
     struct Fetched: Equatable, Sendable {
-        let at: UInt64
+        let at: WallTime
         /// Drafts from this id on are younger than the answer.
         let nextID: UInt64
         let prekeys: [Reader: [UInt8]]
@@ -160,7 +160,7 @@ public struct EncryptedSession: Equatable, Sendable {
     // MARK: Connection
 
     /// The session with a node is authenticated.
-    public mutating func connected(now: UInt64, random: inout some Randomness) -> [Action] {
+    public mutating func connected(now: WallTime, random: inout some Randomness) -> [Action] {
         link = Link()
         link.isOnline = true
         // A restart may have forgotten these questions.
@@ -178,12 +178,12 @@ public struct EncryptedSession: Equatable, Sendable {
     }
 
     /// The backlog has arrived.
-    public mutating func drained(now: UInt64, random: inout some Randomness) -> [Action] {
+    public mutating func drained(now: WallTime, random: inout some Randomness) -> [Action] {
         forgetOld(now: now)
         // A later try than this was planned by a clock that has been set back since.
-        let latest = now.adding(UnreadMessage.pause)
-        for index in unread.indices where unread[index].message != nil && unread[index].nextTryAt ?? .max > latest {
-            unread[index].nextTryAt = now.adding(UnreadMessage.firstTryDelay)
+        let latest = now + UnreadMessage.pause
+        for index in unread.indices where unread[index].message != nil && unread[index].nextTryAt ?? .highest > latest {
+            unread[index].nextTryAt = now + UnreadMessage.firstTryDelay
             changes.insert(.unread(unread[index].id))
         }
         pump(now: now, random: &random)
@@ -191,34 +191,26 @@ public struct EncryptedSession: Equatable, Sendable {
     }
 
     /// Everything that was sent before has arrived: forgets the keys of removed devices, old prekeys and old copies.
-    private mutating func forgetOld(now: UInt64) {
+    private mutating func forgetOld(now: WallTime) {
         link.drainedAt = now
         keys.drained(now: now)
         dropOldCopies(now: now)
     }
 
     /// Does what is due. Call it about once a second.
-    public mutating func wake(now: UInt64, random: inout some Randomness) -> [Action] {
+    public mutating func wake(now: WallTime, random: inout some Randomness) -> [Action] {
         guard link.isOnline else { return [] }
         for (user, at) in link.refetchAt.sorted(by: { $0.key < $1.key }) where now >= at {
             link.refetchAt[user] = nil
             fetchKeys(of: user)
         }
         if let drainedAt = link.drainedAt {
-            if now.elapsed(since: drainedAt) >= EncryptedSession.day { forgetOld(now: now) }
+            if now.since(drainedAt) >= EncryptedSession.day { forgetOld(now: now) }
             if isReady { repair(now: now, random: &random) }
         }
         renewPrekey(now: now, random: &random)
         continueLinking(now: now)
         pump(now: now, random: &random)
         return finish()
-    }
-}
-
-extension UInt64 {
-    /// A later time; the last one if there is none.
-    func adding(_ span: UInt64) -> UInt64 {
-        let (sum, overflow) = addingReportingOverflow(span)
-        return overflow ? .max : sum
     }
 }

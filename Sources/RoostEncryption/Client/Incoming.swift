@@ -29,14 +29,15 @@ public struct Incoming: Equatable, Sendable {
         public let key: StreamKey
         /// The message's number in the stream.
         public let number: StreamNumber
-        /// When the sender's node received it, in milliseconds since 1970.
-        public let sentAt: UInt64
+        /// When the sender's node received it.
+        public let sentAt: WallTime
         /// How it came to this device.
         public let delivery: Delivery
 
         /// Creates a place. Without `delivery`, the message came on its author's stream.
         public init(
-            from: UserName, to: Address, key: StreamKey, number: StreamNumber, sentAt: UInt64, delivery: Delivery? = nil
+            from: UserName, to: Address, key: StreamKey, number: StreamNumber, sentAt: WallTime,
+            delivery: Delivery? = nil
         ) {
             self.delivery = delivery ?? Delivery(from: Address(from), key: key, number: number)
             self.from = from

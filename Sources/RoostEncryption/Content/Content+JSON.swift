@@ -299,7 +299,7 @@ extension GroupKeys {
             key = Key(
                 group: try fields.require(Address(try fields.text(.group, max: 64)), .group),
                 user: try fields.require(UserName(try fields.text(.user, max: 64)), .user),
-                device: try fields.long(.device), senderKey: senderKey)
+                device: DeviceID(try fields.long(.device)), senderKey: senderKey)
         }
 
         func encode(to encoder: any Encoder) throws {

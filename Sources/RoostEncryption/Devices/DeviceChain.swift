@@ -175,9 +175,9 @@ public struct DeviceChain: Equatable, Sendable {
             var reader = FieldReader(bytes)
             before = try reader.take(32)
             change = try reader.u8()
-            device = try reader.u64()
+            device = DeviceID(try reader.u64())
             keys = try DeviceKeys(from: &reader)
-            signer = try reader.u64()
+            signer = DeviceID(try reader.u64())
             signature = try reader.take(DeviceChain.signatureBytes)
         }
     }

@@ -4,8 +4,8 @@ import RoostCore
 public struct LinkCode: Equatable, Sendable, CustomStringConvertible, CustomReflectable {
     private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".utf8)
     private static let length = 20
-    /// How long a code is valid, in milliseconds.
-    public static let lifetimeMilliseconds: UInt64 = 10 * 60 * 1000
+    /// How long a code is valid.
+    public static let lifetime = TimeSpan.seconds(10 * 60)
 
     private let characters: [UInt8]
 

@@ -29,7 +29,7 @@ extension KeyStore {
     ///
     /// - Returns: The devices that lack the key, and the key for them. Send it before the message.
     public mutating func prepareSenderKey(
-        for group: Address, readers: [Reader], now: UInt64, random: inout some Randomness
+        for group: Address, readers: [Reader], now: WallTime, random: inout some Randomness
     ) throws(Refused) -> (missing: [Reader], key: GroupKeys.Key) {
         let keyring = try keyring(group)
         guard keyring.members.isAgreed else {

@@ -2,25 +2,25 @@ import RoostCore
 
 /// The sender key of this device in one group.
 public struct OwnSenderKey: Equatable, Sendable {
-    /// How long a sender key is used, in milliseconds.
-    public static let lifetimeMilliseconds: UInt64 = 7 * 24 * 3600 * 1000
+    /// How long a sender key is used.
+    public static let lifetime = TimeSpan.days(7)
 
     /// What the readers get.
     public internal(set) var key: SenderKey
     let signing: SecretBytes
     /// The devices that have the key.
     public private(set) var holders: Set<Reader> = []
-    /// When it was made, in milliseconds since 1970.
-    public let madeAt: UInt64
+    /// When it was made.
+    public let madeAt: WallTime
 
     /// Creates a key from its random values.
-    public init(chain: SecretBytes, signing: SecretBytes, madeAt: UInt64) throws(Refused) {
+    public init(chain: SecretBytes, signing: SecretBytes, madeAt: WallTime) throws(Refused) {
         key = SenderKey(chain: chain, next: 0, publicKey: try Primitives.signingPublic(signing))
         self.signing = signing
         self.madeAt = madeAt
     }
 
-    init(key: SenderKey, signing: SecretBytes, holders: Set<Reader>, madeAt: UInt64) {
+    init(key: SenderKey, signing: SecretBytes, holders: Set<Reader>, madeAt: WallTime) {
         self.key = key
         self.signing = signing
         self.holders = holders
@@ -33,17 +33,17 @@ public struct OwnSenderKey: Equatable, Sendable {
     /// - Parameters:
     ///   - current: the last key.
     ///   - readers: all devices of the members but this one.
-    ///   - now: milliseconds since 1970.
+    ///   - now: the current time.
     ///   - random: the source of new keys.
     /// - Throws: An error of the random source.
     /// - Returns: The key, and the readers that lack it. Send them `group keys` first.
     public static func prepare(
-        _ current: OwnSenderKey?, for readers: [Reader], now: UInt64, random: inout some Randomness
+        _ current: OwnSenderKey?, for readers: [Reader], now: WallTime, random: inout some Randomness
     ) throws(Refused) -> (key: OwnSenderKey, missing: [Reader]) {
         let readers = Set(readers)
         var next: OwnSenderKey
         if let current, current.holders.isSubset(of: readers), current.key.next < Ratchet.chainMax,
-            now.elapsed(since: current.madeAt) < lifetimeMilliseconds
+            now.since(current.madeAt) < lifetime
         {
             next = current
         } else {

@@ -28,7 +28,7 @@ public struct KeySlot: Equatable, Sendable {
     }
 
     init(from reader: inout FieldReader) throws(Refused) {
-        device = try reader.u64()
+        device = DeviceID(try reader.u64())
         let flag = try reader.u8()
         guard flag <= 1 else { throw Refused(.format, "a slot has an opening or not") }
         session = SessionID(try reader.u64())

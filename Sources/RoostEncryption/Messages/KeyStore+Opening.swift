@@ -26,11 +26,11 @@ extension KeyStore {
     ///   - body: the bytes that arrived.
     ///   - route: as the server says.
     ///   - lifetimeSeconds: as the server says; 0 for no limit.
-    ///   - now: milliseconds since 1970.
+    ///   - now: the current time.
     /// - Returns: The message.
     /// - Throws: The reason for refusing it.
     public mutating func open(
-        _ body: [UInt8], route: Route, lifetimeSeconds: UInt32 = 0, now: UInt64
+        _ body: [UInt8], route: Route, lifetimeSeconds: UInt32 = 0, now: WallTime
     ) throws(Refused) -> Opened {
         let message = try PersonBody(body)
         guard let slot = message.slots.first(where: { $0.device == own.device }) else {
@@ -72,7 +72,7 @@ extension KeyStore {
             needsAnswer: isBehind || session.ratchet.sendChain == nil && isTurnDue)
     }
 
-    private func accept(_ slot: KeySlot, from sender: DeviceParty, now: UInt64) throws(Refused) -> DeviceSession {
+    private func accept(_ slot: KeySlot, from sender: DeviceParty, now: WallTime) throws(Refused) -> DeviceSession {
         guard let opening = slot.opening, let id = slot.prekey else {
             throw Refused(.session, "this session is unknown, and the message has no opening")
         }

@@ -25,7 +25,7 @@ extension KeyStore {
         readers(of: user).filter { reader in only.map { reader.user == user && $0.contains(reader.device) } ?? true }
     }
 
-    func lacksSession(with reader: Reader, now: UInt64) -> Bool {
+    func lacksSession(with reader: Reader, now: WallTime) -> Bool {
         self[reader.user].sessions(with: reader.device).toSend(now: now) == nil
     }
 
@@ -49,13 +49,13 @@ extension KeyStore {
     ///   - only: if set, write only to these devices of the recipient.
     ///   - renews: begin new sessions. Do this each week, with an empty message.
     ///   - published: the prekeys from the server.
-    ///   - now: milliseconds since 1970.
+    ///   - now: the current time.
     ///   - random: the source of new keys.
     /// - Returns: The body, and the devices that can read it.
     /// - Throws: The reason why it cannot be written.
     public mutating func seal(
         _ content: [UInt8], to user: UserName, only: [DeviceID]? = nil, renews: Bool = false,
-        prekeys published: [Reader: [UInt8]] = [:], now: UInt64, random: inout some Randomness
+        prekeys published: [Reader: [UInt8]] = [:], now: WallTime, random: inout some Randomness
     ) throws(Refused) -> Sealed {
         let wanted = readers(of: user, only: only)
         var checked: [Reader: CheckedPrekey] = [:]
@@ -70,7 +70,7 @@ extension KeyStore {
     /// Encrypts a message to a person or a group, with a slot for each device that has a session or a prekey.
     mutating func seal(
         _ content: [UInt8], to address: Address, view: ChainView, for wanted: [Reader], renews: Bool,
-        prekeys: [Reader: CheckedPrekey], now: UInt64, random: inout some Randomness
+        prekeys: [Reader: CheckedPrekey], now: WallTime, random: inout some Randomness
     ) throws(Refused) -> Sealed {
         var next = self
         let payloadKey = SecretBytes(random.bytes(32))
@@ -102,7 +102,7 @@ extension KeyStore {
 
     /// `nil` if the device has no prekey.
     private mutating func begin(
-        with reader: Reader, _ prekey: CheckedPrekey?, now: UInt64, random: inout some Randomness
+        with reader: Reader, _ prekey: CheckedPrekey?, now: WallTime, random: inout some Randomness
     ) throws(Refused) -> DeviceSession? {
         guard let prekey else { return nil }
         let handshake = try Handshake(from: own, to: try party(reader), prekey, random: &random)

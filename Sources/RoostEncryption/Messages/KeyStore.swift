@@ -74,7 +74,7 @@ public struct KeyStore: Equatable, Sendable {
     }
 
     /// Everything that was sent before the connection has arrived. Forgets removed devices and old prekeys.
-    public mutating func drained(now: UInt64) {
+    public mutating func drained(now: WallTime) {
         prekeys.deleteOld(now: now)
         for (user, contact) in contacts where contact.hasRemoved { self[user].forgetRemoved() }
         // Devices of this account also forward the keys of people whose chain was never fetched.

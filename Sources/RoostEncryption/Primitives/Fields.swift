@@ -15,6 +15,8 @@ extension [UInt8] {
 
     static func u64(_ value: UInt64) -> [UInt8] { bigEndian(value) }
 
+    static func u64(_ number: some TypedNumber) -> [UInt8] { bigEndian(number.rawValue) }
+
     private static func bigEndian(_ value: some FixedWidthInteger) -> [UInt8] {
         Swift.withUnsafeBytes(of: value.bigEndian) { Array($0) }
     }

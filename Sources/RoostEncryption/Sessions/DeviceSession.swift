@@ -1,3 +1,5 @@
+import RoostCore
+
 /// A session with another device.
 public struct DeviceSession: Equatable, Sendable {
     /// Its name.
@@ -8,12 +10,12 @@ public struct DeviceSession: Equatable, Sendable {
     public internal(set) var ratchet: Ratchet
     /// Numbers the reads on the sessions with one device; 0 if nothing was read on this one.
     public internal(set) var lastRead: UInt64 = 0
-    /// When it was begun, in milliseconds since 1970.
-    public internal(set) var begunAt: UInt64
-    /// When another session took its place, in milliseconds since 1970.
-    public internal(set) var replacedAt: UInt64?
+    /// When it was begun.
+    public internal(set) var begunAt: WallTime
+    /// When another session took its place.
+    public internal(set) var replacedAt: WallTime?
 
-    init(_ handshake: Handshake, begunAt: UInt64) {
+    init(_ handshake: Handshake, begunAt: WallTime) {
         id = handshake.session
         opening = handshake.opening
         ratchet = handshake.ratchet
@@ -21,7 +23,7 @@ public struct DeviceSession: Equatable, Sendable {
     }
 
     init(
-        id: SessionID, opening: [UInt8]?, ratchet: Ratchet, lastRead: UInt64, begunAt: UInt64, replacedAt: UInt64?
+        id: SessionID, opening: [UInt8]?, ratchet: Ratchet, lastRead: UInt64, begunAt: WallTime, replacedAt: WallTime?
     ) {
         self.id = id
         self.opening = opening
@@ -34,15 +36,14 @@ public struct DeviceSession: Equatable, Sendable {
 
 /// The sessions with one device, the latest used first.
 public struct DeviceSessions: Equatable, Sendable {
-    private static let day: UInt64 = 24 * 3600 * 1000
     /// The maximum number of kept sessions.
     public static let countMax = 40
-    /// How long messages are sent on a session, in milliseconds.
-    public static let sendingTime = 14 * day
-    /// When a new session must be begun, in milliseconds.
-    public static let renewalTime = 7 * day
-    /// How long a session is kept after another one took its place, in milliseconds.
-    public static let keepingTime = 30 * day
+    /// How long messages are sent on a session.
+    public static let sendingTime = TimeSpan.days(14)
+    /// When a new session must be begun.
+    public static let renewalTime = TimeSpan.days(7)
+    /// How long a session is kept after another one took its place.
+    public static let keepingTime = TimeSpan.days(30)
 
     /// The sessions.
     public private(set) var all: [DeviceSession] = []
@@ -64,27 +65,27 @@ public struct DeviceSessions: Equatable, Sendable {
     ///
     /// Older sessions are only for reading. Otherwise the server could push two devices back to one whose keys were
     /// stolen, with a late message.
-    public func toSend(now: UInt64) -> DeviceSession? {
+    public func toSend(now: WallTime) -> DeviceSession? {
         let usable = all.filter {
-            now.elapsed(since: $0.begunAt) < DeviceSessions.sendingTime && $0.ratchet.hasRoom
+            now.since($0.begunAt) < DeviceSessions.sendingTime && $0.ratchet.hasRoom
         }
         // The first of equal ones: `max` would return the last.
         return usable.first { $0.lastRead == usable.map(\.lastRead).max() }
     }
 
     /// Whether to begin a new session with an empty message, which brings in new secrets of ML-KEM.
-    public func isRenewalDue(now: UInt64) -> Bool {
+    public func isRenewalDue(now: WallTime) -> Bool {
         all.contains { $0.lastRead > 0 }
-            && all.allSatisfy { now.elapsed(since: $0.begunAt) >= DeviceSessions.renewalTime }
+            && all.allSatisfy { now.since($0.begunAt) >= DeviceSessions.renewalTime }
     }
 
     /// Puts a session that was begun, or on which something was read, to the front.
-    mutating func use(_ session: DeviceSession, now: UInt64) {
+    mutating func use(_ session: DeviceSession, now: WallTime) {
         var session = session
         session.replacedAt = nil
         var others = all.filter { $0.id != session.id }
         for index in others.indices where others[index].replacedAt == nil { others[index].replacedAt = now }
-        others.removeAll { now.elapsed(since: $0.replacedAt ?? now) >= DeviceSessions.keepingTime }
+        others.removeAll { now.since($0.replacedAt ?? now) >= DeviceSessions.keepingTime }
         all = Array(([session] + others).prefix(DeviceSessions.countMax))
     }
 

@@ -11,8 +11,8 @@ public struct OwnPrekey: Equatable, Sendable {
     public let published: [UInt8]
     /// The sessions that were begun with it. None may begin twice.
     public internal(set) var sessions: [SessionID] = []
-    /// When the server confirmed it, in milliseconds since 1970.
-    public internal(set) var uploadedAt: UInt64?
+    /// When the server confirmed it.
+    public internal(set) var uploadedAt: WallTime?
 
     /// Creates a prekey from its private half: 32 bytes, and a seed of 64 bytes.
     public init(id: UInt32, agreement: SecretBytes, kem: SecretBytes, own: OwnDevice) throws(Refused) {
@@ -32,7 +32,7 @@ public struct OwnPrekey: Equatable, Sendable {
 /// The prekeys of this device, oldest first. The last one is never deleted, so that no id comes again.
 public struct OwnPrekeys: Equatable, Sendable {
     /// How long a prekey is offered, and how long its private half is kept after that.
-    public static let lifetimeMilliseconds: UInt64 = 7 * 24 * 3600 * 1000
+    public static let lifetime = TimeSpan.days(7)
 
     /// The prekeys.
     public private(set) var all: [OwnPrekey] = []
@@ -57,23 +57,23 @@ public struct OwnPrekeys: Equatable, Sendable {
     }
 
     /// Whether a new prekey must be made, or the last one uploaded. The second case follows an interrupted upload.
-    public func isDue(now: UInt64) -> Bool {
+    public func isDue(now: WallTime) -> Bool {
         guard let uploadedAt = all.last?.uploadedAt else { return true }
-        return now.elapsed(since: uploadedAt) >= OwnPrekeys.lifetimeMilliseconds
+        return now.since(uploadedAt) >= OwnPrekeys.lifetime
     }
 
     /// The server has stored the prekey.
-    public mutating func uploaded(_ id: UInt32, now: UInt64) {
+    public mutating func uploaded(_ id: UInt32, now: WallTime) {
         guard let index = all.firstIndex(where: { $0.id == id }), all[index].uploadedAt == nil else { return }
         all[index].uploadedAt = now
     }
 
     /// Deletes private halves a week after their replacement was uploaded. Call it at `drained`: messages that were
     /// sent before the replacement have arrived then.
-    public mutating func deleteOld(now: UInt64) {
+    public mutating func deleteOld(now: WallTime) {
         let replacements = all.dropFirst().map(\.uploadedAt) + [nil]
         all = zip(all, replacements).filter { _, replacedAt in
-            replacedAt.map { now.elapsed(since: $0) < OwnPrekeys.lifetimeMilliseconds } ?? true
+            replacedAt.map { now.since($0) < OwnPrekeys.lifetime } ?? true
         }.map(\.0)
     }
 
@@ -89,12 +89,5 @@ public struct OwnPrekeys: Equatable, Sendable {
     mutating func use(_ id: UInt32, for session: SessionID) {
         guard let index = all.firstIndex(where: { $0.id == id }) else { return }
         all[index].sessions.append(session)
-    }
-}
-
-extension UInt64 {
-    /// The time from `earlier` to this one; 0 if the clock was set back.
-    func elapsed(since earlier: UInt64) -> UInt64 {
-        self > earlier ? self - earlier : 0
     }
 }

@@ -17,12 +17,12 @@ extension LinkCode: StoredValue {
 
 extension Linking: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
-        self.init(code: try reader.read(), startedAt: try reader.readMilliseconds(), answer: try reader.readOptional())
+        self.init(code: try reader.read(), startedAt: try reader.readWallTime(), answer: try reader.readOptional())
     }
 
     func write(to writer: inout ByteWriter) {
         writer.write(code)
-        writer.writeMilliseconds(startedAt)
+        writer.writeNumber(startedAt)
         writer.writeOptional(answer)
     }
 }
@@ -32,12 +32,12 @@ extension ChainChange: StoredValue {
         switch try reader.readByte() {
         case 0: self = .find(try reader.read())
         case 1:
-            let (user, device) = (try reader.readUserName(), try reader.readUInt64())
+            let (user, device) = (try reader.readUserName(), try reader.readID() as DeviceID)
             let keys = try ByteReader.require(DeviceKeys(joined: try reader.read()), "keys")
             let party = DeviceParty(user: user, device: device, keys: keys)
             self = .add(party, try reader.read(), groupKeys: try reader.readList())
-        case 2: self = .answer(try reader.readUInt64(), tag: try reader.read())
-        case 3: self = .remove(try reader.readUInt64())
+        case 2: self = .answer(try reader.readID(), tag: try reader.read())
+        case 3: self = .remove(try reader.readID())
         case 4: self = .identity
         case 5: self = .stored
         default: throw .invalidValue(field: "change of the chain")

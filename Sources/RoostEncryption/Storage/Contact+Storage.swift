@@ -24,7 +24,7 @@ extension Contact: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         chain = try reader.read()
         for _ in 0..<(try reader.readCount(limit: DeviceChain.entriesMax)) {
-            let device = try reader.readUInt64()
+            let device: DeviceID = try reader.readID()
             sessions[device] = DeviceSessions(all: try reader.readList())
         }
     }

@@ -48,7 +48,7 @@ extension Draft: StoredValue {
         if try reader.readBool() {
             var devices: [DeviceID] = []
             for _ in 0..<(try reader.readCount(limit: DeviceChain.devicesMax)) {
-                devices.append(try reader.readUInt64())
+                devices.append(try reader.readID())
             }
             only = devices
         }
@@ -85,7 +85,7 @@ extension SentCopy: StoredValue {
         self.init(
             message: try reader.read(), to: try reader.readAddress(), readers: try reader.readList(),
             content: try reader.read(),
-            sentAt: try reader.readMilliseconds())
+            sentAt: try reader.readWallTime())
     }
 
     func write(to writer: inout ByteWriter) {
@@ -93,7 +93,7 @@ extension SentCopy: StoredValue {
         writer.write(to)
         writer.writeList(readers)
         writer.write(content)
-        writer.writeMilliseconds(sentAt)
+        writer.writeNumber(sentAt)
     }
 }
 
@@ -102,7 +102,7 @@ extension Incoming: StoredValue {
         self.init(
             place: Place(
                 from: try reader.readUserName(), to: try reader.readAddress(), key: try reader.readStreamKey(),
-                number: try reader.readStreamNumber(), sentAt: try reader.readMilliseconds(),
+                number: try reader.readStreamNumber(), sentAt: try reader.readWallTime(),
                 delivery: Delivery(
                     from: try reader.readAddress(), key: try reader.readStreamKey(),
                     number: try reader.readStreamNumber())),
@@ -113,11 +113,11 @@ extension Incoming: StoredValue {
         writer.write(place.from)
         writer.write(place.to)
         writer.write(place.key)
-        writer.writeStreamNumber(place.number)
-        writer.writeMilliseconds(place.sentAt)
+        writer.writeNumber(place.number)
+        writer.writeNumber(place.sentAt)
         writer.write(place.delivery.from)
         writer.write(place.delivery.key)
-        writer.writeStreamNumber(place.delivery.number)
+        writer.writeNumber(place.delivery.number)
         writer.write(isControl)
         writer.writeFixed(lifetimeSeconds)
         writer.write(body)
@@ -130,7 +130,7 @@ extension UnreadMessage: StoredValue {
         incoming = try reader.read()
         message = try reader.readOptional()
         tries = try reader.readCount(limit: UnreadMessage.triesMax + 1)
-        nextTryAt = try reader.readBool() ? try reader.readMilliseconds() : nil
+        nextTryAt = try reader.readBool() ? try reader.readWallTime() : nil
     }
 
     func write(to writer: inout ByteWriter) {
@@ -139,7 +139,7 @@ extension UnreadMessage: StoredValue {
         writer.writeOptional(message)
         writer.writeCount(tries)
         writer.write(nextTryAt != nil)
-        if let nextTryAt { writer.writeMilliseconds(nextTryAt) }
+        if let nextTryAt { writer.writeNumber(nextTryAt) }
     }
 }
 
@@ -162,10 +162,10 @@ extension PersonState: StoredValue {
         newIdentity = try reader.readOptional()
         mismatch = try reader.readOptional()
         for _ in 0..<(try reader.readCount(limit: DeviceChain.entriesMax)) {
-            let device = try reader.readUInt64()
-            answeredAt[device] = try reader.readMilliseconds()
+            let device: DeviceID = try reader.readID()
+            answeredAt[device] = try reader.readWallTime()
         }
-        talkedAt = try reader.readMilliseconds()
+        talkedAt = try reader.readWallTime()
         keysChangedAt = try reader.readCounter()
     }
 
@@ -177,9 +177,9 @@ extension PersonState: StoredValue {
         writer.writeCount(answeredAt.count)
         for (device, at) in answeredAt.sorted(by: { $0.key < $1.key }) {
             writer.writeFixed(device)
-            writer.writeMilliseconds(at)
+            writer.writeNumber(at)
         }
-        writer.writeMilliseconds(talkedAt)
+        writer.writeNumber(talkedAt)
         writer.writeCounter(keysChangedAt)
     }
 }

@@ -25,7 +25,7 @@ extension SenderKeys.Entry: StoredValue {
 
 extension Reader: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
-        self.init(user: try reader.readUserName(), device: try reader.readUInt64())
+        self.init(user: try reader.readUserName(), device: try reader.readID())
     }
 
     func write(to writer: inout ByteWriter) {
@@ -38,14 +38,14 @@ extension OwnSenderKey: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         self.init(
             key: try reader.read(), signing: try reader.read(), holders: Set(try reader.readList()),
-            madeAt: try reader.readMilliseconds())
+            madeAt: try reader.readWallTime())
     }
 
     func write(to writer: inout ByteWriter) {
         writer.write(key)
         writer.write(signing)
         writer.writeList(holders.sorted())
-        writer.writeMilliseconds(madeAt)
+        writer.writeNumber(madeAt)
     }
 }
 

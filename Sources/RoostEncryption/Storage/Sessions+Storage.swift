@@ -41,8 +41,8 @@ extension DeviceSession: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         self.init(
             id: SessionID(try reader.readUInt64()), opening: try reader.readOptional(), ratchet: try reader.read(),
-            lastRead: try reader.readCounter(), begunAt: try reader.readMilliseconds(),
-            replacedAt: try reader.readBool() ? try reader.readMilliseconds() : nil)
+            lastRead: try reader.readCounter(), begunAt: try reader.readWallTime(),
+            replacedAt: try reader.readBool() ? try reader.readWallTime() : nil)
     }
 
     func write(to writer: inout ByteWriter) {
@@ -50,15 +50,15 @@ extension DeviceSession: StoredValue {
         writer.writeOptional(opening)
         writer.write(ratchet)
         writer.writeCounter(lastRead)
-        writer.writeMilliseconds(begunAt)
+        writer.writeNumber(begunAt)
         writer.write(replacedAt != nil)
-        if let replacedAt { writer.writeMilliseconds(replacedAt) }
+        if let replacedAt { writer.writeNumber(replacedAt) }
     }
 }
 
 extension OwnDevice: StoredValue {
     init(from reader: inout ByteReader) throws(ByteReaderError) {
-        let (user, device) = (try reader.readUserName(), try reader.readUInt64())
+        let (user, device) = (try reader.readUserName(), try reader.readID() as DeviceID)
         let (signing, agreement) = (try reader.read(SecretBytes.self), try reader.read(SecretBytes.self))
         do {
             try self.init(user: user, device: device, signing: signing, agreement: agreement)
@@ -83,7 +83,7 @@ extension OwnPrekey: StoredValue {
         published = try reader.read()
         guard published.count == CheckedPrekey.byteCount else { throw .invalidValue(field: "prekey") }
         for _ in 0..<(try reader.readCount(limit: 1 << 20)) { sessions.append(SessionID(try reader.readUInt64())) }
-        uploadedAt = try reader.readBool() ? try reader.readMilliseconds() : nil
+        uploadedAt = try reader.readBool() ? try reader.readWallTime() : nil
     }
 
     func write(to writer: inout ByteWriter) {
@@ -94,6 +94,6 @@ extension OwnPrekey: StoredValue {
         writer.writeCount(sessions.count)
         for session in sessions { writer.writeFixed(session.number) }
         writer.write(uploadedAt != nil)
-        if let uploadedAt { writer.writeMilliseconds(uploadedAt) }
+        if let uploadedAt { writer.writeNumber(uploadedAt) }
     }
 }

@@ -13,14 +13,14 @@ extension StoredFile {
     /// The part of an address that holds a picture. No account can have this name.
     private static let avatarPart = "avatar"
 
-    /// Notes that a profile or a group shows the file until this time, in milliseconds since 1970.
-    public mutating func keep(asAvatarOf owner: Address, untilMilliseconds: UInt64, atMilliseconds now: UInt64) {
-        keep(for: owner.part(StoredFile.avatarPart), untilMilliseconds: untilMilliseconds, atMilliseconds: now)
+    /// Notes that a profile or a group shows the file until this time.
+    public mutating func keep(asAvatarOf owner: Address, until: WallTime, at now: WallTime) {
+        keep(for: owner.part(StoredFile.avatarPart), until: until, at: now)
     }
 
     /// The profiles and groups that show the file, or did so, and whose hold ends before this time.
-    public func avatarOwners(endingBeforeMilliseconds end: UInt64) -> [Address] {
-        holds.filter { $0.untilMilliseconds < end && $0.account.text.hasSuffix("/\(StoredFile.avatarPart)") }
+    public func avatarOwners(endingBefore end: WallTime) -> [Address] {
+        holds.filter { $0.until < end && $0.account.text.hasSuffix("/\(StoredFile.avatarPart)") }
             .compactMap { Address(String($0.account.placeText)) }
     }
 }

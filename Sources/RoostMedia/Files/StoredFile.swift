@@ -10,26 +10,26 @@ public struct StoredFile: Equatable, Sendable {
     public struct Hold: Equatable, Sendable {
         /// The account. A profile or a group that shows the file as its picture holds it too, at an address of its own.
         public let account: Address
-        /// When the account last uploaded or deleted the file, in milliseconds since 1970.
-        public let sinceMilliseconds: UInt64
-        /// When the hold ends, in milliseconds since 1970.
-        public let untilMilliseconds: UInt64
+        /// When the account last uploaded or deleted the file.
+        public let since: WallTime
+        /// When the hold ends.
+        public let until: WallTime
         /// Whether the account has deleted the file.
         public let isDeleted: Bool
 
         /// Creates a hold.
         public init(
-            account: UserName, sinceMilliseconds: UInt64, untilMilliseconds: UInt64, isDeleted: Bool = false
+            account: UserName, since: WallTime, until: WallTime, isDeleted: Bool = false
         ) {
             self.init(
-                address: Address(account), sinceMilliseconds: sinceMilliseconds, untilMilliseconds: untilMilliseconds,
+                address: Address(account), since: since, until: until,
                 isDeleted: isDeleted)
         }
 
-        init(address: Address, sinceMilliseconds: UInt64, untilMilliseconds: UInt64, isDeleted: Bool = false) {
+        init(address: Address, since: WallTime, until: WallTime, isDeleted: Bool = false) {
             account = address
-            self.sinceMilliseconds = sinceMilliseconds
-            self.untilMilliseconds = untilMilliseconds
+            self.since = since
+            self.until = until
             self.isDeleted = isDeleted
         }
     }
@@ -42,7 +42,7 @@ public struct StoredFile: Equatable, Sendable {
     public private(set) var holds: [Hold]
     /// When the last hold of the accounts beyond `holdsMax` ends, in milliseconds since 1970; 0 for none. They cannot
     /// delete the file earlier.
-    public private(set) var othersUntilMilliseconds: UInt64 = 0
+    public private(set) var othersUntil: WallTime = 0
 
     /// More accounts than this rarely upload the same encrypted bytes. The first names stay, so that all owners keep
     /// the same ones, whatever the order in which they learn of them.
@@ -56,23 +56,23 @@ public struct StoredFile: Equatable, Sendable {
         for hold in holds { merge(hold) }
     }
 
-    /// Until when the file is kept, in milliseconds since 1970; 0 if nobody keeps it.
-    public var keptUntilMilliseconds: UInt64 {
-        holds.reduce(othersUntilMilliseconds) { $1.isDeleted ? $0 : max($0, $1.untilMilliseconds) }
+    /// Until when the file is kept; 0 if nobody keeps it.
+    public var keptUntil: WallTime {
+        holds.reduce(othersUntil) { $1.isDeleted ? $0 : max($0, $1.until) }
     }
 
     /// Whether the file can be read at this time.
-    public func isKept(atMilliseconds now: UInt64) -> Bool { keptUntilMilliseconds > now }
+    public func isKept(at now: WallTime) -> Bool { keptUntil > now }
 
     /// Whether one account has kept the file during all of this time. Accounts beyond `holdsMax` do not count: nobody
     /// knows when they began.
-    public func isKept(sinceMilliseconds start: UInt64, atMilliseconds now: UInt64) -> Bool {
-        holds.contains { !$0.isDeleted && $0.sinceMilliseconds <= start && $0.untilMilliseconds > now }
+    public func isKept(since start: WallTime, at now: WallTime) -> Bool {
+        holds.contains { !$0.isDeleted && $0.since <= start && $0.until > now }
     }
 
     /// Whether nothing of the record is needed any more, deletions included.
-    public func isOver(atMilliseconds now: UInt64) -> Bool {
-        othersUntilMilliseconds <= now && holds.allSatisfy { $0.untilMilliseconds <= now }
+    public func isOver(at now: WallTime) -> Bool {
+        othersUntil <= now && holds.allSatisfy { $0.until <= now }
     }
 
     /// Adds what is known of an account. Its latest change counts; of two at the same time, the deletion.
@@ -80,7 +80,7 @@ public struct StoredFile: Equatable, Sendable {
         if let index = holds.firstIndex(where: { $0.account == hold.account }) {
             let known = holds[index]
             let isNewer =
-                (hold.sinceMilliseconds, hold.isDeleted ? 1 : 0) > (known.sinceMilliseconds, known.isDeleted ? 1 : 0)
+                (hold.since, hold.isDeleted ? 1 : 0) > (known.since, known.isDeleted ? 1 : 0)
             if isNewer { holds[index] = hold }
             return
         }
@@ -88,37 +88,37 @@ public struct StoredFile: Equatable, Sendable {
         holds.sort { $0.account < $1.account }
         guard holds.count > StoredFile.holdsMax else { return }
         let last = holds.removeLast()
-        if !last.isDeleted { othersUntilMilliseconds = max(othersUntilMilliseconds, last.untilMilliseconds) }
+        if !last.isDeleted { othersUntil = max(othersUntil, last.until) }
     }
 
     /// Adds what another owner knows of the file's accounts.
     public mutating func merge(_ other: StoredFile) {
         for hold in other.holds { merge(hold) }
-        othersUntilMilliseconds = max(othersUntilMilliseconds, other.othersUntilMilliseconds)
+        othersUntil = max(othersUntil, other.othersUntil)
     }
 
     /// Notes that an account has uploaded the file. That is newer than all that is known of the account, even if the
     /// clock of the node that deleted the file was ahead.
     public mutating func keep(
-        by account: UserName, untilMilliseconds: UInt64, atMilliseconds now: UInt64
+        by account: UserName, until: WallTime, at now: WallTime
     ) {
-        keep(for: Address(account), untilMilliseconds: untilMilliseconds, atMilliseconds: now)
+        keep(for: Address(account), until: until, at: now)
     }
 
-    mutating func keep(for address: Address, untilMilliseconds: UInt64, atMilliseconds now: UInt64) {
-        let last = holds.first { $0.account == address }?.sinceMilliseconds ?? 0
+    mutating func keep(for address: Address, until: WallTime, at now: WallTime) {
+        let last = holds.first { $0.account == address }?.since ?? 0
         merge(
-            Hold(address: address, sinceMilliseconds: max(now, last + 1), untilMilliseconds: untilMilliseconds))
+            Hold(address: address, since: max(now, last + .milliseconds(1)), until: until))
     }
 
     /// Notes that an account deletes the file. Returns false if the account does not hold it.
-    public mutating func delete(by account: UserName, atMilliseconds now: UInt64) -> Bool {
+    public mutating func delete(by account: UserName, at now: WallTime) -> Bool {
         guard let hold = holds.first(where: { $0.account == Address(account) }) else { return false }
         guard !hold.isDeleted else { return true }
         merge(
             Hold(
-                account: account, sinceMilliseconds: max(now, hold.sinceMilliseconds),
-                untilMilliseconds: hold.untilMilliseconds, isDeleted: true))
+                account: account, since: max(now, hold.since),
+                until: hold.until, isDeleted: true))
         return true
     }
 
@@ -150,7 +150,7 @@ public struct StoredFile: Equatable, Sendable {
 
 extension StoredFile {
     private static let version: UInt8 = 1
-    /// A record with ``othersUntilMilliseconds``.
+    /// A record with ``othersUntil``.
     private static let versionWithOthers: UInt8 = 2
 
     /// The record in bytes.
@@ -168,15 +168,15 @@ extension StoredFile {
     }
 
     func write(to writer: inout ByteWriter) {
-        let hasOthers = othersUntilMilliseconds > 0
+        let hasOthers = othersUntil > 0
         writer.write(hasOthers ? StoredFile.versionWithOthers : StoredFile.version)
-        if hasOthers { writer.writeMilliseconds(othersUntilMilliseconds) }
+        if hasOthers { writer.writeNumber(othersUntil) }
         writer.writeCount(length)
         writer.writeCount(holds.count)
         for hold in holds {
             writer.writeText(hold.account.text)
-            writer.writeMilliseconds(hold.sinceMilliseconds)
-            writer.writeMilliseconds(hold.untilMilliseconds)
+            writer.writeNumber(hold.since)
+            writer.writeNumber(hold.until)
             writer.write(hold.isDeleted)
         }
         writer.writeRaw(digests)
@@ -187,17 +187,17 @@ extension StoredFile {
         guard version == StoredFile.version || version == StoredFile.versionWithOthers else {
             throw .invalidValue(field: "version of a file's record")
         }
-        let othersUntil = version == StoredFile.versionWithOthers ? try reader.readMilliseconds() : 0
+        let othersUntil = version == StoredFile.versionWithOthers ? try reader.readWallTime() : 0
         let length = try reader.readCount(limit: UploadTerms.lengthMax)
         var holds: [Hold] = []
         for _ in 0..<(try reader.readCount(limit: StoredFile.holdsMax)) {
             holds.append(
                 Hold(
-                    address: try reader.readAddress(), sinceMilliseconds: try reader.readMilliseconds(),
-                    untilMilliseconds: try reader.readMilliseconds(), isDeleted: try reader.readBool()))
+                    address: try reader.readAddress(), since: try reader.readWallTime(),
+                    until: try reader.readWallTime(), isDeleted: try reader.readBool()))
         }
         let digests = try reader.readRaw(StoredFile.partCount(ofLength: length) * SHA256.digestBytes)
         self.init(length: length, digests: digests, holds: holds)
-        othersUntilMilliseconds = othersUntil
+        self.othersUntil = othersUntil
     }
 }

@@ -56,7 +56,7 @@ extension MediaRequest {
             writer.write(Kind.delete.rawValue)
             writer.writeRaw(file.bytes)
             writer.writeText(account.text)
-            writer.writeMilliseconds(time)
+            writer.writeNumber(time)
         case .copy(let file, let record):
             writer.write(Kind.copy.rawValue)
             writer.writeRaw(file.bytes)
@@ -85,7 +85,7 @@ extension MediaRequest {
                 count: try reader.readCount(limit: MediaRequest.bodyBytesMax))
         case .delete:
             self = .delete(
-                try reader.readFileID(), by: try reader.readUserName(), atMilliseconds: try reader.readMilliseconds())
+                try reader.readFileID(), by: try reader.readUserName(), at: try reader.readWallTime())
         case .copy: self = .copy(try reader.readFileID(), try StoredFile(from: &reader))
         }
     }
@@ -154,14 +154,14 @@ extension UploadTerms {
     func write(to writer: inout ByteWriter) {
         writer.writeText(account.text)
         writer.writeCount(length)
-        writer.writeMilliseconds(begunMilliseconds)
-        writer.writeMilliseconds(keptUntilMilliseconds)
+        writer.writeNumber(begunAt)
+        writer.writeNumber(keptUntil)
     }
 
     init(from reader: inout ByteReader) throws(ByteReaderError) {
         self.init(
             account: try reader.readUserName(), length: try reader.readOffset(),
-            begunMilliseconds: try reader.readMilliseconds(), keptUntilMilliseconds: try reader.readMilliseconds())
+            begunAt: try reader.readWallTime(), keptUntil: try reader.readWallTime())
     }
 }
 

@@ -21,7 +21,7 @@ public enum MediaRequest: Equatable, Sendable {
     /// Read bytes of a file. Answered by `bytes`.
     case read(FileID, offset: Int, count: Int)
     /// Delete a file, unless another account keeps it. Answered by `done`.
-    case delete(FileID, by: UserName, atMilliseconds: UInt64)
+    case delete(FileID, by: UserName, at: WallTime)
     /// This owner should have the file: if not, copy it from another one. Answered by `done` at once.
     case copy(FileID, StoredFile)
 

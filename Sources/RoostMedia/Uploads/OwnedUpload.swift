@@ -10,26 +10,26 @@ public struct OwnedUpload: Equatable, Sendable {
     public private(set) var written: Int
     /// The bytes that are on stable storage.
     public private(set) var synced: Int
-    /// When something last happened, in milliseconds since 1970.
-    public private(set) var touchedMilliseconds: UInt64
+    /// When something last happened.
+    public private(set) var touchedAt: WallTime
 
     /// Creates the state of a new upload, or of one that was found on disk with `written` bytes. Those may not be
     /// synced yet.
-    public init(terms: UploadTerms, written: Int = 0, nowMilliseconds: UInt64) {
+    public init(terms: UploadTerms, written: Int = 0, now: WallTime) {
         self.terms = terms
         self.written = written
         synced = 0
-        touchedMilliseconds = nowMilliseconds
+        touchedAt = now
     }
 
     /// Whether all bytes are written.
     public var isComplete: Bool { written == terms.length }
 
     /// Lets a request continue the upload. Throws if a newer one does already.
-    public mutating func accept(_ claim: UploadClaim, nowMilliseconds: UInt64) throws(MediaRefusal) {
+    public mutating func accept(_ claim: UploadClaim, now: WallTime) throws(MediaRefusal) {
         guard claim >= self.claim else { throw .takenOver(by: self.claim.number) }
         self.claim = claim
-        touchedMilliseconds = max(touchedMilliseconds, nowMilliseconds)
+        touchedAt = max(touchedAt, now)
     }
 
     /// Checks bytes that a request sends. Returns how many of them are already known: a request may be repeated.

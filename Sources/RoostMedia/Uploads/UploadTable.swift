@@ -12,8 +12,8 @@ public struct UploadTable: Sendable {
 
     /// An account's uploads.
     private struct Use: Sendable {
-        /// When the count of bytes began, in milliseconds since 1970.
-        var sinceMilliseconds: UInt64
+        /// When the count of bytes began.
+        var since: WallTime
         /// The bytes uploaded since then, and those that unfinished uploads may still bring.
         var bytes = 0
         /// The unfinished uploads, oldest first.
@@ -21,9 +21,9 @@ public struct UploadTable: Sendable {
     }
 
     /// An unfinished upload ends after this time, and a finished one is forgotten.
-    public static let lifetimeMilliseconds: UInt64 = 24 * 3600 * 1000
+    public static let lifetime = TimeSpan.days(1)
     /// An upload that had no request for this long makes room for another one.
-    public static let idleMilliseconds: UInt64 = 60 * 1000
+    public static let idleTime = TimeSpan.seconds(60)
 
     private let limits: MediaLimits
     private var uploads: [UploadToken: OwnedUpload] = [:]
@@ -31,7 +31,7 @@ public struct UploadTable: Sendable {
     private var finished: [UploadToken: UploadTerms] = [:]
     /// Uploads that have ended without a file, and when that can be forgotten. An owner that has missed the end would
     /// otherwise bring them back.
-    private var ended: [UploadToken: UInt64] = [:]
+    private var ended: [UploadToken: WallTime] = [:]
     private var uses: [UserName: Use] = [:]
 
     /// Ended uploads that are remembered.
@@ -63,7 +63,7 @@ public struct UploadTable: Sendable {
 
     /// Adds a new upload, if the account may begin one.
     public mutating func begin(
-        _ token: UploadToken, _ terms: UploadTerms, nowMilliseconds now: UInt64
+        _ token: UploadToken, _ terms: UploadTerms, now: WallTime
     ) throws(MediaRefusal) -> Begin {
         if let known = uploads[token]?.terms ?? finished[token] {
             guard known.account == terms.account, known.length == terms.length else { throw .gone }
@@ -71,18 +71,18 @@ public struct UploadTable: Sendable {
         }
         guard ended[token] == nil else { throw .ended }
         guard terms.length <= limits.fileBytes else { throw .tooLarge(limit: limits.fileBytes) }
-        let use = use(of: terms.account, nowMilliseconds: now)
+        let use = use(of: terms.account, now: now)
         guard terms.length <= limits.bytesPerDay - use.bytes else { throw .quotaUsedUp }
         var replaced: UploadToken?
         if use.tokens.count >= limits.uploads {
             let idle = use.tokens.first { token in
-                uploads[token].map { now >= $0.touchedMilliseconds + UploadTable.idleMilliseconds } ?? true
+                uploads[token].map { now >= $0.touchedAt + UploadTable.idleTime } ?? true
             }
             guard let idle else { throw .tooManyUploads }
             end(idle)
             replaced = idle
         }
-        add(token, OwnedUpload(terms: terms, nowMilliseconds: now))
+        add(token, OwnedUpload(terms: terms, now: now))
         return .new(replacing: replaced)
     }
 
@@ -108,7 +108,7 @@ public struct UploadTable: Sendable {
         guard let terms = uploads[token]?.terms else { return }
         remove(token)
         if ended.count >= UploadTable.endedMax { ended.removeAll() }
-        ended[token] = terms.begunMilliseconds + UploadTable.lifetimeMilliseconds
+        ended[token] = terms.begunAt + UploadTable.lifetime
     }
 
     /// Removes an unfinished upload. The bytes that did not arrive are not counted.
@@ -119,32 +119,32 @@ public struct UploadTable: Sendable {
     }
 
     /// Removes the uploads whose time is over. Returns them, finished ones included.
-    public mutating func expire(nowMilliseconds now: UInt64) -> [UploadToken] {
-        func isOver(_ terms: UploadTerms) -> Bool { now >= terms.begunMilliseconds + UploadTable.lifetimeMilliseconds }
+    public mutating func expire(now: WallTime) -> [UploadToken] {
+        func isOver(_ terms: UploadTerms) -> Bool { now >= terms.begunAt + UploadTable.lifetime }
         var over = uploads.filter { isOver($0.value.terms) }.map(\.key)
         for token in over { remove(token) }
         over += finished.filter { isOver($0.value) }.map(\.key)
         finished = finished.filter { !isOver($0.value) }
         ended = ended.filter { now < $0.value }
         uses = uses.filter {
-            !$0.value.tokens.isEmpty || now < $0.value.sinceMilliseconds + UploadTable.lifetimeMilliseconds
+            !$0.value.tokens.isEmpty || now < $0.value.since + UploadTable.lifetime
         }
         return over.sorted { $0.description < $1.description }
     }
 
     private mutating func add(_ token: UploadToken, _ upload: OwnedUpload) {
         uploads[token] = upload
-        var use = use(of: upload.terms.account, nowMilliseconds: upload.touchedMilliseconds)
+        var use = use(of: upload.terms.account, now: upload.touchedAt)
         use.bytes += upload.terms.length
         use.tokens.append(token)
         uses[upload.terms.account] = use
     }
 
     /// An account's uploads, with a new count of bytes if the last one is a day old.
-    private func use(of account: UserName, nowMilliseconds now: UInt64) -> Use {
-        guard var use = uses[account] else { return Use(sinceMilliseconds: now) }
-        guard now >= use.sinceMilliseconds + UploadTable.lifetimeMilliseconds else { return use }
-        use.sinceMilliseconds = now
+    private func use(of account: UserName, now: WallTime) -> Use {
+        guard var use = uses[account] else { return Use(since: now) }
+        guard now >= use.since + UploadTable.lifetime else { return use }
+        use.since = now
         use.bytes = use.tokens.reduce(0) { $0 + (uploads[$1]?.terms.length ?? 0) }
         return use
     }

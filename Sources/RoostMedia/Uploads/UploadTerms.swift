@@ -6,17 +6,17 @@ public struct UploadTerms: Equatable, Sendable {
     public let account: UserName
     /// The length of the file in bytes.
     public let length: Int
-    /// When the upload began, in milliseconds since 1970.
-    public let begunMilliseconds: UInt64
-    /// Until when the account wants the file to be kept, in milliseconds since 1970.
-    public let keptUntilMilliseconds: UInt64
+    /// When the upload began.
+    public let begunAt: WallTime
+    /// Until when the account wants the file to be kept.
+    public let keptUntil: WallTime
 
     /// Creates terms.
-    public init(account: UserName, length: Int, begunMilliseconds: UInt64, keptUntilMilliseconds: UInt64) {
+    public init(account: UserName, length: Int, begunAt: WallTime, keptUntil: WallTime) {
         self.account = account
         self.length = length
-        self.begunMilliseconds = begunMilliseconds
-        self.keptUntilMilliseconds = keptUntilMilliseconds
+        self.begunAt = begunAt
+        self.keptUntil = keptUntil
     }
 
     /// The longest file that a node can be configured to accept, 64 GiB. It keeps sums far away from overflows.

@@ -70,11 +70,11 @@ extension MembershipMachine {
         guard phase == .takingPart, let claim else { return }
         self.claim = nil
         guard claim.boot >= incarnation.boot else { return }
-        guard claim.boot < UInt64(UInt32.max) else {
+        guard claim.boot < .highest else {
             actions.append(.dropped(.implausibleIncarnation))
             return
         }
-        incarnation = Incarnation(boot: claim.boot + 1)
+        incarnation = Incarnation(boot: claim.boot.next)
         rumors.spread(local.id)
     }
 

@@ -15,11 +15,11 @@ public struct Incarnation: Comparable, Hashable, Sendable {
 
     /// The first incarnation after a start. Only the lower 32 bits of `boot` are used.
     public init(boot: BootCounter) {
-        rawValue = boot << 32
+        rawValue = boot.rawValue << 32
     }
 
     /// The boot counter.
-    public var boot: BootCounter { rawValue >> 32 }
+    public var boot: BootCounter { BootCounter(unchecked: rawValue >> 32) }
 
     /// The next incarnation of the same boot; `nil` when none is left.
     public var next: Incarnation? {

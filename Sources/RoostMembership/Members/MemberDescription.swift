@@ -30,7 +30,7 @@ public struct MemberDescription: Equatable, Sendable {
 
     /// Whether peers accept every field.
     public var isValid: Bool {
-        !id.isZero && UserName(name) != nil && boot <= UInt64(UInt32.max) && !address.isEmpty
+        !id.isZero && UserName(name) != nil && boot <= .highest && !address.isEmpty
             && [zone, address, clientAddress].allSatisfy { $0.utf8.count <= MemberDescription.textBytesMax }
     }
 }

@@ -149,7 +149,7 @@ final class Cluster {
         let state: String
         let slots: Int
         let pendingMessages: Int
-        let epoch: UInt64
+        let epoch: Epoch
     }
 
     func status() async throws -> [Status] {

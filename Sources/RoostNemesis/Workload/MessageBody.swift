@@ -8,11 +8,11 @@ enum MessageBody {
     static func make(pair: Int, number: StreamNumber, count: Int) -> [UInt8] {
         precondition(count >= headerBytes, "a body of \(count) bytes has no room for its header")
         var body = [UInt8](repeating: 0, count: count)
-        var random = SeededRandom(seed: number ^ UInt64(pair) << 40)
+        var random = SeededRandom(seed: number.rawValue ^ UInt64(pair) << 40)
         body.withUnsafeMutableBytes { bytes in
             bytes.storeBytes(of: UInt32(pair).littleEndian, as: UInt32.self)
             bytes.storeBytes(of: UInt32(count).littleEndian, toByteOffset: 4, as: UInt32.self)
-            bytes.storeBytes(of: number.littleEndian, toByteOffset: 8, as: UInt64.self)
+            bytes.storeBytes(of: number.rawValue.littleEndian, toByteOffset: 8, as: UInt64.self)
             var offset = headerBytes
             while offset < count {
                 var word = random.next()

@@ -54,11 +54,13 @@ package struct Outbox {
     /// Whether everything is `sent`.
     package var isEmpty: Bool { sentUpTo == composedUpTo }
     /// Whether no more messages may be composed.
-    package var isFull: Bool { composedUpTo - sentUpTo >= UInt64(window) }
+    package var isFull: Bool { sentUpTo.distance(to: composedUpTo) >= window }
+
+    private func place(of number: StreamNumber) -> Int { Int(number.rawValue) % window }
 
     /// A new connection: sending continues with the lowest number that is not `sent`.
     package mutating func connected() {
-        cursor = sentUpTo + 1
+        cursor = sentUpTo.next
         retryAt = nil
     }
 
@@ -66,8 +68,8 @@ package struct Outbox {
     package mutating func compose(bytes: Int, now: Instant) {
         precondition(!isFull, "\(window) messages wait already")
         if isEmpty { gauge.beganToWait(now) }
-        composedUpTo += 1
-        unsent[Int(composedUpTo) % window] = Unsent(composedAt: now, bytes: bytes)
+        composedUpTo = composedUpTo.next
+        unsent[place(of: composedUpTo)] = Unsent(composedAt: now, bytes: bytes)
     }
 
     /// The next message to send on this connection.
@@ -78,9 +80,9 @@ package struct Outbox {
         }
         guard cursor <= composedUpTo else { return nil }
         let item = Item(
-            number: cursor, bytes: unsent[Int(cursor) % window].bytes, isRetry: cursor <= writtenUpTo)
+            number: cursor, bytes: unsent[place(of: cursor)].bytes, isRetry: cursor <= writtenUpTo)
         writtenUpTo = max(writtenUpTo, cursor)
-        cursor += 1
+        cursor = cursor.next
         return item
     }
 
@@ -88,10 +90,10 @@ package struct Outbox {
     package mutating func sent(upTo: StreamNumber, now: Instant, latency: (TimeSpan) -> Void) -> Answer {
         guard upTo <= writtenUpTo else { return .neverWritten }
         guard upTo > sentUpTo else { return .known }
-        for number in sentUpTo + 1...upTo { latency(now.since(unsent[Int(number) % window].composedAt)) }
-        let count = Int(upTo - sentUpTo)
+        for number in sentUpTo.next...upTo { latency(now.since(unsent[place(of: number)].composedAt)) }
+        let count = sentUpTo.distance(to: upTo)
         sentUpTo = upTo
-        cursor = max(cursor, upTo + 1)
+        cursor = max(cursor, upTo.next)
         failures = 0
         gauge.progressed(now, isWaiting: !isEmpty)
         return .progress(count)
@@ -102,6 +104,6 @@ package struct Outbox {
         guard retryAt == nil else { return }
         retryAt = now + Outbox.retryWaitFirst * (1 << min(failures, Outbox.doublingsMax))
         failures += 1
-        cursor = sentUpTo + 1
+        cursor = sentUpTo.next
     }
 }

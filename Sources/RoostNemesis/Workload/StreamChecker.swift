@@ -29,14 +29,14 @@ package struct StreamChecker {
     package mutating func arrived(_ number: StreamNumber, writtenUpTo: StreamNumber) -> Arrival {
         guard number >= 1, number <= writtenUpTo else { return .neverWritten }
         guard number > highest else { return missing.remove(number) == nil ? .again : .misordered }
-        let count = Int(number - highest) - 1
-        if count > 0 { missing.formUnion(highest + 1..<number) }
+        let count = highest.distance(to: number) - 1
+        if count > 0 { missing.formUnion(highest.next..<number) }
         highest = number
         return count == 0 ? .inOrder : .early(missing: count)
     }
 
     /// How many numbers up to this one have not arrived.
     package func lost(upTo: StreamNumber) -> Int {
-        missing.count { $0 <= upTo } + Int(upTo > highest ? upTo - highest : 0)
+        missing.count { $0 <= upTo } + Int(upTo.count(after: highest))
     }
 }

@@ -209,7 +209,7 @@ final class WorkloadClient {
         ackDue = [:]
     }
 
-    private func sent(_ stream: UInt64, upTo: StreamNumber, _ now: Instant) {
+    private func sent(_ stream: StreamID, upTo: StreamNumber, _ now: Instant) {
         let before = outbox.sentUpTo
         let answer =
             stream == workload.stream

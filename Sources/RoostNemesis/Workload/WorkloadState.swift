@@ -8,7 +8,7 @@ final class WorkloadState {
     let eventLoop: any EventLoop
     let options: WorkloadOptions
     /// The number of every stream in the workload: each device has only one reader.
-    let stream: UInt64 = 1
+    let stream: StreamID = 1
     var nodes: [NodeAddress]
     var random: SeededRandom
     var totals = WorkloadTotals()
@@ -83,7 +83,7 @@ final class WorkloadState {
     private func mayCompose(_ client: WorkloadClient) -> Bool {
         guard !client.isHeld, !client.outbox.isFull else { return false }
         let arrived = reader(of: client.index).checker.highest
-        let undelivered = client.outbox.composedUpTo - min(arrived, client.outbox.composedUpTo)
+        let undelivered = client.outbox.composedUpTo.count(after: arrived)
         return undelivered < UInt64(min(WorkloadOptions.undeliveredMax, WorkloadOptions.undeliveredBytesMax / bytes))
     }
 
@@ -133,8 +133,8 @@ final class WorkloadState {
             }
             if !client.outbox.isEmpty {
                 totals.violated(
-                    "\(client.credentials.user): \(client.outbox.composedUpTo - client.outbox.sentUpTo) messages did "
-                        + "not become sent within the time for it")
+                    "\(client.credentials.user): \(client.outbox.composedUpTo.count(after: client.outbox.sentUpTo)) "
+                        + "messages did not become sent within the time for it")
             }
         }
         return totals

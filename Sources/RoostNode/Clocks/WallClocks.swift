@@ -57,17 +57,17 @@ public struct WallClocks: Sendable {
         return others
     }
 
-    /// Handles an answer: the peer's clock showed `milliseconds` at some time between the question and now.
-    public mutating func answered(_ milliseconds: UInt64, by peer: NodeID, asked: Instant, now: Instant) {
-        guard milliseconds > 0, others.contains(peer), now.since(asked) <= WallClocks.roundTripMax else { return }
+    /// Handles an answer: the peer's clock showed `clock` at some time between the question and now.
+    public mutating func answered(_ clock: WallTime, by peer: NodeID, asked: Instant, now: Instant) {
+        guard clock > 0, others.contains(peer), now.since(asked) <= WallClocks.roundTripMax else { return }
         let middle = Instant(nanoseconds: now.nanoseconds - now.since(asked).nanoseconds / 2)
-        readings[peer] = Reading(origin: WallClocks.origin(of: milliseconds, at: middle), readAt: now)
+        readings[peer] = Reading(origin: WallClocks.origin(of: clock, at: middle), readAt: now)
         updateMedian(now: now)
     }
 
     /// This node's own clock; 0 before its first reading.
-    public func ownMilliseconds(now: Instant) -> UInt64 {
-        own.map { WallClocks.milliseconds($0, now: now) } ?? 0
+    public func ownTime(now: Instant) -> WallTime {
+        own.map { WallClocks.time(origin: $0, now: now) } ?? 0
     }
 
     /// How many milliseconds this node's clock is ahead of the median; negative when it is behind. 0 within the
@@ -77,25 +77,24 @@ public struct WallClocks: Sendable {
         return own - min(max(own, low), high)
     }
 
-    /// The time of day when this node's own clock shows `milliseconds`.
-    public mutating func time(_ milliseconds: UInt64, now: Instant) -> UInt64 {
-        guard milliseconds > 0 else { return 0 }
-        let origin = WallClocks.origin(of: milliseconds, at: now)
+    /// The time of day when this node's own clock shows `clock`.
+    public mutating func time(_ clock: WallTime, now: Instant) -> WallTime {
+        guard clock > 0 else { return 0 }
+        let origin = WallClocks.origin(of: clock, at: now)
         own = origin
-        guard origin < low || origin > high else { return milliseconds }
-        return WallClocks.milliseconds(min(max(origin, low), high), now: now)
+        guard origin < low || origin > high else { return clock }
+        return WallClocks.time(origin: min(max(origin, low), high), now: now)
     }
 
     /// The value of a clock with this origin, limited to what decoders accept: peers refuse larger values.
-    private static func milliseconds(_ origin: Int64, now: Instant) -> UInt64 {
-        min(UInt64(clamping: origin + elapsed(now)), Limits.wallMillisecondsMax)
+    private static func time(origin: Int64, now: Instant) -> WallTime {
+        WallTime(clamping: origin + elapsed(now))
     }
 
     private static func elapsed(_ now: Instant) -> Int64 { Int64(now.nanoseconds / 1_000_000) }
 
-    /// Limited to about the year 140,000, to leave room for calculations.
-    private static func origin(of milliseconds: UInt64, at now: Instant) -> Int64 {
-        Int64(min(milliseconds, 1 << 52)) - elapsed(now)
+    private static func origin(of clock: WallTime, at now: Instant) -> Int64 {
+        Int64(min(clock, .highest).milliseconds) - elapsed(now)
     }
 
     private mutating func updateMedian(now: Instant) {

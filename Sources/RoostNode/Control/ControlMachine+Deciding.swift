@@ -115,9 +115,9 @@ extension ControlMachine {
             send(.ring(record.encode()), to: peer, now: now, into: &actions)
             return nil
         }
-        guard epoch == record.number + 1 else {
+        guard epoch == record.number.next else {
             heldBack = (peer, message)
-            if undecided?.number != epoch - 1 { send(.fetchRing, to: peer, now: now, into: &actions) }
+            if undecided?.number != epoch.previous { send(.fetchRing, to: peer, now: now, into: &actions) }
             return nil
         }
         let state = vote.flatMap { $0.epoch == epoch ? $0.state : nil }
@@ -317,7 +317,7 @@ extension ControlMachine {
         guard let record else { return }
         if let over = proposal, over.record.number <= record.number { proposal = nil }
         guard let proposed = proposedChange, proposed.number <= record.number else { return }
-        let distance = record.number - proposed.number
+        let distance = record.number.count(after: proposed.number)
         if proposed == record || distance > 0 && distance <= record.ancestors.count && record.descends(from: proposed) {
             end(0, .made(record), into: &actions)
         } else if distance > record.ancestors.count, mayHaveAccepted {

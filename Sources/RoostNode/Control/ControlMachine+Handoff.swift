@@ -16,13 +16,13 @@ extension ControlMachine {
 
     /// The reports that a voter has received about a slot.
     struct MergeReports: Sendable {
-        var version: UInt64
+        var version: SlotVersion
         var nodes: Set<NodeID> = []
     }
 
     /// Handles a slot copy that is complete on this node's disk. Reports it to the voters until the slot has moved.
     public mutating func slotMerged(
-        _ slot: Slot, version: UInt64, now: Instant, into actions: inout [ControlAction]
+        _ slot: Slot, version: SlotVersion, now: Instant, into actions: inout [ControlAction]
     ) {
         ownMerged[slot] = version
         report([MergedSlot(slot: slot, version: version)], now: now, into: &actions)

@@ -52,7 +52,7 @@ public struct ControlMachine: Sendable {
     var spreadNext = false
 
     // MARK: Moving
-    var ownMerged: OrderedDictionary<Slot, UInt64> = [:]
+    var ownMerged: OrderedDictionary<Slot, SlotVersion> = [:]
     var mergeReports: [Slot: MergeReports] = [:]
     var adoptedAt = Instant.zero
     /// The final owners of all slots under the current record. Computed when first needed.

@@ -34,10 +34,10 @@ public struct MergedSlot: Equatable, Sendable {
     /// The slot.
     public var slot: Slot
     /// The slot's version.
-    public var version: UInt64
+    public var version: SlotVersion
 
     /// Makes an entry.
-    public init(slot: Slot, version: UInt64) {
+    public init(slot: Slot, version: SlotVersion) {
         self.slot = slot
         self.version = version
     }

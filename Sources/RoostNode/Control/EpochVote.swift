@@ -21,7 +21,7 @@ public struct EpochVote: Equatable, Sendable {
     public func encode() -> [UInt8] {
         var writer = ByteWriter(capacity: state.value.count + 80)
         writer.write(EpochVote.formatVersion)
-        writer.writeCounter(epoch)
+        writer.writeNumber(epoch)
         writer.writeRaw(state.encode())
         return writer.bytes
     }
@@ -30,7 +30,7 @@ public struct EpochVote: Equatable, Sendable {
     public init(decoding bytes: [UInt8]) throws(ByteReaderError) {
         var reader = ByteReader(bytes)
         guard try reader.readByte() == EpochVote.formatVersion else { throw .invalidValue(field: "vote version") }
-        epoch = try reader.readCounter()
+        epoch = try reader.readNumber()
         let rest = try reader.readRaw(reader.left)
         state = try RegisterState(decoding: rest, valueBytesMax: EpochRecord.bytesMax)
     }

@@ -73,8 +73,8 @@ public struct NodeStatus: Equatable, Sendable {
     public var bytesPulled: Int
     /// Number of slots with lost log data that has not been copied from other owners yet.
     public var slotsQuarantined: Int
-    /// Its wall clock at the time of the report, milliseconds since 1970.
-    public var wallMilliseconds: UInt64
+    /// Its wall clock at the time of the report.
+    public var wallTime: WallTime
     /// How far that clock is ahead of the median, computed by the node that asked all others; 0 if it is right. Not
     /// sent.
     public var clockAheadMilliseconds: Int64 = 0
@@ -85,7 +85,7 @@ public struct NodeStatus: Equatable, Sendable {
         epoch: Epoch = 0, slots: Int = 0, sessions: Int = 0, pendingMessages: Int = 0, logBytes: Int = 0,
         isDiskFull: Bool = false, standing: Standing = .none, slotsArriving: Int = 0, bytesPulled: Int = 0,
         slotsQuarantined: Int = 0, mediaBytes: Int = 0, clusterKeys: [MasterKey.ID] = [],
-        dataKeys: [MasterKey.ID?] = [], wallMilliseconds: UInt64 = 0
+        dataKeys: [MasterKey.ID?] = [], wallTime: WallTime = 0
     ) {
         self.name = name
         self.id = id
@@ -107,19 +107,19 @@ public struct NodeStatus: Equatable, Sendable {
         self.slotsArriving = slotsArriving
         self.bytesPulled = bytesPulled
         self.slotsQuarantined = slotsQuarantined
-        self.wallMilliseconds = wallMilliseconds
+        self.wallTime = wallTime
     }
 
     /// Encodes the status.
     public func write(to writer: inout ByteWriter) {
         writer.writeText(name)
         writer.write(id)
-        writer.writeBoot(boot)
+        writer.writeNumber(boot)
         writer.writeText(address)
         writer.writeText(clientAddress)
         writer.writeText(zone)
         writer.write(state.rawValue)
-        writer.writeCounter(epoch)
+        writer.writeNumber(epoch)
         for number in [slots, sessions, pendingMessages, logBytes] { writer.writeCount(number) }
         for ids in [clusterKeys, dataKeys] {
             writer.writeCount(ids.count)
@@ -128,7 +128,7 @@ public struct NodeStatus: Equatable, Sendable {
         writer.write(isDiskFull)
         writer.write(standing.rawValue)
         for number in [slotsArriving, bytesPulled, slotsQuarantined, mediaBytes] { writer.writeCount(number) }
-        writer.writeMilliseconds(wallMilliseconds)
+        writer.writeNumber(wallTime)
     }
 
     private static func readKeys(from reader: inout ByteReader) throws(ByteReaderError) -> [MasterKey.ID?] {
@@ -141,13 +141,13 @@ public struct NodeStatus: Equatable, Sendable {
     public init(from reader: inout ByteReader) throws(ByteReaderError) {
         name = try reader.readText(limit: 255)
         id = try reader.readUniqueID()
-        boot = try reader.readBoot()
+        boot = try reader.readNumber()
         address = try reader.readText(limit: 255)
         clientAddress = try reader.readText(limit: 255)
         zone = try reader.readText(limit: 255)
         guard let state = State(rawValue: try reader.readByte()) else { throw .invalidValue(field: "node state") }
         self.state = state
-        epoch = try reader.readCounter()
+        epoch = try reader.readNumber()
         slots = try reader.readCount(limit: SlotCount.most.value)
         sessions = try reader.readCount(limit: Int(Limits.counterMax))
         pendingMessages = try reader.readCount(limit: Int(Limits.counterMax))
@@ -163,7 +163,7 @@ public struct NodeStatus: Equatable, Sendable {
         bytesPulled = try reader.readCount(limit: Int(Limits.counterMax))
         slotsQuarantined = try reader.readCount(limit: SlotCount.most.value)
         mediaBytes = try reader.readCount(limit: Int(Limits.counterMax))
-        wallMilliseconds = try reader.readMilliseconds()
+        wallTime = try reader.readWallTime()
     }
 }
 

@@ -25,10 +25,10 @@ extension GatewayMachine {
         case .value(let value):
             guard let index = sessions.index(forKey: session), let name = other.user,
                 let key = sessions.values[index].machine.user?.people, let people = People(stored: value),
-                people.accepted.milliseconds(of: name) == nil
+                people.accepted.time(of: name) == nil
             else { return }
             propose(
-                .people(.accept(name, atMilliseconds: wallMilliseconds)), key: key,
+                .people(.accept(name, at: wallTime)), key: key,
                 for: .acceptance(session, of: other), now: now, into: &actions)
         case .refused:
             // The lists are full, so the settings decide.

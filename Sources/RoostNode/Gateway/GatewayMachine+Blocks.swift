@@ -23,7 +23,7 @@ extension GatewayMachine {
         var operation = replications.values[index]
         guard case .replicate(let batch) = operation.request.kind, let first = batch.messages.first,
             let last = batch.messages.last, let ring, let sender = batch.sender.user,
-            GatewayMachine.refuses(sender, atMilliseconds: first.sentAtMilliseconds, in: answer)
+            GatewayMachine.refuses(sender, at: first.sentAt, in: answer)
         else { return }
         replications.removeValue(forKey: token)
         let fresh = newToken()
@@ -38,9 +38,9 @@ extension GatewayMachine {
     }
 
     private static func refuses(
-        _ sender: UserName, atMilliseconds: UInt64, in answer: RegisterAnswer
+        _ sender: UserName, at: WallTime, in answer: RegisterAnswer
     ) -> Bool {
         guard case .value(let value) = answer, let people = People(stored: value) else { return false }
-        return people.refuses(sender, atMilliseconds: atMilliseconds)
+        return people.refuses(sender, at: at)
     }
 }

@@ -13,7 +13,7 @@ extension GatewayMachine {
         guard let ring, let index = sessions.index(forKey: token) else { return }
         let slot = ring.slot(of: user)
         sessions.values[index].subscription = GatewaySession.Subscribed(
-            slot: slot, sessionNumber: wallMilliseconds, pusher: choosePusher(slot, in: ring),
+            slot: slot, sessionNumber: SessionNumber(startedAt: wallTime), pusher: choosePusher(slot, in: ring),
             retryAt: now + GatewayMachine.retryInterval, deadline: now + GatewayMachine.operationDeadline)
         unsubscribedSessions.append(token)
         watchers.fresh.append(token)
@@ -43,7 +43,7 @@ extension GatewayMachine {
         let subscribe = ReplicaRequest.Subscribe(
             session: token, sessionNumber: subscribed.sessionNumber, user: user, device: session.machine.device,
             mode: place == subscribed.pusher ? .full : .numbers, window: UInt32(session.machine.window),
-            resume: resume, sharesReads: session.sharesReads, wallMilliseconds: wallMilliseconds,
+            resume: resume, sharesReads: session.sharesReads, wallTime: wallTime,
             tokenMark: session.tokenMark)
         let request = ReplicaRequest(
             slot: subscribed.slot, version: ring.version(of: subscribed.slot), kind: .subscribe(subscribe))
@@ -114,7 +114,8 @@ extension GatewayMachine {
     /// a newer one has replaced it. Otherwise the other session is older, perhaps of a dead gateway. This session then
     /// outbids it, because the latest connection is the one in use.
     mutating func superseded(
-        _ token: GatewayToken, by owner: NodeID, sessionNumber: UInt64, now: Instant, into actions: inout [ShardAction]
+        _ token: GatewayToken, by owner: NodeID, sessionNumber: SessionNumber, now: Instant,
+        into actions: inout [ShardAction]
     ) {
         guard let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription, let ring
         else { return }
@@ -127,7 +128,7 @@ extension GatewayMachine {
             }
             return
         }
-        sessions.values[index].subscription?.sessionNumber = sessionNumber + 1
+        sessions.values[index].subscription?.sessionNumber = sessionNumber.next
         for owner in owners { sendSubscribe(token, to: owner, into: &actions) }
     }
 
@@ -152,7 +153,7 @@ extension GatewayMachine {
         guard isKnown(token, slot: push.slot, owner: owner, into: &actions) else { return }
         let message = ServerFrame.Message(
             from: push.sender, key: push.key, number: push.number, content: MessageContent(bytes: push.body),
-            lostFrom: push.lostFrom, sentAtMilliseconds: push.sentAtMilliseconds)
+            lostFrom: push.lostFrom, sentAt: push.sentAt)
         step(token, now: now, into: &actions) { machine, output in
             machine.pushed(message, watermark: push.watermark, now: now, into: &output)
         }
@@ -217,7 +218,7 @@ extension GatewayMachine {
                     ServerFrame.Message(
                         from: $0, key: operation.key, number: message.number,
                         content: MessageContent(bytes: message.body), lostFrom: message.lostFrom,
-                        sentAtMilliseconds: message.sentAtMilliseconds)
+                        sentAt: message.sentAt)
                 }
             }
             machine.fetched(operation.key, frames, watermark: operation.watermark, now: now, into: &output)

@@ -35,7 +35,7 @@ extension GatewayMachine {
         let streamKey = StreamKey(device: device, stream: key.stream)
         let messages = batch.map { $0.withOrigin(from: user, to: key.to, on: streamKey) }
         replicate(
-            messages, of: key, to: user, on: copyKey, floor: copied + 1 < first.number ? first.number - 1 : 0,
+            messages, of: key, to: user, on: copyKey, floor: copied.next < first.number ? first.number.previous : 0,
             session: session, user: user, now: now, into: &actions)
     }
 
@@ -59,6 +59,6 @@ extension OutboundMessage {
         header.origin = MessageOrigin(author: author, to: recipient, key: key, number: number)
         return OutboundMessage(
             number: number, body: MessageContent(header, body: body).bytes, isRetry: isRetry,
-            sentAtMilliseconds: sentAtMilliseconds)
+            sentAt: sentAt)
     }
 }

@@ -32,8 +32,8 @@ extension GatewayMachine {
         into actions: inout [ShardAction]
     ) {
         let progress = ReceiptProgress(
-            deliveredUpTo: deliveredUpTo, readUpTo: readUpTo, deliveredAtMilliseconds: wallMilliseconds,
-            readAtMilliseconds: readUpTo > 0 ? wallMilliseconds : 0)
+            deliveredUpTo: deliveredUpTo, readUpTo: readUpTo, deliveredAt: wallTime,
+            readAt: readUpTo > 0 ? wallTime : 0)
         sendReceipt(progress, of: key, to: sender, reader: reader, into: &actions)
     }
 

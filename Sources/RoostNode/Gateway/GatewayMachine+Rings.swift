@@ -32,7 +32,7 @@ extension GatewayMachine {
     /// load.
     func nodesToTell(_ session: GatewayToken) -> [String] {
         guard !clientAddresses.isEmpty else { return [] }
-        let start = Int(session % UInt64(clientAddresses.count))
+        let start = Int(session.rawValue % UInt64(clientAddresses.count))
         return Array((clientAddresses[start...] + clientAddresses[..<start]).prefix(Limits.nodesListedMax))
     }
 

@@ -26,7 +26,7 @@ extension GatewayMachine {
     /// Sends a batch from one of the session's streams to the owners of a mailbox.
     mutating func replicate(
         _ batch: [OutboundMessage], of key: OutboundKey, to recipient: Address, on streamKey: StreamKey,
-        floor: StreamNumber, listVersion: UInt64? = nil, session: GatewayToken, user: Address,
+        floor: StreamNumber, listVersion: GroupVersion? = nil, session: GatewayToken, user: Address,
         now: Instant, into actions: inout [ShardAction]
     ) {
         guard let ring else {
@@ -36,7 +36,7 @@ extension GatewayMachine {
         let messages = batch.map { message in
             ReplicaRequest.Replicate.Entry(
                 number: message.number, bodyHash: SHA256.hash64(message.body),
-                sentAtMilliseconds: message.sentAtMilliseconds, isRetry: message.isRetry, body: message.body)
+                sentAt: message.sentAt, isRetry: message.isRetry, body: message.body)
         }
         let token = newToken()
         let replicate = ReplicaRequest.Replicate(
@@ -64,7 +64,7 @@ extension GatewayMachine {
         if operation.owners.isQuorum(operation.newStream), case .replicate(let batch) = operation.request.kind,
             let first = batch.messages.first
         {
-            return begin(operation, batch, behind: first.number - 1, now: now, into: &actions)
+            return begin(operation, batch, behind: first.number.previous, now: now, into: &actions)
         }
         if let session = sessions.index(forKey: operation.session),
             let left = sessions.values[session].mailboxesLeft[operation.key]

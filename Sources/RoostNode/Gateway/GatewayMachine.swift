@@ -42,7 +42,7 @@ struct GatewayMachine: Sendable {
     var nextToken: GatewayToken
     var random: SeededRandom
     /// The wall clock at the latest client input. Numbers sessions, so that a later connection outranks an earlier one.
-    var wallMilliseconds: UInt64 = 0
+    var wallTime: WallTime = 0
     /// Sessions of people who hide their presence from some others. Their owners decide who learns of deliveries.
     var hiddenSessions: Set<GatewayToken> = []
     /// A buffer that is reused for every session event.
@@ -76,13 +76,13 @@ struct GatewayMachine: Sendable {
         // Tokens from before a restart must not match, because replicas identify sessions by them.
         nextToken = GatewayToken.first(shard: shard, start: random.next())
         sentReceipts = SentReceipts(token: nextToken)
-        nextToken += 1
+        nextToken = nextToken.next
         registers = RegisterOperations(random: SeededRandom(seed: random.next()))
         self.random = random
     }
 
     mutating func newToken() -> GatewayToken {
-        defer { nextToken += 1 }
+        defer { nextToken = nextToken.next }
         return nextToken
     }
 
@@ -92,7 +92,8 @@ struct GatewayMachine: Sendable {
     mutating func opened(bearerToken: String?, now: Instant) -> GatewayToken {
         let token = newToken()
         let machine = SessionMachine(
-            nodeName: nodeName, bearerToken: bearerToken, ownStream: random.next() >> 1 | 1, sendRate: deviceRate,
+            nodeName: nodeName, bearerToken: bearerToken, ownStream: StreamID(random.next() >> 1 | 1),
+            sendRate: deviceRate,
             changeWindows: changeWindows, now: now)
         sessions[token] = GatewaySession(machine: machine)
         return token
@@ -100,11 +101,11 @@ struct GatewayMachine: Sendable {
 
     /// Handles the frames from one read of a client's socket.
     mutating func received(
-        _ frames: [ClientFrame], session: GatewayToken, now: Instant, wallMilliseconds: UInt64,
+        _ frames: [ClientFrame], session: GatewayToken, now: Instant, wallTime: WallTime,
         into actions: inout [ShardAction]
     ) {
-        self.wallMilliseconds = max(self.wallMilliseconds, wallMilliseconds)
-        wallOrigin = wallMilliseconds &- now.nanoseconds / 1_000_000
+        self.wallTime = max(self.wallTime, wallTime)
+        wallOrigin = wallTime.milliseconds &- now.nanoseconds / 1_000_000
         // Moved into a local while the session's machine runs: the closure cannot access this struct.
         var limit = accountSends.take()
         step(session, now: now, into: &actions) { machine, output in
@@ -112,7 +113,7 @@ struct GatewayMachine: Sendable {
                 if case .send(let send) = frame, let user = machine.user, let wait = limit?.take(user, now: now) {
                     machine.refuseRateLimited(send, wait: wait, now: now, into: &output)
                 } else {
-                    machine.received(frame, now: now, wallMilliseconds: wallMilliseconds, into: &output)
+                    machine.received(frame, now: now, wallTime: wallTime, into: &output)
                 }
             }
             machine.readEnded(into: &output)

@@ -20,13 +20,13 @@ struct GatewaySession: Sendable {
     /// How many mailboxes still have to store a stream's current batch, if it goes to more than one.
     var mailboxesLeft: [OutboundKey: Int] = [:]
     /// For each group with an open stream, the version of the member list that contained the user.
-    var listVersions: [Address: UInt64] = [:]
+    var listVersions: [Address: GroupVersion] = [:]
 
     /// The state of a session's subscription.
     struct Subscribed: Sendable {
         let slot: Slot
         /// Orders the sessions of one device: the highest number wins.
-        var sessionNumber: UInt64
+        var sessionNumber: SessionNumber
         /// The index of the owner that pushes whole messages.
         var pusher: Int
         /// Owners that have answered, one bit each. Reset with each new version of the slot.

@@ -7,7 +7,7 @@ public enum GroupChange: RegisterChange, Equatable, Sendable {
     case create(Group)
     /// Apply an edit. The group may have at most `membersMax` members afterwards.
     case edit(
-        Group.Edit, by: Address, id: UInt64, atMilliseconds: UInt64, membersMax: Int = Limits.groupMembersMax,
+        Group.Edit, by: Address, id: UInt64, at: WallTime, membersMax: Int = Limits.groupMembersMax,
         signature: GroupSignature? = nil)
     /// Note that these list versions are sequenced and that all members have their events.
     case markPublished([GroupOrder.PublishedChange])
@@ -27,9 +27,9 @@ public enum GroupChange: RegisterChange, Equatable, Sendable {
         do throws(Group.Refusal) {
             switch self {
             case .create: return .keep
-            case .edit(let edit, let author, let id, let atMilliseconds, let membersMax, let signature):
+            case .edit(let edit, let author, let id, let at, let membersMax, let signature):
                 try group.make(
-                    edit, by: author, id: id, atMilliseconds: atMilliseconds, membersMax: membersMax,
+                    edit, by: author, id: id, at: at, membersMax: membersMax,
                     signature: signature)
             case .markPublished(let published):
                 group.markPublished(published.map { ($0.version, $0.number) })

@@ -11,7 +11,7 @@ public struct GroupOrder: Equatable, Sendable {
         /// A message in the group's mailbox, by its stream and its number there.
         case message(StreamKey, StreamNumber)
         /// The change of the member list that produced this version.
-        case change(UInt64)
+        case change(GroupVersion)
     }
 
     /// An assigned number that is not finished yet.
@@ -21,18 +21,18 @@ public struct GroupOrder: Equatable, Sendable {
         /// The item that has the number.
         public var item: Item
         /// The version of the member list at this point. It decides who receives the item.
-        public var version: UInt64
+        public var version: GroupVersion
     }
 
     /// A change of the member list with its number in the sequence.
     public struct PublishedChange: Equatable, Sendable {
         /// The version that the change produced.
-        public var version: UInt64
+        public var version: GroupVersion
         /// The change's number.
         public var number: StreamNumber
 
         /// Makes an entry.
-        public init(version: UInt64, number: StreamNumber) {
+        public init(version: GroupVersion, number: StreamNumber) {
             self.version = version
             self.number = number
         }
@@ -41,7 +41,7 @@ public struct GroupOrder: Equatable, Sendable {
     /// The next number to assign.
     public private(set) var next: StreamNumber = 1
     /// The current version of the member list: that of the latest change with a number.
-    public private(set) var version: UInt64 = 0
+    public private(set) var version: GroupVersion = 0
     /// Rises when numbers leave the window and when a change gets a number. Anything a sequencer read before that is
     /// outdated.
     public private(set) var generation: UInt64 = 0
@@ -53,7 +53,7 @@ public struct GroupOrder: Equatable, Sendable {
 
     /// How often numbers have left the window. A member list read before the latest time may lack changes that were
     /// published then.
-    public var finishCount: UInt64 { generation &- version }
+    public var finishCount: UInt64 { generation &- version.rawValue }
 
     /// Whether the window contains this item.
     public func holds(_ item: Item) -> Bool { window.contains { $0.item == item } }
@@ -70,15 +70,15 @@ public struct GroupOrder: Equatable, Sendable {
     /// puts its list version into effect.
     mutating func assign(_ items: [Item]) {
         for item in items where !holds(item) {
-            guard window.count < Limits.groupWindowMax, next < Limits.streamNumberMax else { return }
+            guard window.count < Limits.groupWindowMax, next < .highest else { return }
             if case .change(let version) = item {
                 // Changes are numbered in the order of their versions.
-                guard version == self.version + 1, max(version, generation + 1) <= Limits.counterMax else { return }
+                guard version == self.version.next, version <= .highest, generation < Limits.counterMax else { return }
                 self.version = version
                 generation += 1
             }
             window.append(Assignment(number: next, item: item, version: version))
-            next += 1
+            next = next.next
         }
     }
 
@@ -99,20 +99,20 @@ public struct GroupOrder: Equatable, Sendable {
     public func encode() -> [UInt8] {
         var writer = ByteWriter(capacity: 32 + window.count * 24)
         writer.write(GroupOrder.formatVersion)
-        writer.writeStreamNumber(next)
-        writer.writeCounter(version)
+        writer.writeNumber(next)
+        writer.writeNumber(version)
         writer.writeCounter(generation)
         writer.writeCount(window.count)
         for assignment in window {
-            writer.writeCounter(assignment.version)
+            writer.writeNumber(assignment.version)
             switch assignment.item {
             case .message(let key, let number):
                 writer.write(true)
                 writer.write(key)
-                writer.writeStreamNumber(number)
+                writer.writeNumber(number)
             case .change(let version):
                 writer.write(false)
-                writer.writeCounter(version)
+                writer.writeNumber(version)
             }
         }
         return writer.bytes
@@ -124,18 +124,18 @@ public struct GroupOrder: Equatable, Sendable {
         var reader = ByteReader(bytes)
         guard try reader.readByte() == GroupOrder.formatVersion else { throw .invalidValue(field: "order version") }
         next = try reader.readStreamNumber()
-        version = try reader.readCounter()
+        version = try reader.readNumber()
         generation = try reader.readCounter()
         let count = try reader.readCount(limit: Limits.groupWindowMax)
-        guard next > StreamNumber(count) else { throw .invalidValue(field: "numbers of an order") }
+        guard next > StreamNumber(clamping: count) else { throw .invalidValue(field: "numbers of an order") }
         for place in 0..<count {
-            let version = try reader.readCounter()
+            let version: GroupVersion = try reader.readNumber()
             let item: Item =
                 try reader.readBool()
                 ? .message(try reader.readStreamKey(), try reader.readStreamNumber())
-                : .change(try reader.readCounter())
+                : .change(try reader.readNumber())
             window.append(
-                Assignment(number: next - StreamNumber(count - place), item: item, version: version))
+                Assignment(number: next.advanced(by: place - count), item: item, version: version))
         }
         try reader.finish()
     }

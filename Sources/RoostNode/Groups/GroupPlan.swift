@@ -85,7 +85,7 @@ struct GroupPlan: Equatable, Sendable {
             for stream in present { items += stream.numbers.map { .message(stream.key, $0) } }
             blocking = present.filter(\.blocksChanges).map(\.key)
             guard version < group.version, !blocksChanges else { break }
-            version += 1
+            version = version.next
             items.append(.change(version))
         }
     }
@@ -96,7 +96,7 @@ struct GroupPlan: Equatable, Sendable {
         var stream = Stream(key: key, author: waiting.author)
         var done = max(waiting.watermark, order.top(of: key))
         for held in waiting.held where held.number > done {
-            guard held.number == done + 1 else {
+            guard held.number == done.next else {
                 // Messages behind a gap were never `sent`. But the gap is only certain if a majority was asked about
                 // this stream. An owner that has finished all of it reports it only when asked, and the others may not
                 // know yet.

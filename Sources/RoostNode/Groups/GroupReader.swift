@@ -6,12 +6,12 @@ public struct GroupReader: Equatable, Sendable {
     /// The member.
     public let user: Address
     /// Identifies the membership: the number of the stream on which the member receives the group's messages.
-    public let since: UInt64
+    public let since: GroupVersion
     /// The progress in the group's numbers, without what devices know of it.
     public var progress: ReceiptProgress
 
     /// Makes a reader.
-    public init(user: Address, since: UInt64, progress: ReceiptProgress) {
+    public init(user: Address, since: GroupVersion, progress: ReceiptProgress) {
         self.user = user
         self.since = since
         self.progress = progress
@@ -28,8 +28,8 @@ extension ReplicaMachine {
         for member in list(of: group)?.presentMembers ?? [] where member.firstNumber > 0 {
             let key = ReceiptTable.Key(stream: .ofGroup(group, since: member.since), reader: member.address)
             let progress = known[key]?.progress
-            delivered.append(max(progress?.deliveredUpTo ?? 0, member.firstNumber - 1))
-            read.append(max(progress?.readUpTo ?? 0, member.firstNumber - 1))
+            delivered.append(max(progress?.deliveredUpTo ?? 0, member.firstNumber.previous))
+            read.append(max(progress?.readUpTo ?? 0, member.firstNumber.previous))
         }
         return GroupProgress(delivered: delivered, read: read)
     }

@@ -94,15 +94,15 @@ public struct FanOut: Equatable, Sendable {
     public struct Message: Equatable, Sendable {
         /// The message's number in the group's sequence.
         public var number: StreamNumber
-        /// When the sender's gateway received it, milliseconds since 1970.
-        public var sentAtMilliseconds: UInt64
+        /// When the sender's gateway received it.
+        public var sentAt: WallTime
         /// The encoded message.
         public var body: [UInt8]
 
         /// Makes a message.
-        public init(number: StreamNumber, sentAtMilliseconds: UInt64, body: [UInt8]) {
+        public init(number: StreamNumber, sentAt: WallTime, body: [UInt8]) {
             self.number = number
-            self.sentAtMilliseconds = sentAtMilliseconds
+            self.sentAt = sentAt
             self.body = body
         }
     }
@@ -112,16 +112,16 @@ public struct FanOut: Equatable, Sendable {
         /// The mailbox's slot.
         public var slot: Slot
         /// The version of the slot that the sequencer uses.
-        public var version: UInt64
+        public var version: SlotVersion
         /// The member.
         public var member: Address
         /// Identifies the membership: the number of the member's stream.
-        public var since: UInt64
+        public var since: GroupVersion
         /// Numbers up to this one were not for this member.
         public var floor: StreamNumber
 
         /// Makes a recipient.
-        public init(slot: Slot, version: UInt64, member: Address, since: UInt64, floor: StreamNumber) {
+        public init(slot: Slot, version: SlotVersion, member: Address, since: GroupVersion, floor: StreamNumber) {
             self.slot = slot
             self.version = version
             self.member = member
@@ -151,7 +151,7 @@ public struct FanOut: Equatable, Sendable {
 
 extension StreamKey {
     /// The stream in a member's mailbox that carries a group's messages.
-    public static func ofGroup(_ group: Address, since: UInt64) -> StreamKey {
-        StreamKey(device: group.group ?? 0, stream: since)
+    public static func ofGroup(_ group: Address, since: GroupVersion) -> StreamKey {
+        StreamKey(device: group.group?.asDevice ?? 0, stream: StreamID(memberSince: since))
     }
 }

@@ -106,7 +106,7 @@ struct GroupFanOut: Sendable {
     /// The recipients in one slot.
     struct Place: Sendable {
         let slot: Slot
-        var version: UInt64
+        var version: SlotVersion
         var owners: Owners
         /// Owners that have everything on disk, one bit each.
         var kept: UInt8 = 0
@@ -135,7 +135,7 @@ struct GroupFanOut: Sendable {
             bySlot[slot, default: []].append(
                 .init(
                     slot: slot, version: ring.version(of: slot), member: member.address, since: member.since,
-                    floor: first - 1))
+                    floor: first.previous))
         }
         places = bySlot.map { slot, recipients in
             Place(slot: slot, version: ring.version(of: slot), owners: ring.owners(of: slot), recipients: recipients)

@@ -11,8 +11,8 @@ public enum JoinedGroupsChange: RegisterChange, Equatable, Sendable {
     case invite(JoinedGroups.Invitation)
     /// Remove the invitation to a group.
     case removeInvitation(GroupID)
-    /// Remove the invitations of a user, and refuse new ones from them until this time, milliseconds since 1970.
-    case decline(UserName, untilMilliseconds: UInt64)
+    /// Remove the invitations of a user, and refuse new ones from them until this time.
+    case decline(UserName, until: WallTime)
     /// Accept nothing more, because the account is being deleted.
     case close
 
@@ -38,7 +38,7 @@ public enum JoinedGroupsChange: RegisterChange, Equatable, Sendable {
             case .remove(let entry): joined.remove(entry)
             case .invite(let invitation): joined.invite(invitation)
             case .removeInvitation(let group): joined.removeInvitation(into: group)
-            case .decline(let author, let time): joined.decline(author, untilMilliseconds: time)
+            case .decline(let author, let time): joined.decline(author, until: time)
             case .close: joined.close()
             }
             return joined == before ? .keep : .write(joined.encode())

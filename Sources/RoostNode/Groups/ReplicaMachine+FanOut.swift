@@ -29,8 +29,8 @@ extension ReplicaMachine {
             let author = header.kind == .groupEvent ? nil : header.origin?.author
             var head = ReplicaRecord.FanOutHead(
                 group: fanOut.group, author: author ?? fanOut.group, number: message.number,
-                sentAtMilliseconds: message.sentAtMilliseconds,
-                expiry: MessageContent.expiry(of: message.body, sentAtMilliseconds: message.sentAtMilliseconds),
+                sentAt: message.sentAt,
+                expiry: MessageContent.expiry(of: message.body, sentAt: message.sentAt),
                 recipients: [])
             for (place, recipient) in recipients.enumerated() {
                 switch append(message, header, head, for: recipient) {
@@ -92,7 +92,7 @@ extension ReplicaMachine {
         guard decision == .append || decision == .mailboxFull && header.kind == .groupEvent else { return decision }
         entries.values[index].mailbox.append(
             key, from: head.group, author: head.author, number: message.number, bodyHash: 0,
-            bodyBytes: message.body.count, sentAtMilliseconds: message.sentAtMilliseconds, expiry: head.expiry)
+            bodyBytes: message.body.count, sentAt: message.sentAt, expiry: head.expiry)
         noteUnread(header, key, number: message.number, from: head.group, to: recipient.member, at: index)
         expiryQueue.note(head.expiry, in: recipient.member)
         return .append
@@ -158,7 +158,7 @@ extension ReplicaMachine {
     ) {
         let entered = fanOut.messages.map { message in
             ReplicaRequest.Replicate.Entry(
-                number: message.number, bodyHash: 0, sentAtMilliseconds: message.sentAtMilliseconds, isRetry: true,
+                number: message.number, bodyHash: 0, sentAt: message.sentAt, isRetry: true,
                 body: message.body)
         }
         // Each head lists its recipients in the same order as the request, so one pass over them is enough.
@@ -235,7 +235,7 @@ extension ReplicaMachine {
             let index = enter(recipient.member, of: recipient.slot)
             entries.values[index].mailbox.append(
                 .ofGroup(head.group, since: recipient.since), from: head.group, author: head.author,
-                number: head.number, bodyHash: 0, bodyBytes: bodyBytes, sentAtMilliseconds: head.sentAtMilliseconds,
+                number: head.number, bodyHash: 0, bodyBytes: bodyBytes, sentAt: head.sentAt,
                 expiry: head.expiry)
             expiryQueue.note(head.expiry, in: recipient.member)
         }

@@ -39,7 +39,7 @@ extension ReplicaMachine {
         guard let group = Group(stored: value), let id = key.group else { return }
         lists[key] = group
         let index = enter(key, of: slot)
-        entries.values[index].mailbox.setDevices([id], areFixed: true, freed: &freed)
+        entries.values[index].mailbox.setDevices([id.asDevice], areFixed: true, freed: &freed)
         if group.version > group.publishedVersion { unsequencedGroups.append(key) }
     }
 
@@ -83,7 +83,7 @@ extension ReplicaMachine {
     /// that a message is finished, the answer of one owner is enough, and a majority contains an owner that knows.
     func sendWaiting(_ collect: ReplicaRequest.Collect, to gateway: NodeID, into actions: inout [ShardAction]) {
         var reported: [GatewayReply.Waiting] = []
-        if let mailbox = entries[collect.group]?.mailbox, let id = collect.group.group {
+        if let mailbox = entries[collect.group]?.mailbox, let id = collect.group.group?.asDevice {
             let asked = Set(collect.keys)
             for (key, stream) in mailbox.streams.elements where !stream.pending.isEmpty || asked.contains(key) {
                 reported.append(
@@ -104,7 +104,7 @@ extension ReplicaMachine {
         _ finish: ReplicaRequest.Finish, _ request: ReplicaRequest, from gateway: NodeID,
         into actions: inout [ShardAction]
     ) {
-        guard let id = finish.group.group else { return }
+        guard let id = finish.group.group?.asDevice else { return }
         let index = enter(finish.group, of: request.slot)
         var records: [ReplicaRecord] = []
         for stream in finish.streams {

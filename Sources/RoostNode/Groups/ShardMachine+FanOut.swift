@@ -51,7 +51,7 @@ extension ShardMachine {
         groupSequencers[group]?.token = token
         groupSequencers[group]?.retryAt = now + GatewayMachine.retryInterval
         let fetch = ReplicaRequest.Fetch(
-            token: token, user: group, device: group.group ?? 0, key: first.key, from: first.number,
+            token: token, user: group, device: group.group?.asDevice, key: first.key, from: first.number,
             count: UInt32(missing.count { $0.key == first.key }))
         let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: .fetch(fetch))
         actions.append(.send(owners[(own + sequencer.source) % owners.count], .request(request)))
@@ -129,14 +129,15 @@ extension ShardMachine {
         case .message:
             guard let message = sequencer.bodies[assignment.item] else { return nil }
             return .init(
-                number: assignment.number, sentAtMilliseconds: message.sentAtMilliseconds, body: message.body)
+                number: assignment.number, sentAt: message.sentAt, body: message.body)
         case .change(let version):
             guard let event = list.event(version) else { return nil }
             let origin = MessageOrigin(
-                author: event.author, to: group, key: StreamKey(device: group.group ?? 0, stream: 0), number: version)
+                author: event.author, to: group, key: .ofGroup(group, since: 0),
+                number: StreamNumber(clamping: version.rawValue))
             let content = MessageContent(MessageHeader(kind: .groupEvent, origin: origin), body: event.body(in: list))
             return .init(
-                number: assignment.number, sentAtMilliseconds: event.atMilliseconds, body: content.bytes)
+                number: assignment.number, sentAt: event.at, body: content.bytes)
         }
     }
 

@@ -114,7 +114,9 @@ extension ShardMachine {
         actions.append(.lost(damagedSlots: loss.damagedSlots, messages: loss.messages))
     }
 
-    private mutating func scheduleMerge(_ slot: Slot, _ purpose: SlotMerge.Purpose, _ owners: Owners, version: UInt64) {
+    private mutating func scheduleMerge(
+        _ slot: Slot, _ purpose: SlotMerge.Purpose, _ owners: Owners, version: SlotVersion
+    ) {
         let sources = owners.current.filter { $0 != node }
         let ownCopy = owners.isCurrent(node) && !replica.quarantined.contains(slot) ? 1 : 0
         let needed = max(0, SlotHandoff.copiesNeeded(of: owners.currentCount) - ownCopy)
@@ -183,7 +185,8 @@ extension ShardMachine {
         let kind: ReplicaRequest.Kind
         if let run = merge.runs.first {
             kind = .fetch(
-                .init(token: token, user: run.user, device: 0, key: run.key, from: run.from, count: UInt32(run.count)))
+                .init(token: token, user: run.user, device: nil, key: run.key, from: run.from, count: UInt32(run.count))
+            )
             merge.step = .reading(token, until: now + SlotHandoff.timeout)
         } else {
             kind = .pull(token: token, after: merge.cursors[source])
@@ -229,7 +232,7 @@ extension ShardMachine {
         }
         // Missing messages were stored by their devices in the meantime. A full answer is continued.
         if let last = answer.messages.last?.number, last < run.upTo {
-            run.from = last + 1
+            run.from = last.next
             run.count = max(1, run.count - answer.messages.count)
             merge.runs[0] = run
         } else {

@@ -27,7 +27,7 @@ struct SlotMerge: Sendable {
     }
 
     let slot: Slot
-    let version: UInt64
+    let version: SlotVersion
     let purpose: Purpose
     /// The owners that can still be copied from, the current one first.
     var sources: [NodeID]
@@ -43,7 +43,7 @@ struct SlotMerge: Sendable {
     /// Whether the current page still has unread messages.
     var isInPage = false
 
-    init(slot: Slot, version: UInt64, purpose: Purpose, sources: [NodeID], needed: Int) {
+    init(slot: Slot, version: SlotVersion, purpose: Purpose, sources: [NodeID], needed: Int) {
         self.slot = slot
         self.version = version
         self.purpose = purpose

@@ -39,14 +39,14 @@ public struct NodeIncarnation: Equatable, Sendable {
 
     /// Encodes the incarnation.
     public func write(to writer: inout ByteWriter) {
-        writer.writeBoot(boot)
+        writer.writeNumber(boot)
         writer.writeFixed(process)
         writer.writeCounter(position)
     }
 
     /// Decodes an incarnation.
     public init(from reader: inout ByteReader) throws(ByteReaderError) {
-        boot = try reader.readBoot()
+        boot = try reader.readNumber()
         process = try reader.readUInt64()
         position = try reader.readCounter()
     }

@@ -42,7 +42,7 @@ extension GatewayMachine {
             let token = newToken()
             // Device 0: this is not about any device's progress.
             let fetch = ReplicaRequest.Fetch(
-                token: token, user: user, device: 0, key: request.key, from: request.first,
+                token: token, user: user, device: nil, key: request.key, from: request.first,
                 count: UInt32(Limits.requestMessagesShown))
             ask(
                 .fetch(fetch), of: user, token, .messages(of: request), operation.caller, now: now, into: &actions)
@@ -64,7 +64,7 @@ extension MailboxOperation {
             }
             if one.first < merged.first {
                 merged.first = one.first
-                merged.sentAtMilliseconds = one.sentAtMilliseconds
+                merged.sentAt = one.sentAt
             }
             merged.messages = max(merged.messages, one.messages)
             requests[one.key] = merged

@@ -64,7 +64,8 @@ struct MailboxOperation: OwnerOperation {
     /// Merges an owner's report on group members.
     mutating func merge(_ reported: [GroupReader]) {
         for one in reported {
-            let key = ReceiptTable.Key(stream: StreamKey(device: 0, stream: one.since), reader: one.user)
+            let key = ReceiptTable.Key(
+                stream: StreamKey(device: 0, stream: StreamID(memberSince: one.since)), reader: one.user)
             var merged = readers[key] ?? one
             _ = merged.progress.merge(one.progress)
             readers[key] = merged
@@ -80,7 +81,7 @@ struct MailboxOperation: OwnerOperation {
     var conversations: [MailboxAnswer.Conversation] {
         var counts: [Address: UInt64] = [:]
         for stream in unread.values where stream.top > stream.seenUpTo {
-            let all = stream.top - stream.seenUpTo
+            let all = stream.top.count(after: stream.seenUpTo)
             let uncounted = min(all, stream.uncounted.remaining(above: stream.seenUpTo))
             if uncounted < all { counts[stream.sender, default: 0] &+= all - uncounted }
         }

@@ -94,9 +94,9 @@ public struct MessageStatus: Equatable, Sendable {
         public let hasExpired: Bool
         /// The time by which it was delivered, milliseconds since 1970; 0 if unknown. It may have been earlier, because
         /// receipts only tell when the reader's position last rose.
-        public let deliveredByMilliseconds: UInt64
+        public let deliveredBy: WallTime
         /// The time by which it was read, in the same way.
-        public let readByMilliseconds: UInt64
+        public let readBy: WallTime
 
         /// Derives the status of one message from the recipient's position in the stream.
         /// - Parameters:
@@ -111,9 +111,9 @@ public struct MessageStatus: Equatable, Sendable {
             hasExpired = progress.expired.contains(number)
             isDelivered = !hasExpired && number <= max(progress.deliveredUpTo, deliveredUpTo)
             isRead = !hasExpired && number <= progress.readUpTo
-            deliveredByMilliseconds =
-                isDelivered && number <= progress.deliveredUpTo ? progress.deliveredAtMilliseconds : 0
-            readByMilliseconds = isRead ? progress.readAtMilliseconds : 0
+            deliveredBy =
+                isDelivered && number <= progress.deliveredUpTo ? progress.deliveredAt : 0
+            readBy = isRead ? progress.readAt : 0
         }
     }
 

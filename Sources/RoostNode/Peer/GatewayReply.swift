@@ -30,7 +30,7 @@ public struct GatewayReply: Equatable, Sendable {
         /// The subscription is active. Contains what is pending for the device.
         case subscribed([Backlog])
         /// Another session of the device has a higher number. This one is over, unless it outbids the other.
-        case superseded(bySessionNumber: UInt64)
+        case superseded(bySessionNumber: SessionNumber)
         /// The device no longer belongs to the account.
         case deviceRemoved
         /// The number of devices in the account has changed.
@@ -206,15 +206,15 @@ public struct GatewayReply: Equatable, Sendable {
         public var watermark: StreamNumber
         /// The first of the lost numbers directly before this message; 0 if there are none.
         public var lostFrom: StreamNumber
-        /// When the sender's gateway received it, milliseconds since 1970.
-        public var sentAtMilliseconds: UInt64
+        /// When the sender's gateway received it.
+        public var sentAt: WallTime
         /// The encoded message.
         public var body: [UInt8]
 
         /// Makes a push.
         public init(
             slot: Slot, key: StreamKey, sender: Address, number: StreamNumber, watermark: StreamNumber,
-            lostFrom: StreamNumber = 0, sentAtMilliseconds: UInt64, body: [UInt8]
+            lostFrom: StreamNumber = 0, sentAt: WallTime, body: [UInt8]
         ) {
             self.lostFrom = lostFrom
             self.slot = slot
@@ -222,7 +222,7 @@ public struct GatewayReply: Equatable, Sendable {
             self.sender = sender
             self.number = number
             self.watermark = watermark
-            self.sentAtMilliseconds = sentAtMilliseconds
+            self.sentAt = sentAt
             self.body = body
         }
     }
@@ -246,18 +246,18 @@ public struct GatewayReply: Equatable, Sendable {
             public var number: StreamNumber
             /// The first of the lost numbers directly before this message; 0 if there are none.
             public var lostFrom: StreamNumber
-            /// When the sender's gateway received it, milliseconds since 1970.
-            public var sentAtMilliseconds: UInt64
+            /// When the sender's gateway received it.
+            public var sentAt: WallTime
             /// The encoded message.
             public var body: [UInt8]
 
             /// Makes a message.
             public init(
-                number: StreamNumber, lostFrom: StreamNumber = 0, sentAtMilliseconds: UInt64, body: [UInt8]
+                number: StreamNumber, lostFrom: StreamNumber = 0, sentAt: WallTime, body: [UInt8]
             ) {
                 self.number = number
                 self.lostFrom = lostFrom
-                self.sentAtMilliseconds = sentAtMilliseconds
+                self.sentAt = sentAt
                 self.body = body
             }
         }

@@ -14,16 +14,3 @@ public enum PeerMessage: Equatable, Sendable {
     /// A message about presence or typing.
     case presence(PresenceMessage)
 }
-
-/// Identifies an operation or session of a gateway. The top eight bits are its shard.
-public typealias GatewayToken = UInt64
-
-extension GatewayToken {
-    /// The shard that a token belongs to.
-    public var shard: Int { Int(self >> 56) }
-
-    /// The first token of a shard.
-    static func first(shard: Int, start: UInt64) -> GatewayToken {
-        UInt64(shard) << 56 | start & 0x0000_FFFF_FFFF_FFFF
-    }
-}

@@ -6,12 +6,12 @@ public struct ReplicaRequest: Equatable, Sendable {
     /// The slot that the request is about.
     public var slot: Slot
     /// The sender's version of the slot: the fence. A replica with another version answers `stale`.
-    public var version: UInt64
+    public var version: SlotVersion
     /// The content.
     public var kind: Kind
 
     /// Makes a request.
-    public init(slot: Slot, version: UInt64, kind: Kind) {
+    public init(slot: Slot, version: SlotVersion, kind: Kind) {
         self.slot = slot
         self.version = version
         self.kind = kind
@@ -82,12 +82,12 @@ public struct ReplicaRequest: Equatable, Sendable {
         public var messages: [Entry]
         /// The version of the group's member list in which the gateway found the sender; `nil` if the recipient is not
         /// a group.
-        public var listVersion: UInt64?
+        public var listVersion: GroupVersion?
 
         /// Makes a batch.
         public init(
             token: GatewayToken, recipient: Address, sender: Address, key: StreamKey, floor: StreamNumber = 0,
-            messages: [Entry], listVersion: UInt64? = nil
+            messages: [Entry], listVersion: GroupVersion? = nil
         ) {
             self.floor = floor
             self.listVersion = listVersion
@@ -104,8 +104,8 @@ public struct ReplicaRequest: Equatable, Sendable {
             public var number: StreamNumber
             /// The first eight bytes of SHA-256 of the body.
             public var bodyHash: UInt64
-            /// When the gateway received it, milliseconds since 1970.
-            public var sentAtMilliseconds: UInt64
+            /// When the gateway received it.
+            public var sentAt: WallTime
             /// Whether the client or its gateway has sent it before.
             public var isRetry: Bool
             /// The encoded message.
@@ -113,11 +113,11 @@ public struct ReplicaRequest: Equatable, Sendable {
 
             /// Makes an entry.
             public init(
-                number: StreamNumber, bodyHash: UInt64, sentAtMilliseconds: UInt64, isRetry: Bool, body: [UInt8]
+                number: StreamNumber, bodyHash: UInt64, sentAt: WallTime, isRetry: Bool, body: [UInt8]
             ) {
                 self.number = number
                 self.bodyHash = bodyHash
-                self.sentAtMilliseconds = sentAtMilliseconds
+                self.sentAt = sentAt
                 self.isRetry = isRetry
                 self.body = body
             }
@@ -132,14 +132,14 @@ public struct ReplicaRequest: Equatable, Sendable {
         public var mailbox: Address
         /// The stream: inbound for `top` and the watermarks, the user's own for the receipts.
         public var key: StreamKey
-        /// The device whose watermark is requested.
-        public var device: DeviceID
+        /// The device whose watermark is requested; `nil` for none.
+        public var device: DeviceID?
         /// The reader whose receipts are requested; `nil` for none.
         public var reader: Address?
 
         /// Makes a question.
         public init(
-            token: GatewayToken, mailbox: Address, key: StreamKey, device: DeviceID = 0, reader: Address? = nil
+            token: GatewayToken, mailbox: Address, key: StreamKey, device: DeviceID? = nil, reader: Address? = nil
         ) {
             self.token = token
             self.mailbox = mailbox
@@ -162,7 +162,7 @@ public struct ReplicaRequest: Equatable, Sendable {
         /// The gateway's session, which receives the pushes.
         public var session: GatewayToken
         /// Orders the sessions of one device: the highest number wins.
-        public var sessionNumber: UInt64
+        public var sessionNumber: SessionNumber
         /// The user of the mailbox.
         public var user: Address
         /// The session's device.
@@ -175,8 +175,8 @@ public struct ReplicaRequest: Equatable, Sendable {
         public var resume: [Point]
         /// Whether the session believes that the person shares read receipts.
         public var sharesReads: Bool
-        /// The gateway's wall clock in milliseconds since 1970, to compute the age of receipts.
-        public var wallMilliseconds: UInt64
+        /// The gateway's wall clock, to compute the age of receipts.
+        public var wallTime: WallTime
         /// Identifies the token that the session logged in with, see `Account.tokenMark(of:)`.
         public var tokenMark: UInt64
 
@@ -196,12 +196,13 @@ public struct ReplicaRequest: Equatable, Sendable {
 
         /// Makes a subscription.
         public init(
-            session: GatewayToken, sessionNumber: UInt64, user: Address, device: DeviceID, mode: Mode, window: UInt32,
-            resume: [Point], sharesReads: Bool = true, wallMilliseconds: UInt64 = 0, tokenMark: UInt64 = 0
+            session: GatewayToken, sessionNumber: SessionNumber, user: Address, device: DeviceID, mode: Mode,
+            window: UInt32,
+            resume: [Point], sharesReads: Bool = true, wallTime: WallTime = 0, tokenMark: UInt64 = 0
         ) {
             self.tokenMark = tokenMark
             self.sharesReads = sharesReads
-            self.wallMilliseconds = wallMilliseconds
+            self.wallTime = wallTime
             self.session = session
             self.sessionNumber = sessionNumber
             self.user = user
@@ -281,8 +282,8 @@ public struct ReplicaRequest: Equatable, Sendable {
         public var token: GatewayToken
         /// The user of the mailbox.
         public var user: Address
-        /// The device that asks; 0 for a replica.
-        public var device: DeviceID
+        /// The device that asks; `nil` for a replica.
+        public var device: DeviceID?
         /// The stream.
         public var key: StreamKey
         /// The first requested number.
@@ -292,7 +293,7 @@ public struct ReplicaRequest: Equatable, Sendable {
 
         /// Makes a fetch.
         public init(
-            token: GatewayToken, user: Address, device: DeviceID, key: StreamKey, from: StreamNumber, count: UInt32
+            token: GatewayToken, user: Address, device: DeviceID?, key: StreamKey, from: StreamNumber, count: UInt32
         ) {
             self.token = token
             self.user = user
@@ -342,7 +343,7 @@ extension ReplicaRequest.Kind {
 
 extension ReplicaRequest {
     /// The same request with a new token and version. Requests without an answer by token only get the new version.
-    func renewed(token: GatewayToken, version: UInt64) -> ReplicaRequest {
+    func renewed(token: GatewayToken, version: SlotVersion) -> ReplicaRequest {
         var kind = kind
         switch kind {
         case .replicate(var batch):

@@ -11,7 +11,7 @@ public enum CopyItem: Equatable, Sendable {
     /// A reader's progress with a stream that the mailbox's user sent.
     case receipt(ReplicaRequest.Receipt)
     /// When a device of the user was last active.
-    case lastSeen(Address, milliseconds: UInt64)
+    case lastSeen(Address, at: WallTime)
 
     /// The user of the mailbox; `nil` for a register.
     var mailboxUser: Address? {

@@ -161,7 +161,9 @@ extension GatewayMachine {
     // MARK: Last seen
 
     /// The wall clock at a given time, according to the latest client input.
-    private func wallMilliseconds(at time: Instant) -> UInt64 { wallOrigin &+ time.nanoseconds / 1_000_000 }
+    private func wallTime(at time: Instant) -> WallTime {
+        WallTime(clamping: wallOrigin &+ time.nanoseconds / 1_000_000)
+    }
 
     /// Reports to owners when devices were last active: when a session begins, every minute, and when it ends.
     mutating func reportLastSeen(now: Instant, into actions: inout [ShardAction]) {
@@ -177,8 +179,8 @@ extension GatewayMachine {
                 let user = session.machine.user, session.machine.isAuthenticated
             else { continue }
             watchers.seenNext.append((token, now + LastSeen.logInterval))
-            let milliseconds = wallMilliseconds(at: session.machine.lastReceivedAt)
-            seen[slot, default: []].append(.init(user: user, milliseconds: milliseconds))
+            let time = wallTime(at: session.machine.lastReceivedAt)
+            seen[slot, default: []].append(.init(user: user, at: time))
         }
         for slot in seen.keys.sorted() {
             reportLastSeen(seen[slot] ?? [], of: slot, into: &actions)
@@ -188,8 +190,8 @@ extension GatewayMachine {
     /// Reports when the device of a closed session was last active.
     func reportLastSeen(_ session: GatewaySession, into actions: inout [ShardAction]) {
         guard let user = session.machine.user, let slot = session.subscription?.slot else { return }
-        let milliseconds = wallMilliseconds(at: session.machine.lastReceivedAt)
-        reportLastSeen([.init(user: user, milliseconds: milliseconds)], of: slot, into: &actions)
+        let time = wallTime(at: session.machine.lastReceivedAt)
+        reportLastSeen([.init(user: user, at: time)], of: slot, into: &actions)
     }
 
     private func reportLastSeen(_ seen: [PresenceMessage.Seen], of slot: Slot, into actions: inout [ShardAction]) {

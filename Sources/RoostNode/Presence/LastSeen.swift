@@ -8,18 +8,18 @@ struct LastSeen: Equatable, Sendable {
     /// The minimum time between two records of one user.
     static let logInterval = TimeSpan.seconds(60)
 
-    /// Milliseconds since 1970; 0 if never.
-    private(set) var milliseconds: UInt64 = 0
+    /// The latest time; 0 if never.
+    private(set) var time: WallTime = 0
     /// When the log last got a record; `nil` if never.
     var loggedAt: Instant?
     /// The value in the log, and its segment.
-    private(set) var logged: UInt64 = 0
+    private(set) var logged: WallTime = 0
     private(set) var segment: UInt32?
 
     /// Raises the maximum. Returns false if it did not rise.
-    mutating func merge(_ other: UInt64) -> Bool {
-        guard other > milliseconds else { return false }
-        milliseconds = other
+    mutating func merge(_ other: WallTime) -> Bool {
+        guard other > time else { return false }
+        time = other
         return true
     }
 
@@ -29,7 +29,7 @@ struct LastSeen: Equatable, Sendable {
     }
 
     /// Notes the segment of a new record. Returns the segment of the record that is dead now.
-    mutating func setLocation(_ value: UInt64, in segment: UInt32) -> UInt32? {
+    mutating func setLocation(_ value: WallTime, in segment: UInt32) -> UInt32? {
         guard value >= logged else { return segment }
         let old = self.segment
         logged = value
@@ -38,7 +38,7 @@ struct LastSeen: Equatable, Sendable {
     }
 
     /// Whether a record in this segment is the current one.
-    func isLive(_ value: UInt64, in segment: UInt32) -> Bool {
+    func isLive(_ value: WallTime, in segment: UInt32) -> Bool {
         value == logged && self.segment == segment
     }
 }

@@ -12,41 +12,41 @@ public enum PresenceMessage: Equatable, Sendable {
     /// A report on a user, forwarded by the hub to a shard that watches them. `source` is the owner that sent it.
     case handed(GatewayToken, Report, source: NodeID)
     /// A node starts or stops watching a user. Sent to one owner, which answers with `report`.
-    case watch(slot: Slot, version: UInt64, user: Address, hub: GatewayToken, isWatched: Bool)
+    case watch(slot: Slot, version: SlotVersion, user: Address, hub: GatewayToken, isWatched: Bool)
     /// An owner's reports on users that a node watches.
     case report(GatewayToken, [Report])
     /// Asks which of these watchers may see the user's presence. Sent to the owner that reports on the user; answered
     /// by `visibility`.
-    case askVisibility(slot: Slot, version: UInt64, token: GatewayToken, user: Address, watchers: [Address])
+    case askVisibility(slot: Slot, version: SlotVersion, token: GatewayToken, user: Address, watchers: [Address])
     /// For each watcher, whether they may see the user's presence.
     case visibility(GatewayToken, user: Address, rule: UInt64, [Visibility])
     /// When devices of these users were last active. Sent to all owners.
-    case seen(slot: Slot, version: UInt64, [Seen])
+    case seen(slot: Slot, version: SlotVersion, [Seen])
     /// An owner's session audit: the sessions it knows of a gateway. The gateway answers for those that no longer
     /// exist.
     case sessionAudit(GatewayToken, [AuditedSession])
     /// Somebody is typing to a user or group. Sent to one owner.
-    case typing(slot: Slot, version: UInt64, TypingNotice)
+    case typing(slot: Slot, version: SlotVersion, TypingNotice)
     /// Somebody is typing to a session's user. Sent to the gateway.
     case typingFor(GatewayToken, slot: Slot, TypingNotice)
     /// Asks for the recipient's clocks. `asked` is the sender's monotonic clock.
     case clockRequest(GatewayToken, asked: Instant)
     /// The answer with the monotonic clock and the wall clock.
-    case clockReply(GatewayToken, asked: Instant, answered: Instant, wallMilliseconds: UInt64)
+    case clockReply(GatewayToken, asked: Instant, answered: Instant, wallTime: WallTime)
 
     /// The presence of a user or the progress of a group, and who may see it.
     public struct Report: Equatable, Sendable {
         /// The user or group.
         public var user: Address
         /// The version of the slot at the time of the report.
-        public var version: UInt64
+        public var version: SlotVersion
         /// The state to show.
         public var state: WatchedState
         /// `nil` if everybody may see it. Otherwise each watcher needs permission, which is valid for this rule number.
         public var rule: UInt64?
 
         /// Makes a report.
-        public init(user: Address, version: UInt64, state: WatchedState, rule: UInt64?) {
+        public init(user: Address, version: SlotVersion, state: WatchedState, rule: UInt64?) {
             self.user = user
             self.version = version
             self.state = state
@@ -72,13 +72,13 @@ public enum PresenceMessage: Equatable, Sendable {
     public struct Seen: Equatable, Sendable {
         /// The user.
         public var user: Address
-        /// The time by the gateway's clock, milliseconds since 1970.
-        public var milliseconds: UInt64
+        /// The time by the gateway's clock.
+        public var time: WallTime
 
         /// Makes an entry.
-        public init(user: Address, milliseconds: UInt64) {
+        public init(user: Address, at time: WallTime) {
             self.user = user
-            self.milliseconds = milliseconds
+            self.time = time
         }
     }
 
@@ -152,9 +152,4 @@ extension PeerMessage {
         case .fanOut, .subscribeAgain: nil
         }
     }
-}
-
-extension GatewayToken {
-    /// A token that identifies only the shard, not an operation or session.
-    static func shard(_ shard: Int) -> GatewayToken { UInt64(shard) << 56 }
 }

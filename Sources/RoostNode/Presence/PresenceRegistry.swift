@@ -20,7 +20,7 @@ struct PresenceRegistry: Sendable {
     /// A user or group that nodes watch.
     struct Watched: Sendable {
         let slot: Slot
-        let version: UInt64
+        let version: SlotVersion
         var hubs: [Hub]
         var report: PresenceMessage.Report?
         /// When it was last reported.

@@ -68,6 +68,6 @@ struct PresenceRule: Equatable, Sendable {
 
     /// Whether a user may write and was not declined. The rule has no clock, so a decline counts until it is withdrawn.
     private func isLetIn(_ name: UserName) -> Bool {
-        !consent.holdsBack(Address(name)) && consent.people.declined.milliseconds(of: name) == nil
+        !consent.holdsBack(Address(name)) && consent.people.declined.time(of: name) == nil
     }
 }

@@ -9,7 +9,7 @@ extension ReplicaMachine {
     ) {
         for one in seen {
             let index = enter(one.user, of: slot)
-            guard !entries.values[index].accountState.isDeleted, entries.values[index].lastSeen.merge(one.milliseconds)
+            guard !entries.values[index].accountState.isDeleted, entries.values[index].lastSeen.merge(one.time)
             else {
                 continue
             }
@@ -27,8 +27,8 @@ extension ReplicaMachine {
         }
         presence.unlogged.remove(user)
         entries.values[index].lastSeen.loggedAt = now
-        let milliseconds = entries.values[index].lastSeen.milliseconds
-        logMark(.lastSeen(user, milliseconds: milliseconds), slot: entries.values[index].slot, into: &actions)
+        let time = entries.values[index].lastSeen.time
+        logMark(.lastSeen(user, at: time), slot: entries.values[index].slot, into: &actions)
     }
 
     /// Logs activity times that had to wait.

@@ -10,7 +10,7 @@ extension ReplicaMachine {
 
     /// Handles a node that starts or stops watching a user.
     mutating func watch(
-        _ user: Address, of slot: Slot, version: UInt64, hub: GatewayToken, isWatched: Bool, by node: NodeID,
+        _ user: Address, of slot: Slot, version: SlotVersion, hub: GatewayToken, isWatched: Bool, by node: NodeID,
         now: Instant, into actions: inout [ShardAction]
     ) {
         guard isWatched else { return unwatch(user, by: node) }
@@ -70,7 +70,7 @@ extension ReplicaMachine {
             return (.person(.online), number)
         }
         if let slot = presence.watched[user]?.slot, let until = presence.graceEnds[slot], now < until { return nil }
-        return (.person(.offline(lastSeenMilliseconds: entry?.lastSeen.milliseconds ?? 0)), number)
+        return (.person(.offline(lastSeen: entry?.lastSeen.time ?? 0)), number)
     }
 
     /// Notes that the presence of a user may have changed, if anybody watches them.

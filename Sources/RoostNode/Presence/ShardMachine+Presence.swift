@@ -36,10 +36,10 @@ extension ShardMachine {
             typingSent(message, notice, from: peer, now: now, into: &actions)
         case .clockRequest(let token, let asked):
             let answer = PresenceMessage.clockReply(
-                token, asked: asked, answered: now, wallMilliseconds: wallClocks.ownMilliseconds(now: now))
+                token, asked: asked, answered: now, wallTime: wallClocks.ownTime(now: now))
             actions.append(.send(peer, .presence(answer)))
-        case .clockReply(_, let asked, let answered, let wallMilliseconds):
-            wallClocks.answered(wallMilliseconds, by: peer, asked: asked, now: now)
+        case .clockReply(_, let asked, let answered, let wallTime):
+            wallClocks.answered(wallTime, by: peer, asked: asked, now: now)
             for held in clocks.answered(answered, by: peer, asked: asked) {
                 presenceSent(held, from: peer, now: now, into: &actions)
             }
@@ -47,7 +47,7 @@ extension ShardMachine {
     }
 
     /// Whether this node owns the slot and uses the same version of it.
-    private func isServed(_ slot: Slot, _ version: UInt64) -> Bool {
+    private func isServed(_ slot: Slot, _ version: SlotVersion) -> Bool {
         guard let ring, ring.contains(slot) else { return false }
         return ring.version(of: slot) == version && ring.owners(of: slot).contains(node)
     }

@@ -14,7 +14,7 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
     /// Remove a device.
     case removeDevice(DeviceID)
     /// Note that a device has connected, and remove devices that have been idle for too long.
-    case visit(DeviceID, wallMilliseconds: UInt64, idleDays: Int)
+    case visit(DeviceID, wallTime: WallTime, idleDays: Int)
     /// Change the password, provided that it is still the one that was checked. If a device is given, remove all
     /// others.
     case setPassword(from: PasswordRecord, to: PasswordRecord, keepingOnly: DeviceID?)
@@ -84,7 +84,7 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
         case .renameDevice(let device, let name): return account.rename(device, to: name) ? nil : .unknownDevice
         case .removeDevice(let device): return account.remove(device) ? nil : .unknownDevice
         case .visit(let device, let now, let idleDays):
-            account.visit(by: device, wallMilliseconds: now, idleDays: idleDays)
+            account.visit(by: device, wallTime: now, idleDays: idleDays)
         case .setPassword(let old, let new, let device):
             guard account.password == old || account.password == new else { return .passwordChanged }
             account.password = new

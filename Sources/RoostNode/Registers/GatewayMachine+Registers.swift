@@ -252,9 +252,9 @@ extension GatewayMachine {
         _ account: Account, by device: DeviceID, now: Instant, into actions: inout [ShardAction]
     ) -> Account {
         var visited = account
-        visited.visit(by: device, wallMilliseconds: wallMilliseconds, idleDays: deviceIdleDays)
+        visited.visit(by: device, wallTime: wallTime, idleDays: deviceIdleDays)
         guard visited != account else { return account }
-        let change = AccountChange.visit(device, wallMilliseconds: wallMilliseconds, idleDays: deviceIdleDays)
+        let change = AccountChange.visit(device, wallTime: wallTime, idleDays: deviceIdleDays)
         propose(.account(change), key: Address(account.name), for: .nobody, now: now, into: &actions)
         return visited
     }

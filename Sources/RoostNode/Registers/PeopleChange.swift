@@ -7,10 +7,10 @@ public enum PeopleChange: RegisterChange, Equatable, Sendable {
     case add(UserName, People.List)
     /// Remove a user from a list.
     case remove(UserName, People.List)
-    /// Allow a user to write, whatever the settings say. The time is that of the change, in milliseconds since 1970.
-    case accept(UserName, atMilliseconds: UInt64)
-    /// Refuse everything from a user until this time, milliseconds since 1970.
-    case decline(UserName, untilMilliseconds: UInt64)
+    /// Allow a user to write, whatever the settings say. The time is that of the change.
+    case accept(UserName, at: WallTime)
+    /// Refuse everything from a user until this time.
+    case decline(UserName, until: WallTime)
     /// Clear all lists, because the account is being deleted.
     case clear
 
@@ -31,9 +31,9 @@ public enum PeopleChange: RegisterChange, Equatable, Sendable {
                 guard people.add(name, to: list) else { return .refuse(reason: Refusal.full.rawValue) }
             case .remove(let name, let list): people.remove(name, from: list)
             case .accept(let name, let time):
-                guard people.accept(name, atMilliseconds: time) else { return .refuse(reason: Refusal.full.rawValue) }
+                guard people.accept(name, at: time) else { return .refuse(reason: Refusal.full.rawValue) }
             case .decline(let name, let time):
-                guard people.decline(name, untilMilliseconds: time) else {
+                guard people.decline(name, until: time) else {
                     return .refuse(reason: Refusal.full.rawValue)
                 }
             case .clear: people = People()

@@ -5,7 +5,7 @@ import RoostCore
 extension ReplicaMachine {
     /// The length of the device chain of a mailbox's user, or the version of a group's member list. 0 if there is none.
     func keysVersion(of mailbox: Address) -> UInt32 {
-        if mailbox.isGroup { return UInt32(clamping: list(of: mailbox)?.version ?? 0) }
+        if mailbox.isGroup { return UInt32(clamping: list(of: mailbox)?.version.rawValue ?? 0) }
         guard let register = mailbox.publishedKeys.flatMap({ registers[$0] }) else { return 0 }
         return UInt32(PublishedKeys.length(stored: register.durable.value))
     }

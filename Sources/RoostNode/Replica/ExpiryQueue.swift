@@ -35,8 +35,8 @@ struct ExpiryQueue: Sendable {
     private static let outrunMax = 1024
 
     /// Removes and returns a mailbox in which something may be due.
-    mutating func next(wallMilliseconds: UInt64) -> Address? {
-        while let item = items.min, item.expiry.isDue(wallMilliseconds: wallMilliseconds) {
+    mutating func next(wallTime: WallTime) -> Address? {
+        while let item = items.min, item.expiry.isDue(wallTime: wallTime) {
             items.removeMin()
             guard firsts[item.user] == item.expiry else { continue }
             firsts[item.user] = nil

@@ -17,8 +17,8 @@ public struct QueueFacts: Equatable, Sendable {
     public let bytes: Int
     /// The number of streams that they belong to.
     public let streams: Int
-    /// When the oldest of them was sent, milliseconds since 1970; `nil` when nothing waits.
-    public let oldestSentAtMilliseconds: UInt64?
+    /// When the oldest of them was sent; `nil` when nothing waits.
+    public let oldestSentAt: WallTime?
     /// The user's devices, by id.
     public let devices: [Device]
 
@@ -30,7 +30,7 @@ public struct QueueFacts: Equatable, Sendable {
             return messages.isEmpty ? nil : (stream: stream, messages: messages)
         }
         streams = waiting.count
-        oldestSentAtMilliseconds = waiting.lazy.flatMap(\.messages).map(\.sentAtMilliseconds).min()
+        oldestSentAt = waiting.lazy.flatMap(\.messages).map(\.sentAt).min()
         devices = mailbox.devices.map { device in
             Device(
                 id: device,

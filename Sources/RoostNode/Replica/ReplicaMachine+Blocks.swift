@@ -33,7 +33,7 @@ extension ReplicaMachine {
         if batch.key.isCopy, batch.sender != batch.recipient { return .notAClientStream }
         guard !entries.values[entry].mailbox.consent.isOpen, let first = batch.messages.first else { return nil }
         let isRefused = entries.values[entry].mailbox.consent.refuses(
-            batch.sender, atMilliseconds: first.sentAtMilliseconds)
+            batch.sender, at: first.sentAt)
         return isRefused ? .blocked : nil
     }
 }

@@ -69,8 +69,8 @@ extension ReplicaMachine {
             return entries[receipt.user]?.mailbox.receipts.isLive(key, receipt.progress, in: location.segment) ?? false
         case .register(let key, let state):
             return registers[key].map { $0.durable == state && $0.segment == location.segment } ?? false
-        case .lastSeen(let user, let milliseconds):
-            return entries[user]?.lastSeen.isLive(milliseconds, in: location.segment) ?? false
+        case .lastSeen(let user, let time):
+            return entries[user]?.lastSeen.isLive(time, in: location.segment) ?? false
         case .merged:
             return false
         case .restored(let slot, _):
@@ -143,11 +143,11 @@ extension ReplicaMachine {
         case .lost(let loss):
             entries.values[index].mailbox.setLossSegment(
                 location.segment, key: loss.key, LostNumbers(from: loss.from, upTo: loss.upTo), freed: &freed)
-        case .lastSeen(_, let milliseconds):
+        case .lastSeen(_, let time):
             let isDeleted = entries.values[index].accountState.isDeleted
             let dead =
                 isDeleted
-                ? location.segment : entries.values[index].lastSeen.setLocation(milliseconds, in: location.segment)
+                ? location.segment : entries.values[index].lastSeen.setLocation(time, in: location.segment)
             freed.add(segment: dead, bytes: PendingMessage.headBytesEstimate)
         case .merged, .restored, .fanOut:
             break
@@ -175,7 +175,7 @@ extension ReplicaMachine {
         case .message(let head):
             entries[head.recipient]?.mailbox.append(
                 head.key, from: head.sender, number: head.number, bodyHash: head.bodyHash, bodyBytes: bodyBytes,
-                sentAtMilliseconds: head.sentAtMilliseconds, expiry: head.expiry)
+                sentAt: head.sentAt, expiry: head.expiry)
             expiryQueue.note(head.expiry, in: head.recipient)
             if head.expiry == .expired { noteExpired(head) }
         case .watermark(let watermark):
@@ -189,8 +189,8 @@ extension ReplicaMachine {
             // A copy made while emptying a segment may come after a newer record.
             let latest = registers[key, default: Register()].state.merged(with: state)
             registers[key, default: Register()].state = latest
-        case .lastSeen(let user, let milliseconds):
-            _ = entries[user]?.lastSeen.merge(milliseconds)
+        case .lastSeen(let user, let time):
+            _ = entries[user]?.lastSeen.merge(time)
         case .merged(let slot, let version):
             mergedVersions[slot] = version
         case .restored(let slot, let parts):

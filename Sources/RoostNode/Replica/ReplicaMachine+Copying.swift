@@ -50,9 +50,9 @@ extension ReplicaMachine {
             let progress = receipt.progress.known(toNoneBut: mailbox.devices)
             items.append(.receipt(.init(user: user, key: key.stream, reader: key.reader, progress)))
         }
-        let lastSeen = entries[user]?.lastSeen.milliseconds ?? 0
+        let lastSeen = entries[user]?.lastSeen.time ?? 0
         if lastSeen > 0, cursor.map({ $0.part < .lastSeen }) ?? true {
-            items.append(.lastSeen(user, milliseconds: lastSeen))
+            items.append(.lastSeen(user, at: lastSeen))
         }
         return items
     }
@@ -134,11 +134,11 @@ extension ReplicaMachine {
                 noteFullyAcked(at: index)
             case .receipt(let receipt):
                 if let merged = merge(receipt, of: slot, into: &actions) { records.append(.receipt(merged)) }
-            case .lastSeen(let user, let milliseconds):
+            case .lastSeen(let user, let time):
                 let index = enter(user, of: slot)
-                guard entries.values[index].lastSeen.merge(milliseconds) else { continue }
+                guard entries.values[index].lastSeen.merge(time) else { continue }
                 presenceMayHaveChanged(of: user)
-                records.append(.lastSeen(user, milliseconds: milliseconds))
+                records.append(.lastSeen(user, at: time))
             }
         }
         records = takeStalledLosses(of: records).map(\.record) + records
@@ -200,7 +200,7 @@ extension ReplicaMachine {
         where held?.entry(number) == nil && held?.isLost(number) != true
             && !mailbox.isGone(stream.key, number: number)
         {
-            if let last = runs.indices.last, runs[last].upTo == number - 1, runs[last].count < Limits.windowMax {
+            if let last = runs.indices.last, runs[last].upTo == number.previous, runs[last].count < Limits.windowMax {
                 runs[last] = MissingRun(
                     user: user, sender: stream.sender, key: stream.key, from: runs[last].from, upTo: number,
                     count: runs[last].count + 1)
@@ -224,17 +224,17 @@ extension ReplicaMachine {
             else { continue }
             let hash = SHA256.hash64(message.body)
             let expiry = ReplicaMachine.expiry(
-                of: message.body, sentAtMilliseconds: message.sentAtMilliseconds, for: run.user)
+                of: message.body, sentAt: message.sentAt, for: run.user)
             expiryQueue.note(expiry, in: run.user)
             let head = ReplicaRecord.MessageHead(
                 recipient: run.user, sender: run.sender, key: run.key, number: message.number, bodyHash: hash,
-                sentAtMilliseconds: message.sentAtMilliseconds, expiry: expiry)
+                sentAt: message.sentAt, expiry: expiry)
             let isOfGroup = run.sender.isGroup
             let author = isOfGroup ? MessageContent(bytes: message.body).header.origin?.author : nil
             entries[run.user]?.mailbox.append(
                 run.key, from: run.sender, author: author, number: message.number, bodyHash: hash,
                 bodyBytes: message.body.count,
-                sentAtMilliseconds: message.sentAtMilliseconds, expiry: expiry)
+                sentAt: message.sentAt, expiry: expiry)
             let record = ReplicaRecord.message(head)
             records.append((record, record.logRecord(slot: slot, body: message.body)))
         }
@@ -261,7 +261,7 @@ extension ReplicaMachine {
 
     /// Logs that a merge is complete: all of its data is in the log before this record. The other owners may drop their
     /// copies after that.
-    mutating func endMerge(of slot: Slot, version: UInt64, into actions: inout [ShardAction]) {
+    mutating func endMerge(of slot: Slot, version: SlotVersion, into actions: inout [ShardAction]) {
         let marks = takeStalledMarks(of: slot)
         var records = marks.map(\.record)
         var copies = marks.map(\.logRecord)

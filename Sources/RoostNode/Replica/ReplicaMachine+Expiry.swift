@@ -22,30 +22,30 @@ extension ReplicaMachine {
 
     /// When a message in a mailbox expires. Messages in a group's own mailbox only wait to be sequenced and do not
     /// expire.
-    static func expiry(of body: [UInt8], sentAtMilliseconds: UInt64, for recipient: Address) -> MessageExpiry {
+    static func expiry(of body: [UInt8], sentAt: WallTime, for recipient: Address) -> MessageExpiry {
         guard !recipient.isGroup else { return .never }
-        return MessageContent.expiry(of: body, sentAtMilliseconds: sentAtMilliseconds)
+        return MessageContent.expiry(of: body, sentAt: sentAt)
     }
 
     /// Replaces messages that are due by their expiry notices.
     /// - Returns: whether more may be due.
-    mutating func expireMessages(wallMilliseconds: UInt64, into actions: inout [ShardAction]) -> Bool {
+    mutating func expireMessages(wallTime: WallTime, into actions: inout [ShardAction]) -> Bool {
         var records: [ReplicaRecord] = []
         var logRecords: [LogRecord] = []
         while records.count < ReplicaMachine.expiriesAtOnce,
-            let user = expiryQueue.next(wallMilliseconds: wallMilliseconds)
+            let user = expiryQueue.next(wallTime: wallTime)
         {
             guard let entry = entries[user] else { continue }
             let limit = ReplicaMachine.expiriesAtOnce - records.count
-            let (due, next) = entry.mailbox.expiring(wallMilliseconds: wallMilliseconds, limit: limit)
+            let (due, next) = entry.mailbox.expiring(wallTime: wallTime, limit: limit)
             // Messages that are not on disk yet are checked again a moment later.
             if let next {
-                expiryQueue.note(due.count == limit ? next : max(next, .soon(after: wallMilliseconds)), in: user)
+                expiryQueue.note(due.count == limit ? next : max(next, .soon(after: wallTime)), in: user)
             }
             for ending in due {
                 let head = ReplicaRecord.MessageHead(
                     recipient: user, sender: ending.sender, key: ending.key, number: ending.message.number,
-                    bodyHash: ending.message.bodyHash, sentAtMilliseconds: ending.message.sentAtMilliseconds,
+                    bodyHash: ending.message.bodyHash, sentAt: ending.message.sentAt,
                     expiry: .expired)
                 records.append(.message(head))
                 logRecords.append(
@@ -54,7 +54,7 @@ extension ReplicaMachine {
         }
         guard !records.isEmpty else { return false }
         let token = newToken()
-        appends[token] = .expired(records, wallMilliseconds: wallMilliseconds)
+        appends[token] = .expired(records, wallTime: wallTime)
         actions.append(.append(logRecords, isDurable: true, token: token))
         return records.count == ReplicaMachine.expiriesAtOnce
     }
@@ -93,24 +93,24 @@ extension ReplicaMachine {
                 return nil
             }
             reported.numbers.remove(
-                upTo: mailbox.streams[expired.key].map { max($0.deliveredUpTo, $0.goneUpTo) } ?? .max)
+                upTo: mailbox.streams[expired.key].map { max($0.deliveredUpTo, $0.goneUpTo) } ?? .highest)
             return reported.numbers.isEmpty ? nil : reported
         }
     }
 
     /// Schedules another attempt after the log refused the expiry notices.
-    mutating func expiryRefused(_ records: [ReplicaRecord], wallMilliseconds: UInt64) {
+    mutating func expiryRefused(_ records: [ReplicaRecord], wallTime: WallTime) {
         for case .message(let head) in records {
-            expiryQueue.note(.soon(after: wallMilliseconds), in: head.recipient)
+            expiryQueue.note(.soon(after: wallTime), in: head.recipient)
         }
     }
 }
 
 extension MessageExpiry {
     /// The time of the next attempt for messages that could not expire at the given time.
-    static func soon(after wallMilliseconds: UInt64) -> MessageExpiry {
+    static func soon(after wallTime: WallTime) -> MessageExpiry {
         // Expiry times have 32 bits: a clock set beyond 2106 must not crash the process.
-        let second = wallMilliseconds / 1000 + UInt64(ReplicaMachine.expiryPause)
+        let second = wallTime.seconds + UInt64(ReplicaMachine.expiryPause)
         return MessageExpiry(seconds: UInt32(min(second, UInt64(MessageExpiry.expired.seconds - 1))))
     }
 }

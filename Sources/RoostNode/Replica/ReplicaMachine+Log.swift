@@ -94,8 +94,8 @@ extension ReplicaMachine {
             break
         case .finish(let records, _, _, _, _), .erased(let records, _, _, _, _, _):
             stallMarks(of: records)
-        case .expired(let records, let wallMilliseconds):
-            expiryRefused(records, wallMilliseconds: wallMilliseconds)
+        case .expired(let records, let wallTime):
+            expiryRefused(records, wallTime: wallTime)
         case .fanOut(let fanOut, let floors, let heads, _, _):
             stallMarks(of: floors)
             withdraw(heads, of: fanOut)

@@ -148,9 +148,9 @@ extension ReplicaMachine {
                 user: user, sender: stream.sender, key: key, from: run.from, upTo: run.upTo)
             return (.lost(loss), entries.values[place].slot)
         case .lastSeen(let user):
-            guard entries.values[place].lastSeen.milliseconds > 0 else { return nil }
+            guard entries.values[place].lastSeen.time > 0 else { return nil }
             return (
-                .lastSeen(user, milliseconds: entries.values[place].lastSeen.milliseconds), entries.values[place].slot
+                .lastSeen(user, at: entries.values[place].lastSeen.time), entries.values[place].slot
             )
         }
     }

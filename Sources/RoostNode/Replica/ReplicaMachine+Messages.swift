@@ -7,7 +7,7 @@ extension ReplicaMachine {
     /// Stores a batch. New messages are logged and answered when durable; messages already held are answered at once. A
     /// message that cannot be stored is refused together with all that follow it.
     mutating func store(
-        _ batch: ReplicaRequest.Replicate, slot: Slot, version: UInt64, from gateway: NodeID,
+        _ batch: ReplicaRequest.Replicate, slot: Slot, version: SlotVersion, from gateway: NodeID,
         into actions: inout [ShardAction]
     ) {
         let entry = enter(batch.recipient, of: slot)
@@ -45,11 +45,11 @@ extension ReplicaMachine {
                 continue
             case .append where !isDiskFull:
                 let expiry = ReplicaMachine.expiry(
-                    of: message.body, sentAtMilliseconds: message.sentAtMilliseconds, for: batch.recipient)
+                    of: message.body, sentAt: message.sentAt, for: batch.recipient)
                 expiryQueue.note(expiry, in: batch.recipient)
                 entries.values[entry].mailbox.append(
                     batch.key, from: batch.sender, number: message.number, bodyHash: message.bodyHash,
-                    bodyBytes: message.body.count, sentAtMilliseconds: message.sentAtMilliseconds, expiry: expiry)
+                    bodyBytes: message.body.count, sentAt: message.sentAt, expiry: expiry)
                 // Almost all messages are plain.
                 if message.body.first != 0 {
                     let header = MessageContent(bytes: message.body).header
@@ -58,7 +58,7 @@ extension ReplicaMachine {
                 }
                 let head = ReplicaRecord.MessageHead(
                     recipient: batch.recipient, sender: batch.sender, key: batch.key, number: message.number,
-                    bodyHash: message.bodyHash, sentAtMilliseconds: message.sentAtMilliseconds, expiry: expiry)
+                    bodyHash: message.bodyHash, sentAt: message.sentAt, expiry: expiry)
                 records.append(ReplicaRecord.message(head).logRecord(slot: slot, body: message.body))
                 appended.append(index)
                 continue
@@ -129,7 +129,7 @@ extension ReplicaMachine {
 
     /// Handles a durable batch: notes the log locations, answers the gateway, and informs the sessions.
     mutating func messagesDurable(
-        _ batch: ReplicaRequest.Replicate, appended: [Int], locations: [LogLocation], slot: Slot, version: UInt64,
+        _ batch: ReplicaRequest.Replicate, appended: [Int], locations: [LogLocation], slot: Slot, version: SlotVersion,
         answer: NodeID?, into actions: inout [ShardAction]
     ) {
         let index = entries.index(forKey: batch.recipient)
@@ -203,7 +203,7 @@ extension ReplicaMachine {
         if let mailbox = entries[question.mailbox]?.mailbox {
             if let stream = mailbox.streams[question.key] {
                 facts.top = stream.top
-                facts.watermark = stream.watermark(of: question.device)
+                facts.watermark = question.device.map(stream.watermark) ?? stream.goneUpTo
                 facts.deliveredUpTo = mayNotice(stream.sender, of: question.mailbox) ? stream.deliveredUpTo : 0
                 facts.sender = stream.sender
             }
@@ -220,10 +220,10 @@ extension ReplicaMachine {
         var wanted: [PendingMessage] = []
         if let stream = entries[fetch.user]?.mailbox.streams[fetch.key] {
             answer.sender = stream.sender
-            answer.watermark = stream.watermark(of: fetch.device)
+            answer.watermark = fetch.device.map(stream.watermark) ?? stream.goneUpTo
             var bytes = 0
             // A device asks for messages that it knows of. Later ones may be waiting as a message request.
-            let last = stream.isHeldBack && fetch.device != 0 ? fetch.from : .max
+            let last = stream.isHeldBack && fetch.device != nil ? fetch.from : .highest
             for message in stream.pending
             where message.number >= fetch.from && message.number <= last && message.location != nil
                 && wanted.count < Int(fetch.count)

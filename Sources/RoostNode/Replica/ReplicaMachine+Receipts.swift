@@ -76,13 +76,13 @@ extension ReplicaMachine {
 
     /// Sends a newly subscribed device the receipts that it has not confirmed.
     func sendReceipts(
-        of user: Address, to device: DeviceID, wallMilliseconds: UInt64, slot: Slot, into actions: inout [ShardAction]
+        of user: Address, to device: DeviceID, wallTime: WallTime, slot: Slot, into actions: inout [ShardAction]
     ) {
         guard let entry = entries[user],
             let subscription = entry.subscriptions.first(where: { $0.device == device && $0.mode == .full })
         else { return }
         let unknown = entry.mailbox.receipts.unknown(
-            to: device, butReads: !entry.sharesReads, wallMilliseconds: wallMilliseconds)
+            to: device, butReads: !entry.sharesReads, wallTime: wallTime)
         for (key, progress) in unknown { sendReceipt(key, progress, to: subscription, slot: slot, into: &actions) }
     }
 

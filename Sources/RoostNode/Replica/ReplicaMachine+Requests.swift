@@ -43,7 +43,7 @@ extension ReplicaMachine {
                 noteExpired(
                     .init(
                         recipient: user, sender: stream.sender, key: key, number: message.number,
-                        bodyHash: message.bodyHash, sentAtMilliseconds: message.sentAtMilliseconds, expiry: .expired))
+                        bodyHash: message.bodyHash, sentAt: message.sentAt, expiry: .expired))
             }
         }
     }

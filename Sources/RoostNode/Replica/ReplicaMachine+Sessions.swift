@@ -40,7 +40,7 @@ extension ReplicaMachine {
             let watermark = entry.mailbox.streams[point.key]?.watermark(of: request.device) ?? 0
             guard point.released > watermark else { continue }
             subscription.flows[point.key] = .init(pushed: point.released, acknowledged: watermark)
-            subscription.outstanding.add(messages: Int(point.released - watermark), bytes: 0)
+            subscription.outstanding.add(messages: watermark.distance(to: point.released), bytes: 0)
         }
         entry.mailbox.subscribed(request.device, freed: &freed)
         entry.subscriptions.append(subscription)
@@ -51,7 +51,7 @@ extension ReplicaMachine {
         }
         // A session's number is the time when it began. The gateway may die before it reports when the device was last
         // active.
-        if entry.lastSeen.merge(request.sessionNumber) { presence.unlogged.insert(request.user) }
+        if entry.lastSeen.merge(request.sessionNumber.startedAt) { presence.unlogged.insert(request.user) }
         entries[request.user] = entry
         presenceMayHaveChanged(of: request.user)
         note(.connected(request.device), of: request.user)
@@ -74,7 +74,7 @@ extension ReplicaMachine {
         guard request.mode == .full else { return }
         sendSeen(of: backlog, by: request.user, request, slot: slot, to: gateway, into: &actions)
         sendReceipts(
-            of: request.user, to: request.device, wallMilliseconds: request.wallMilliseconds, slot: slot, into: &actions
+            of: request.user, to: request.device, wallTime: request.wallTime, slot: slot, into: &actions
         )
         pump(user: request.user, device: request.device, slot: slot, fresh: nil, into: &actions)
     }
@@ -85,7 +85,7 @@ extension ReplicaMachine {
         reply(.tokenChanged, token: subscription.session, to: subscription.gateway, into: &actions)
     }
 
-    mutating func unsubscribe(user: Address, device: DeviceID, session: GatewayToken, gateway: NodeID) {
+    mutating func unsubscribe(user: Address, session: GatewayToken, gateway: NodeID) {
         sessionUsers.removeValue(forKey: SessionName(node: gateway, session: session))
         guard let index = entries.index(forKey: user) else { return }
         entries.values[index].subscriptions.removeAll { $0.gateway == gateway && $0.session == session }
@@ -96,7 +96,7 @@ extension ReplicaMachine {
     /// Removes a session that its gateway does not know any more.
     mutating func forget(session: GatewayToken, gateway: NodeID) {
         guard let user = sessionUsers[SessionName(node: gateway, session: session)] else { return }
-        unsubscribe(user: user, device: 0, session: session, gateway: gateway)
+        unsubscribe(user: user, session: session, gateway: gateway)
     }
 
     /// Removes all sessions of a node that has restarted.
@@ -204,13 +204,13 @@ extension ReplicaMachine {
         let session = entries.values[entry].subscriptions[index].session
         let push = GatewayReply.Push(
             slot: slot, key: due.key, sender: due.sender, number: due.message.number, watermark: due.watermark,
-            lostFrom: due.lostFrom, sentAtMilliseconds: due.message.sentAtMilliseconds, body: body)
+            lostFrom: due.lostFrom, sentAt: due.message.sentAt, body: body)
         actions.append(.send(gateway, .reply(GatewayReply(token: session, kind: .push(push)))))
     }
 
     /// Handles the bodies that ``pump(user:device:slot:fresh:into:)`` asked for.
     mutating func readForPush(
-        user: Address, device: DeviceID, sessionNumber: UInt64, slot: Slot, _ items: [PushItem],
+        user: Address, device: DeviceID, sessionNumber: SessionNumber, slot: Slot, _ items: [PushItem],
         bodies: [[UInt8]?], into actions: inout [ShardAction]
     ) {
         guard let entry = entries.index(forKey: user),
@@ -238,7 +238,7 @@ extension ReplicaMachine {
 
     /// Answers a fetch with the bodies read from the log, leaving out unreadable ones.
     func readForFetch(
-        gateway: NodeID, token: GatewayToken, user: Address, device: DeviceID, _ answer: GatewayReply.Fetched,
+        gateway: NodeID, token: GatewayToken, user: Address, device: DeviceID?, _ answer: GatewayReply.Fetched,
         _ messages: [PendingMessage], bodies: [[UInt8]?], into actions: inout [ShardAction]
     ) {
         var answer = answer
@@ -251,7 +251,7 @@ extension ReplicaMachine {
             answer.messages.append(
                 .init(
                     number: message.number, lostFrom: stream?.lostFrom(before: message.number, for: device) ?? 0,
-                    sentAtMilliseconds: message.sentAtMilliseconds, body: body))
+                    sentAt: message.sentAt, body: body))
         }
         actions.append(.send(gateway, .reply(GatewayReply(token: token, kind: .fetched(answer)))))
     }

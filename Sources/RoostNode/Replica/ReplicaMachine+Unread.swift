@@ -30,7 +30,7 @@ extension ReplicaMachine {
         var reported: [GatewayReply.Unread] = []
         let streams = entries[user]?.mailbox.streams ?? DenseTable()
         let groups = joinedGroups(of: user)
-        var memberships: [DeviceID: UInt64] = [:]
+        var memberships: [DeviceID: StreamID] = [:]
         for key in streams.keys where streams[key]?.sender.isGroup == true {
             memberships[key.device] = max(memberships[key.device] ?? 0, key.stream)
         }

@@ -91,7 +91,7 @@ struct ReplicaMachine: Sendable {
     /// How the log answered the records of a merge.
     enum MergeResult: Equatable, Sendable {
         /// All copied data is on disk, and the merge is complete.
-        case merged(Slot, version: UInt64)
+        case merged(Slot, version: SlotVersion)
         /// The log refused some of the data.
         case refused(Slot)
         /// All data copied so far is on disk.
@@ -108,7 +108,7 @@ struct ReplicaMachine: Sendable {
     /// Receipts of people who do not show their presence to everybody.
     var notices: [Notice] = []
     /// The version at which each slot was last merged, according to the log. A restart need not copy it again.
-    var mergedVersions: [Slot: UInt64] = [:]
+    var mergedVersions: [Slot: SlotVersion] = [:]
 
     /// Identifies a gateway's session among all nodes.
     struct SessionName: Hashable, Sendable {
@@ -121,27 +121,27 @@ struct ReplicaMachine: Sendable {
         /// New messages of a batch, by index, preceded by marks. Then inform the sessions, and answer the gateway
         /// unless part of the batch was refused.
         case messages(
-            slot: Slot, version: UInt64, ReplicaRequest.Replicate, floor: [ReplicaRecord], appended: [Int],
+            slot: Slot, version: SlotVersion, ReplicaRequest.Replicate, floor: [ReplicaRecord], appended: [Int],
             answer: NodeID?)
         /// Marks. Nothing to do.
         case marks([ReplicaRecord])
         /// A register's state. Then send the answer.
-        case register(key: Address, RegisterState, slot: Slot, version: UInt64, gateway: NodeID, GatewayReply)
+        case register(key: Address, RegisterState, slot: Slot, version: SlotVersion, gateway: NodeID, GatewayReply)
         /// Data from another replica's copy of the slot.
         case copied(slot: Slot, [CopiedRecord])
         /// The record that a slot copy is complete, and marks that are logged with it.
-        case merged(slot: Slot, version: UInt64, [ReplicaRecord])
+        case merged(slot: Slot, version: SlotVersion, [ReplicaRecord])
         /// Live records from a segment that is being emptied.
         case moved(Relocation)
         /// An empty append that waits for earlier ones. Then report a group mailbox's messages to its sequencer.
-        case collect(ReplicaRequest.Collect, slot: Slot, version: UInt64, gateway: NodeID)
+        case collect(ReplicaRequest.Collect, slot: Slot, version: SlotVersion, gateway: NodeID)
         /// How far a group's mailbox is sequenced. Then confirm.
-        case finish([ReplicaRecord], slot: Slot, version: UInt64, gateway: NodeID, token: GatewayToken)
+        case finish([ReplicaRecord], slot: Slot, version: SlotVersion, gateway: NodeID, token: GatewayToken)
         /// Marks of an erased conversation. Then confirm.
         case erased(
-            [ReplicaRecord], [StreamPlace], slot: Slot, version: UInt64, gateway: NodeID, token: GatewayToken)
+            [ReplicaRecord], [StreamPlace], slot: Slot, version: SlotVersion, gateway: NodeID, token: GatewayToken)
         /// Expiry notices. Then free the space of the messages and tell their senders.
-        case expired([ReplicaRecord], wallMilliseconds: UInt64)
+        case expired([ReplicaRecord], wallTime: WallTime)
         /// Group messages for mailboxes of this shard, preceded by the floors of new streams. Then confirm the slots.
         case fanOut(
             FanOut, floors: [ReplicaRecord], [ReplicaRecord.FanOutHead], slots: [Slot], gateway: NodeID)
@@ -169,12 +169,12 @@ struct ReplicaMachine: Sendable {
     /// What to do after a read.
     enum ReadPurpose: Sendable {
         /// Push the bodies to a session.
-        case push(slot: Slot, user: Address, device: DeviceID, sessionNumber: UInt64, [PushItem])
+        case push(slot: Slot, user: Address, device: DeviceID, sessionNumber: SessionNumber, [PushItem])
         /// Continue a report of what waits.
         case headers(user: Address, [PushItem], checked: [PushItem])
         /// Answer a fetch.
         case fetch(
-            gateway: NodeID, token: GatewayToken, user: Address, device: DeviceID, GatewayReply.Fetched,
+            gateway: NodeID, token: GatewayToken, user: Address, device: DeviceID?, GatewayReply.Fetched,
             [PendingMessage])
     }
 
@@ -218,7 +218,7 @@ struct ReplicaMachine: Sendable {
     }
 
     /// Whether this is still the slot's current version.
-    func isCurrent(_ version: UInt64, of slot: Slot) -> Bool {
+    func isCurrent(_ version: SlotVersion, of slot: Slot) -> Bool {
         ring?.version(of: slot) == version
     }
 
@@ -238,8 +238,8 @@ struct ReplicaMachine: Sendable {
             answer(question, to: gateway, into: &actions)
         case .subscribe(let subscribe):
             self.subscribe(subscribe, slot: slot, from: gateway, into: &actions)
-        case .unsubscribe(let user, let device, let session):
-            unsubscribe(user: user, device: device, session: session, gateway: gateway)
+        case .unsubscribe(let user, _, let session):
+            unsubscribe(user: user, session: session, gateway: gateway)
         case .forget(let session):
             forget(session: session, gateway: gateway)
         case .acknowledge(let acknowledge):

@@ -10,31 +10,31 @@ extension ByteWriter {
 
     /// Writes the maxima, their times, and what devices know of them.
     mutating func writePlain(_ progress: ReceiptProgress) {
-        writeStreamNumber(progress.deliveredUpTo)
-        writeStreamNumber(progress.readUpTo)
-        writeMilliseconds(progress.deliveredAtMilliseconds)
-        writeMilliseconds(progress.readAtMilliseconds)
+        writeNumber(progress.deliveredUpTo)
+        writeNumber(progress.readUpTo)
+        writeNumber(progress.deliveredAt)
+        writeNumber(progress.readAt)
         writeCount(progress.known.count)
         for known in progress.known {
             writeFixed(known.device)
-            writeStreamNumber(known.deliveredUpTo)
-            writeStreamNumber(known.readUpTo)
+            writeNumber(known.deliveredUpTo)
+            writeNumber(known.readUpTo)
         }
     }
 
     /// Writes expired and erased numbers, and what devices know of the expired ones.
     mutating func writeRest(_ progress: ReceiptProgress) {
-        writeStreamNumber(progress.erasedUpTo)
+        writeNumber(progress.erasedUpTo)
         write(progress.expired)
-        for known in progress.known { writeStreamNumber(known.expired) }
+        for known in progress.known { writeNumber(known.expired, upTo: Limits.streamNumberMax) }
     }
 
     /// Writes the runs, each by its two ends.
     public mutating func write(_ numbers: NumberRuns) {
         writeCount(numbers.runs.count)
         for run in numbers.runs {
-            writeStreamNumber(run.from)
-            writeStreamNumber(run.upTo)
+            writeNumber(run.from)
+            writeNumber(run.upTo)
         }
     }
 }
@@ -46,25 +46,25 @@ extension ByteReader {
         let erasedUpTo = try readStreamNumber()
         let expired = try readNumberRuns()
         var known = plain.known
-        for index in known.indices { known[index].expired = try readStreamNumber() }
+        for index in known.indices { known[index].expired = try readNumber(upTo: Limits.streamNumberMax) }
         return ReceiptProgress(
             deliveredUpTo: plain.deliveredUpTo, readUpTo: plain.readUpTo,
-            deliveredAtMilliseconds: plain.deliveredAtMilliseconds, readAtMilliseconds: plain.readAtMilliseconds,
+            deliveredAt: plain.deliveredAt, readAt: plain.readAt,
             expired: expired, erasedUpTo: erasedUpTo, known: known)
     }
 
     /// Reads what ``ByteWriter/writePlain(_:)`` writes.
     mutating func readPlainProgress() throws(ByteReaderError) -> ReceiptProgress {
         let (delivered, read) = (try readStreamNumber(), try readStreamNumber())
-        let (deliveredAt, readAt) = (try readMilliseconds(), try readMilliseconds())
+        let (deliveredAt, readAt) = (try readWallTime(), try readWallTime())
         var known: [ReceiptProgress.Known] = []
         for _ in 0..<(try readCount(limit: ReceiptProgress.knownMax)) {
             known.append(
-                .init(device: try readUInt64(), deliveredUpTo: try readStreamNumber(), readUpTo: try readStreamNumber())
+                .init(device: try readID(), deliveredUpTo: try readStreamNumber(), readUpTo: try readStreamNumber())
             )
         }
         return ReceiptProgress(
-            deliveredUpTo: delivered, readUpTo: read, deliveredAtMilliseconds: deliveredAt, readAtMilliseconds: readAt,
+            deliveredUpTo: delivered, readUpTo: read, deliveredAt: deliveredAt, readAt: readAt,
             known: known)
     }
 

@@ -12,7 +12,7 @@ public enum ReplicaRecord: Equatable, Sendable {
     /// A register's whole state.
     case register(key: Address, RegisterState)
     /// All data that this node needs of the slot at this version comes before this record.
-    case merged(Slot, version: UInt64)
+    case merged(Slot, version: SlotVersion)
     /// The slot's data from these unreadable parts of the log was copied from other owners and comes before this
     /// record.
     case restored(Slot, [DamagedBytes])
@@ -41,8 +41,8 @@ public enum ReplicaRecord: Equatable, Sendable {
             self.upTo = upTo
         }
     }
-    /// When a device of a user was last active, milliseconds since 1970.
-    case lastSeen(Address, milliseconds: UInt64)
+    /// When a device of a user was last active.
+    case lastSeen(Address, at: WallTime)
     /// A group message for some of the members.
     case fanOut(FanOutHead)
 
@@ -58,8 +58,8 @@ public enum ReplicaRecord: Equatable, Sendable {
         public var number: StreamNumber
         /// The first eight bytes of SHA-256 of the body.
         public var bodyHash: UInt64
-        /// When the sender's gateway received it, milliseconds since 1970.
-        public var sentAtMilliseconds: UInt64
+        /// When the sender's gateway received it.
+        public var sentAt: WallTime
         /// When the message expires if no device has stored it by then. The body of an expired message is its expiry
         /// notice.
         public var expiry: MessageExpiry
@@ -67,14 +67,14 @@ public enum ReplicaRecord: Equatable, Sendable {
         /// Makes a head.
         public init(
             recipient: Address, sender: Address, key: StreamKey, number: StreamNumber, bodyHash: UInt64,
-            sentAtMilliseconds: UInt64, expiry: MessageExpiry = .never
+            sentAt: WallTime, expiry: MessageExpiry = .never
         ) {
             self.recipient = recipient
             self.sender = sender
             self.key = key
             self.number = number
             self.bodyHash = bodyHash
-            self.sentAtMilliseconds = sentAtMilliseconds
+            self.sentAt = sentAt
             self.expiry = expiry
         }
     }
@@ -87,8 +87,8 @@ public enum ReplicaRecord: Equatable, Sendable {
         public var author: Address
         /// The message's number in the group's sequence.
         public var number: StreamNumber
-        /// When the sender's gateway received it, milliseconds since 1970.
-        public var sentAtMilliseconds: UInt64
+        /// When the sender's gateway received it.
+        public var sentAt: WallTime
         /// When the message expires.
         public var expiry = MessageExpiry.never
         /// The mailboxes that get it. The slot version and the floor are not stored.
@@ -151,9 +151,9 @@ public enum ReplicaRecord: Equatable, Sendable {
             writer.writeText(message.recipient.text)
             writer.writeText(message.sender.text)
             writer.write(message.key)
-            writer.writeStreamNumber(message.number)
+            writer.writeNumber(message.number)
             writer.writeFixed(message.bodyHash)
-            writer.writeMilliseconds(message.sentAtMilliseconds)
+            writer.writeNumber(message.sentAt)
             if message.expiry != .never { writer.writeFixed(message.expiry.seconds) }
         case .watermark(let watermark):
             kind = .watermark
@@ -161,7 +161,7 @@ public enum ReplicaRecord: Equatable, Sendable {
             writer.writeText(watermark.sender.text)
             writer.write(watermark.key)
             watermark.reader.encode(to: &writer)
-            writer.writeStreamNumber(watermark.upTo)
+            writer.writeNumber(watermark.upTo)
             if watermark.reader == .deleted { writer.writeFixed(watermark.lastSentAtSeconds) }
         case .receipt(let receipt):
             kind = receipt.progress.isPlain ? .receipt : .fullReceipt
@@ -177,7 +177,7 @@ public enum ReplicaRecord: Equatable, Sendable {
         case .merged(let slot, let version):
             kind = .merged
             writer.writeFixed(slot.index)
-            writer.writeCounter(version)
+            writer.writeNumber(version)
         case .restored(let slot, let parts):
             kind = .restored
             writer.writeFixed(slot.index)
@@ -193,24 +193,24 @@ public enum ReplicaRecord: Equatable, Sendable {
             writer.writeText(loss.user.text)
             writer.writeText(loss.sender.text)
             writer.write(loss.key)
-            writer.writeStreamNumber(loss.from)
-            writer.writeStreamNumber(loss.upTo)
-        case .lastSeen(let user, let milliseconds):
+            writer.writeNumber(loss.from)
+            writer.writeNumber(loss.upTo)
+        case .lastSeen(let user, let time):
             kind = .lastSeen
             writer.writeText(user.text)
-            writer.writeMilliseconds(milliseconds)
+            writer.writeNumber(time)
         case .fanOut(let fanOut):
             kind = fanOut.expiry == .never ? .fanOut : .expiringFanOut
             writer.writeText(fanOut.group.text)
             writer.writeText(fanOut.author.text)
-            writer.writeStreamNumber(fanOut.number)
-            writer.writeMilliseconds(fanOut.sentAtMilliseconds)
+            writer.writeNumber(fanOut.number)
+            writer.writeNumber(fanOut.sentAt)
             if fanOut.expiry != .never { writer.writeFixed(fanOut.expiry.seconds) }
             writer.writeCount(fanOut.recipients.count)
             for recipient in fanOut.recipients {
                 writer.writeFixed(recipient.slot.index)
                 writer.writeText(recipient.member.text)
-                writer.writeCounter(recipient.since)
+                writer.writeNumber(recipient.since)
             }
         }
         return LogRecord(slot: slot, kind: kind.rawValue, head: writer.bytes, body: body)
@@ -234,7 +234,7 @@ public enum ReplicaRecord: Equatable, Sendable {
                 MessageHead(
                     recipient: try reader.readAddress(), sender: try reader.readAddress(),
                     key: try reader.readStreamKey(), number: try reader.readStreamNumber(),
-                    bodyHash: try reader.readUInt64(), sentAtMilliseconds: try reader.readMilliseconds(),
+                    bodyHash: try reader.readUInt64(), sentAt: try reader.readWallTime(),
                     expiry: kind == .message ? .never : MessageExpiry(seconds: try reader.readUInt32())))
         case .watermark:
             let user = try reader.readAddress()
@@ -263,7 +263,7 @@ public enum ReplicaRecord: Equatable, Sendable {
             let key = try reader.readAddress()
             self = .register(key: key, try RegisterState(decoding: try reader.readRaw(reader.left)))
         case .merged:
-            self = .merged(try reader.readSlot(), version: try reader.readCounter())
+            self = .merged(try reader.readSlot(), version: try reader.readNumber())
         case .restored:
             let slot = try reader.readSlot()
             var parts: [DamagedBytes] = []
@@ -282,7 +282,7 @@ public enum ReplicaRecord: Equatable, Sendable {
             }
             self = .lost(loss)
         case .lastSeen:
-            self = .lastSeen(try reader.readAddress(), milliseconds: try reader.readMilliseconds())
+            self = .lastSeen(try reader.readAddress(), at: try reader.readWallTime())
         case .fanOut, .expiringFanOut:
             self = .fanOut(try ReplicaRecord.readFanOut(from: &reader, ends: kind == .expiringFanOut))
         }
@@ -294,13 +294,13 @@ public enum ReplicaRecord: Equatable, Sendable {
     ) throws(ByteReaderError) -> FanOutHead {
         var head = FanOutHead(
             group: try reader.readAddress(), author: try reader.readAddress(), number: try reader.readStreamNumber(),
-            sentAtMilliseconds: try reader.readMilliseconds(),
+            sentAt: try reader.readWallTime(),
             expiry: ends ? MessageExpiry(seconds: try reader.readUInt32()) : .never, recipients: [])
         for _ in 0..<(try reader.readCount(limit: 2 * Limits.groupMembersMax)) {
             head.recipients.append(
                 FanOut.Recipient(
                     slot: try reader.readSlot(), version: 0, member: try reader.readAddress(),
-                    since: try reader.readCounter(), floor: 0))
+                    since: try reader.readNumber(), floor: 0))
         }
         return head
     }

@@ -11,6 +11,8 @@ struct SlotDigest {
         value ^= value >> 32
     }
 
+    private mutating func mix(_ number: some TypedNumber) { mix(number.rawValue) }
+
     private mutating func mix(_ text: String) {
         for byte in text.utf8 { mix(UInt64(byte)) }
         mix(UInt64(text.utf8.count) | 1 << 32)
@@ -80,10 +82,10 @@ struct SlotDigest {
                 mix(known.expired)
             }
             mix(UInt64(receipt.progress.known.count))
-        case .lastSeen(let user, let milliseconds):
+        case .lastSeen(let user, let time):
             mix(40)
             mix(user.text)
-            mix(milliseconds)
+            mix(time)
         }
     }
 }

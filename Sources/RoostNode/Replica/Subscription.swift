@@ -7,7 +7,7 @@ struct Subscription: Equatable, Sendable {
     /// The session's token on that node.
     var session: GatewayToken
     /// Orders the sessions of one device: the highest number wins.
-    var sessionNumber: UInt64
+    var sessionNumber: SessionNumber
     let device: DeviceID
     var mode: ReplicaRequest.Subscribe.Mode
     var window: Int
@@ -34,12 +34,12 @@ struct Subscription: Equatable, Sendable {
         if let index = flows.index(forKey: key) {
             let pushed = flows.values[index].pushed
             guard number > pushed else { return false }
-            outstanding.add(messages: Int(number - pushed), bytes: bytes)
+            outstanding.add(messages: pushed.distance(to: number), bytes: bytes)
             flows.values[index].pushed = number
         } else {
             // Another replica pushes the numbers between the watermark and this one. They take no room here.
             outstanding.add(messages: 1, bytes: bytes)
-            flows[key] = Flow(pushed: number, acknowledged: number - 1)
+            flows[key] = Flow(pushed: number, acknowledged: number.previous)
         }
         return true
     }
@@ -48,7 +48,7 @@ struct Subscription: Equatable, Sendable {
     mutating func acknowledge(_ key: StreamKey, upTo: StreamNumber) {
         guard let flow = flows[key], upTo > flow.acknowledged else { return }
         let stored = min(upTo, flow.pushed)
-        outstanding.remove(messages: Int(stored - flow.acknowledged))
+        outstanding.remove(messages: flow.acknowledged.distance(to: stored))
         if stored == flow.pushed {
             flows.removeValue(forKey: key)
         } else {

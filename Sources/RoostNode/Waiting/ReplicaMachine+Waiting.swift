@@ -48,7 +48,7 @@ extension ReplicaMachine {
         var unchecked: [PushItem] = []
         for known in account.devices {
             var device = WaitingReport.Device(id: known.id, tokenMark: account.tokenMark(of: known.id) ?? 0)
-            device.warnedAtMilliseconds = known.warnedAtMilliseconds
+            device.warnedAt = known.warnedAt
             device.isConnected = entries.values[index].subscriptions.contains {
                 $0.device == known.id && !presence.gone.contains($0.gateway)
             }
@@ -61,7 +61,7 @@ extension ReplicaMachine {
             if let newest = confirmed.max(by: PushItem.isOlder) {
                 device.newest = MessageReference(
                     key: newest.key, number: newest.message.number,
-                    sentAtMilliseconds: newest.message.sentAtMilliseconds)
+                    sentAt: newest.message.sentAt)
                 let ends = items.map(\.message.expiry)
                 device.expiry = ends.contains(.never) ? .never : ends.max() ?? .never
             } else if let newest = items.max(by: PushItem.isOlder) {
@@ -100,6 +100,6 @@ extension ReplicaMachine {
 
 extension ReplicaMachine.PushItem {
     fileprivate static func isOlder(_ one: Self, _ other: Self) -> Bool {
-        (one.message.sentAtMilliseconds, one.key) < (other.message.sentAtMilliseconds, other.key)
+        (one.message.sentAt, one.key) < (other.message.sentAt, other.key)
     }
 }

@@ -27,24 +27,23 @@ public struct Push: Equatable, Sendable {
     public let kind: Kind
     /// Where it goes; `nil` for the operator's webhook.
     public let subscription: PushSubscription?
-    /// When the message was sent or the warning began, in milliseconds since 1970.
-    public internal(set) var causedAtMilliseconds: UInt64
-    /// When it becomes useless, in milliseconds since 1970.
-    public let endsAtMilliseconds: UInt64
+    /// When the message was sent or the warning began.
+    public internal(set) var causedAt: WallTime
+    /// When it becomes useless.
+    public let endsAt: WallTime
 
     /// Creates the push that a device needs; `nil` if it needs none.
     public init?(_ kind: Kind, for device: WaitingReport.Device, of user: Address, to subscription: PushSubscription?) {
-        let cause = kind == .waiting ? device.newest?.sentAtMilliseconds ?? 0 : device.warnedAtMilliseconds
+        let cause = kind == .waiting ? device.newest?.sentAt ?? 0 : device.warnedAt
         guard cause > 0, !device.isConnected else { return nil }
         self.user = user
         self.device = device.id
         self.kind = kind
         self.subscription = subscription
-        causedAtMilliseconds = min(cause, Limits.wallMillisecondsMax)
-        let days: UInt64 = subscription == nil ? 3 : 7
-        let end = causedAtMilliseconds + days * 86_400_000
+        causedAt = cause
+        let end = cause + .days(subscription == nil ? 3 : 7)
         let expires = kind == .waiting && device.expiry.isAhead
-        endsAtMilliseconds = expires ? min(end, UInt64(device.expiry.seconds) * 1000) : end
+        endsAt = expires ? min(end, WallTime(clamping: UInt64(device.expiry.seconds) * 1000)) : end
     }
 
     /// The service that carries it.
@@ -52,12 +51,12 @@ public struct Push: Equatable, Sendable {
 
     /// Identifies the event. Retries have the same id, and every owner derives the same one from the same message.
     public var id: String {
-        Base64URL.encode(SHA256.hash(Array("\(user) \(device) \(kind.rawValue) \(causedAtMilliseconds)".utf8))[..<18])
+        Base64URL.encode(SHA256.hash(Array("\(user) \(device) \(kind.rawValue) \(causedAt)".utf8))[..<18])
     }
 
     /// The time until it becomes useless, at most 7 days.
-    public func lifetime(wallMilliseconds now: UInt64) -> TimeSpan {
-        .milliseconds(min(endsAtMilliseconds - min(now, endsAtMilliseconds), 7 * 86_400_000))
+    public func lifetime(wallTime now: WallTime) -> TimeSpan {
+        min(endsAt.since(now), .days(7))
     }
 
     /// The origin of an endpoint, or the name of the operator's service. Pushes to one server share its limit.

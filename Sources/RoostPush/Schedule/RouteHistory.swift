@@ -21,7 +21,7 @@ struct RouteHistory: Sendable {
     private var retryAt = Instant.zero
     /// The end of the pause that the service has asked for.
     private var throttledUntil = Instant.zero
-    private var reading: (until: Instant, mark: UInt64, cause: UInt64)?
+    private var reading: (until: Instant, mark: UInt64, cause: WallTime)?
 
     /// Whether the latest attempt has failed.
     var isFailing: Bool { failures > 0 }
@@ -39,26 +39,26 @@ struct RouteHistory: Sendable {
 
     /// When a push is due; `distantFuture` if the device has already been told.
     func dueTime(of push: Push) -> Instant {
-        let isNew = push.causedAtMilliseconds > last?.causedAtMilliseconds ?? 0
+        let isNew = push.causedAt > last?.causedAt ?? 0
         // Clocks differ, so after a session any other message is new, even one that seems older.
         let isOwed =
             hasConnected
-            && (push.causedAtMilliseconds != last?.causedAtMilliseconds || pushes < RouteHistory.pushesPerMessageMax)
+            && (push.causedAt != last?.causedAt || pushes < RouteHistory.pushesPerMessageMax)
         return min(isNew || isOwed ? silentUntil : .distantFuture, isFailing ? retryAt : .distantFuture)
     }
 
     /// When a person at another device has had time to read. The time starts again while they keep up with the chat.
     mutating func endOfReading(_ push: Push, readMark: UInt64, now: Instant) -> Instant {
-        if let reading, reading.mark == readMark || reading.cause == push.causedAtMilliseconds { return reading.until }
-        reading = (now + RouteHistory.readingTime, readMark, push.causedAtMilliseconds)
+        if let reading, reading.mark == readMark || reading.cause == push.causedAt { return reading.until }
+        reading = (now + RouteHistory.readingTime, readMark, push.causedAt)
         return now + RouteHistory.readingTime
     }
 
     /// Notes an attempt and returns what to send. A retry keeps its id, unless a newer message is due by itself.
     mutating func begin(_ push: Push, now: Instant) -> Push {
         var push = push
-        if let last, isFailing, now < silentUntil { push.causedAtMilliseconds = last.causedAtMilliseconds }
-        if push.causedAtMilliseconds != last?.causedAtMilliseconds { (pushes, failures) = (0, 0) }
+        if let last, isFailing, now < silentUntil { push.causedAt = last.causedAt }
+        if push.causedAt != last?.causedAt { (pushes, failures) = (0, 0) }
         (last, attemptedAt, hasConnected) = (push, now, false)
         return push
     }
@@ -89,7 +89,7 @@ struct RouteHistory: Sendable {
     mutating func cancel() {
         if isFailing {
             attemptedAt = nil
-            last?.causedAtMilliseconds = 0
+            last?.causedAt = 0
         }
         (failures, reading) = (0, nil)
     }

@@ -58,7 +58,7 @@ public struct SubscriptionList: Equatable, Sendable {
             for _ in 0..<(try reader.readCount(limit: Limits.devicesMax)) {
                 entries.append(
                     Entry(
-                        device: try reader.readUInt64(), tokenMark: try reader.readUInt64(),
+                        device: try reader.readID(), tokenMark: try reader.readUInt64(),
                         subscription: try PushSubscription(from: &reader)))
             }
             try reader.finish()

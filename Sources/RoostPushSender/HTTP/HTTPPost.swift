@@ -25,7 +25,7 @@ struct HTTPAnswer: Sendable {
     func mentions(_ word: String) -> Bool { body.firstRange(of: "\"\(word)\"".utf8) != nil }
 
     /// The value of `Retry-After`, which is a number of seconds or a date.
-    func retryAfter(wallMilliseconds: UInt64) -> TimeSpan? {
+    func retryAfter(wallTime: WallTime) -> TimeSpan? {
         guard let text = head.headers.first(name: "retry-after"), text.utf8.count < 40 else { return nil }
         if let seconds = UInt32(text) { return .seconds(UInt64(seconds)) }
         let format = DateFormatter()
@@ -33,7 +33,7 @@ struct HTTPAnswer: Sendable {
         format.timeZone = .gmt
         format.dateFormat = "EEE, dd MMM yyyy HH:mm:ss 'GMT'"
         guard let date = format.date(from: text) else { return nil }
-        let seconds = date.timeIntervalSince1970 - Double(wallMilliseconds / 1000)
+        let seconds = date.timeIntervalSince1970 - Double(wallTime.seconds)
         return .seconds(UInt64(min(max(seconds, 0), Double(UInt32.max))))
     }
 }

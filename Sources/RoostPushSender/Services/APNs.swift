@@ -34,13 +34,13 @@ public struct APNs: Sendable {
     }
 
     func send(
-        _ push: Push, to device: String, pool: HTTPPool, values: any ClusterValues, wallMilliseconds: UInt64
+        _ push: Push, to device: String, pool: HTTPPool, values: any ClusterValues, wallTime: WallTime
     ) async throws -> HTTPAnswer {
         let kind = push.kind.rawValue
         let headers: HTTPHeaders = [
-            "authorization": "bearer \(try await token(values, now: wallMilliseconds / 1000))",
+            "authorization": "bearer \(try await token(values, now: wallTime.seconds))",
             "apns-topic": topic, "apns-push-type": "alert", "apns-priority": "10", "apns-collapse-id": kind,
-            "apns-expiration": String(push.endsAtMilliseconds / 1000),
+            "apns-expiration": String(push.endsAt.seconds),
         ]
         let body = """
             {"aps":{"alert":{"loc-key":"ROOST_\(kind.uppercased())"},"mutable-content":1,"sound":"default"},\

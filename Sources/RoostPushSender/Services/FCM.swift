@@ -1,5 +1,6 @@
 import Foundation
 import NIOHTTP1
+import RoostCore
 import RoostPush
 
 /// Google's Firebase Cloud Messaging, HTTP v1. Tested only against a stub.
@@ -34,11 +35,11 @@ public struct FCM: Sendable {
         self.tokenEndpoint = tokenEndpoint
     }
 
-    func send(_ push: Push, to device: String, pool: HTTPPool, wallMilliseconds: UInt64) async throws -> HTTPAnswer {
-        let token = try await token(pool, now: wallMilliseconds / 1000)
+    func send(_ push: Push, to device: String, pool: HTTPPool, wallTime: WallTime) async throws -> HTTPAnswer {
+        let token = try await token(pool, now: wallTime.seconds)
         let body = """
             {"message":{"token":"\(device)","data":{"type":"\(push.kind.rawValue)"},"android":{"priority":"high",\
-            "collapse_key":"\(push.kind.rawValue)","ttl":"\(push.secondsLeft(wallMilliseconds: wallMilliseconds))s"}}}
+            "collapse_key":"\(push.kind.rawValue)","ttl":"\(push.secondsLeft(wallTime: wallTime))s"}}}
             """
         let headers: HTTPHeaders = ["authorization": "Bearer \(token)", "content-type": "application/json"]
         let answer = try await pool.send(HTTPPost(endpoint: endpoint, headers: headers, body: Array(body.utf8)))

@@ -12,8 +12,8 @@ struct WebPush: Sendable {
     private let cache = Expiring<P256.Signing.PrivateKey>()
 
     /// The cluster's key. The first node that needs it makes it. It changes only if all its owners lose their disks.
-    func key(wallMilliseconds: UInt64) async throws -> P256.Signing.PrivateKey {
-        let now = wallMilliseconds / 1000
+    func key(wallTime: WallTime) async throws -> P256.Signing.PrivateKey {
+        let now = wallTime.seconds
         return try await cache.value(atSeconds: now) {
             let bytes = try await values.update("vapid") {
                 $0.isEmpty ? Array(P256.Signing.PrivateKey().rawRepresentation) : $0
@@ -23,17 +23,17 @@ struct WebPush: Sendable {
     }
 
     func send(
-        _ push: Push, to endpoint: Endpoint, cipher: WebPushCipher, wallMilliseconds: UInt64
+        _ push: Push, to endpoint: Endpoint, cipher: WebPushCipher, wallTime: WallTime
     ) async throws -> HTTPAnswer {
-        let key = try await key(wallMilliseconds: wallMilliseconds)
+        let key = try await key(wallTime: wallTime)
         // Services allow 24 hours. Half of that tolerates a wrong clock in both directions.
-        let claims = WebToken(sub: contact, aud: endpoint.origin, exp: wallMilliseconds / 1000 + 12 * 3600)
+        let claims = WebToken(sub: contact, aud: endpoint.origin, exp: wallTime.seconds + 12 * 3600)
         let publicKey = Base64URL.encode(key.publicKey.x963Representation)
         let headers: HTTPHeaders = [
             "authorization": "vapid t=\(try claims.signed(with: key)), k=\(publicKey)",
             "content-encoding": "aes128gcm",
             "content-type": "application/octet-stream",
-            "ttl": String(push.secondsLeft(wallMilliseconds: wallMilliseconds)),
+            "ttl": String(push.secondsLeft(wallTime: wallTime)),
             "urgency": "high",
             // The service keeps only the latest push of a topic. Some services decode it as base64url.
             "topic": Base64URL.encode(push.kind.rawValue.utf8.prefix(6)),

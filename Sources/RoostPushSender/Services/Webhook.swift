@@ -26,13 +26,13 @@ public struct Webhook: Sendable {
         self.policy = policy
     }
 
-    func post(_ push: Push, wallMilliseconds: UInt64) -> HTTPPost {
-        let time = Date(timeIntervalSince1970: Double(push.causedAtMilliseconds / 1000)).formatted(.iso8601)
+    func post(_ push: Push, wallTime: WallTime) -> HTTPPost {
+        let time = Date(timeIntervalSince1970: Double(push.causedAt.seconds)).formatted(.iso8601)
         let body = """
             {"type":"device.\(push.kind.rawValue)","timestamp":"\(time)",\
             "data":{"user":"\(push.user)","device":"\(push.device)"}}
             """
-        let (id, timestamp) = ("msg_" + push.id, String(wallMilliseconds / 1000))
+        let (id, timestamp) = ("msg_" + push.id, String(wallTime.seconds))
         let signed = Array("\(id).\(timestamp).\(body)".utf8)
         let signatures = secrets.map {
             "v1," + Data(HMAC<Crypto.SHA256>.authenticationCode(for: signed, using: $0)).base64EncodedString()

@@ -30,7 +30,7 @@ public struct OwnerCalls<Caller: Sendable, Request: Sendable, Answer: Sendable>:
         let preferred: NodeID?
         let deadline: Instant
         var owners: Owners
-        var version: UInt64
+        var version: SlotVersion
         /// The positions of owners that were asked and whose answer may still arrive.
         var waiting: UInt8 = 0
         /// The positions of owners that were asked since the last retry.

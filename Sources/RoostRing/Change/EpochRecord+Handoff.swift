@@ -53,7 +53,7 @@ extension EpochRecord {
         for slot in draft.slots.indices where isArrived(draft.slots[slot], slot: Slot(slot), hasMerged) {
             draft.slots[slot].owners = draft.slots[slot].next
             draft.slots[slot].next = []
-            draft.slots[slot].version += 1
+            draft.slots[slot].version = draft.slots[slot].version.next
             isChanged = true
         }
         if !handoff.isPaused, EpochRecord.begin(&draft, target, at: number, canReceive) { isChanged = true }
@@ -84,14 +84,14 @@ extension EpochRecord {
     ) -> Bool {
         var room = HandoffSettings.slotsMax(of: draft.previous.slotCount) - draft.slots.count { !$0.next.isEmpty }
         var isChanged = false
-        let start = Int(number &* 389 % UInt64(draft.slots.count))
+        let start = Int(number.rawValue &* 389 % UInt64(draft.slots.count))
         for step in 0..<draft.slots.count where room > 0 {
             let slot = (start + step) % draft.slots.count
             guard draft.slots[slot].next.isEmpty,
                 let next = EpochRecord.step(from: draft.slots[slot].owners, to: target[slot], canReceive)
             else { continue }
             draft.slots[slot].next = next
-            draft.slots[slot].version += 1
+            draft.slots[slot].version = draft.slots[slot].version.next
             room -= 1
             isChanged = true
         }

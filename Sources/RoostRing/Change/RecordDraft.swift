@@ -5,10 +5,10 @@ import RoostCore
 struct RecordDraft {
     /// One slot's entry.
     struct Entry {
-        var version: UInt64
+        var version: SlotVersion
         var owners: [NodeID]
         var next: [NodeID]
-        var lossVersion: UInt64
+        var lossVersion: SlotVersion
     }
 
     let previous: EpochRecord
@@ -39,7 +39,7 @@ struct RecordDraft {
         for (place, member) in members.enumerated() { places[member.id] = UInt16(place) }
         let hash = previous.hash
         return EpochRecord(
-            clusterID: previous.clusterID, number: previous.number + 1, previousHash: hash,
+            clusterID: previous.clusterID, number: previous.number.next, previousHash: hash,
             ancestors: Array(([EpochRecord.short(hash)] + previous.ancestors).prefix(EpochRecord.ancestorsMax)),
             members: members, voters: EpochRecord.chooseVoters(members), handoff: handoff, rescue: rescue,
             slots: slots.map { entry in
@@ -105,7 +105,7 @@ struct RecordDraft {
             let left = slots[slot].owners.filter { !lost.contains($0) }
             guard left.count * 2 <= slots[slot].owners.count else { continue }
             isLost = true
-            let version = slots[slot].version + 1
+            let version = slots[slot].version.next
             slots[slot] = Entry(
                 version: version, owners: left.isEmpty ? [staying[slot % staying.count]] : left, next: [],
                 lossVersion: version)
@@ -120,7 +120,7 @@ struct RecordDraft {
     private mutating func stopMoves(to nodes: [NodeID]) {
         for slot in slots.indices
         where slots[slot].next.contains(where: { nodes.contains($0) && !slots[slot].owners.contains($0) }) {
-            slots[slot].version += 1
+            slots[slot].version = slots[slot].version.next
             slots[slot].next = []
         }
     }

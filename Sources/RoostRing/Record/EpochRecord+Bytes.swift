@@ -10,7 +10,7 @@ extension EpochRecord {
         var writer = ByteWriter(capacity: 1024 + slots.count * 7)
         writer.write(clusterVersion)
         writer.write(clusterID)
-        writer.writeCounter(number)
+        writer.writeNumber(number)
         writer.writeRaw(previousHash)
         writer.writeCount(ancestors.count)
         for ancestor in ancestors { writer.writeFixed(ancestor) }
@@ -33,7 +33,7 @@ extension EpochRecord {
         writer.writeFixed(rescue.mark)
         writer.writeCount(slots.count)
         for entry in slots {
-            writer.writeCounter(entry.version)
+            writer.writeNumber(entry.version)
             EpochRecord.write(entry.owners, to: &writer)
             EpochRecord.write(entry.next, to: &writer)
         }
@@ -42,7 +42,7 @@ extension EpochRecord {
         writer.writeCount(losses.count)
         for (slot, entry) in losses {
             writer.writeCount(slot)
-            writer.writeCounter(entry.lossVersion)
+            writer.writeNumber(entry.lossVersion)
         }
         return writer.bytes
     }
@@ -76,7 +76,7 @@ extension EpochRecord {
         guard header.clusterVersion >= supportedVersions.lowerBound else {
             throw .invalidValue(field: "epoch record version")
         }
-        let number = try reader.readCounter()
+        let number: Epoch = try reader.readNumber()
         let previousHash = try reader.readRaw(SHA256.digestBytes)
         var ancestors: [UInt64] = []
         for _ in 0..<(try reader.readCount(limit: ancestorsMax)) { ancestors.append(try reader.readUInt64()) }
@@ -96,14 +96,14 @@ extension EpochRecord {
         var slots: [SlotEntry] = []
         slots.reserveCapacity(slotCount.value)
         for _ in 0..<slotCount.value {
-            let version = try reader.readCounter()
+            let version: SlotVersion = try reader.readNumber()
             slots.append(
                 SlotEntry(
                     version: version, owners: try readOwners(from: &reader), next: try readOwners(from: &reader)))
         }
         for _ in 0..<(try reader.readCount(limit: slotCount.value)) {
             let slot = try reader.readCount(limit: slotCount.value - 1)
-            slots[slot].lossVersion = try reader.readCounter()
+            slots[slot].lossVersion = try reader.readNumber()
         }
         try reader.finish()
         return EpochRecord(

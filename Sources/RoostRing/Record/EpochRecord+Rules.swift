@@ -53,7 +53,7 @@ extension EpochRecord {
 
     /// Whether the epoch and the slots' versions are within the limit of those who read the record.
     var isCountable: Bool {
-        number <= Limits.counterMax && slots.allSatisfy { $0.version <= Limits.counterMax }
+        number <= .highest && slots.allSatisfy { $0.version <= .highest }
     }
 
     /// Checks a record from another node.
@@ -62,10 +62,9 @@ extension EpochRecord {
         guard isCountable else { throw .invalid("the epoch or the version of a slot is above \(Limits.counterMax)") }
         guard number > 1 || previousHash == EpochRecord.noHash else { throw .invalid("epoch 1 has a previous record") }
         try EpochRecord.check(members)
-        guard
-            number - 1 <= UInt64(EpochRecord.ancestorsMax)
-                ? ancestors.count == Int(number) - 1 : ancestors.count == EpochRecord.ancestorsMax
-        else { throw .invalid("\(ancestors.count) ancestors of epoch \(number)") }
+        guard ancestors.count == min(Epoch(1).distance(to: number), EpochRecord.ancestorsMax) else {
+            throw .invalid("\(ancestors.count) ancestors of epoch \(number)")
+        }
         guard ancestors.first ?? EpochRecord.short(previousHash) == EpochRecord.short(previousHash) else {
             throw .invalid("the previous hash and the ancestors of epoch \(number) disagree")
         }
@@ -73,7 +72,7 @@ extension EpochRecord {
             throw .invalid(
                 "the copy limit is at most \(Limits.copyBytesPerSecondMax) bytes a second, or 0 for no limit")
         }
-        guard rescue.count < number, rescue.count > 0 || rescue == .none else {
+        guard rescue.count < number.rawValue, rescue.count > 0 || rescue == .none else {
             throw .invalid("invalid rescue count \(rescue.count) in epoch \(number)")
         }
         let mayVote = EpochRecord.electorate(of: members).count

@@ -33,7 +33,7 @@ public struct EpochRecord: Equatable, Sendable {
     }
 
     /// The version of a slot; `nil` if the ring has no such slot.
-    public func version(of slot: Slot) -> UInt64? {
+    public func version(of slot: Slot) -> SlotVersion? {
         Int(slot.index) < slots.count ? slots[Int(slot.index)].version : nil
     }
 
@@ -83,7 +83,7 @@ public struct EpochRecord: Equatable, Sendable {
 
     /// Whether this record directly follows `previous`.
     public func follows(_ previous: EpochRecord) -> Bool {
-        clusterID == previous.clusterID && slots.count == previous.slots.count && number - 1 == previous.number
+        clusterID == previous.clusterID && slots.count == previous.slots.count && number.previous == previous.number
             && previousHash == previous.hash && clusterVersion >= previous.clusterVersion
     }
 
@@ -93,7 +93,7 @@ public struct EpochRecord: Equatable, Sendable {
         guard clusterID == older.clusterID, slots.count == older.slots.count, number > older.number else {
             return false
         }
-        let distance = number - older.number
+        let distance = number.count(after: older.number)
         if distance == 1 { return previousHash == older.hash }
         return distance > UInt64(ancestors.count) || ancestors[Int(distance) - 1] == older.shortHash
     }

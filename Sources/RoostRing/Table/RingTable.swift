@@ -11,8 +11,8 @@ public struct RingTable: Equatable, Sendable {
     /// The number of slots.
     public let slotCount: SlotCount
     private let owned: [Owners]
-    private let versions: [UInt64]
-    private let lossVersions: [UInt64]
+    private let versions: [SlotVersion]
+    private let lossVersions: [SlotVersion]
 
     /// Extracts the table from a record.
     public init(_ record: EpochRecord) {
@@ -42,13 +42,13 @@ public struct RingTable: Equatable, Sendable {
     }
 
     /// The version of a slot that the ring has.
-    public func version(of slot: Slot) -> UInt64 {
+    public func version(of slot: Slot) -> SlotVersion {
         versions[Int(slot.index)]
     }
 
     /// The version at which an existing slot continued without a majority of its owners; 0 for never. Data from older
     /// versions may be lost on all nodes.
-    public func lossVersion(of slot: Slot) -> UInt64 {
+    public func lossVersion(of slot: Slot) -> SlotVersion {
         lossVersions[Int(slot.index)]
     }
 

@@ -9,7 +9,7 @@ public struct NodeStatusAnswer: Codable, Equatable, Sendable {
     /// Its UUID.
     public var id: String
     /// How often the data directory has been opened: the boot counter.
-    public var boot: UInt64
+    public var boot: BootCounter
     /// The address for peers.
     public var address: String
     /// The address for clients.
@@ -19,7 +19,7 @@ public struct NodeStatusAnswer: Codable, Equatable, Sendable {
     /// `waiting`, `serving`, `draining`, `unreachable`, `stopped` or `cutOff`.
     public var state: String
     /// The epoch of the ring that it uses; 0 for none.
-    public var epoch: UInt64
+    public var epoch: Epoch
     /// The number of slots it owns.
     public var slots: Int
     /// The number of connected clients.
@@ -77,7 +77,7 @@ public struct RingAnswer: Codable, Equatable, Sendable {
     /// The cluster's UUID.
     public var cluster: String
     /// The epoch of the ring; 0 for none.
-    public var epoch: UInt64
+    public var epoch: Epoch
     /// SHA-256 of the record, in hexadecimal.
     public var hash: String
     /// The names of the members.

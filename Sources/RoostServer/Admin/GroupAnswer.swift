@@ -10,7 +10,7 @@ public struct GroupAnswer: Codable, Equatable, Sendable {
         /// Whether the member is an admin.
         public var admin: Bool
         /// The version of the list that added the member.
-        public var since: UInt64
+        public var since: GroupVersion
     }
 
     /// The group's address.
@@ -22,9 +22,9 @@ public struct GroupAnswer: Codable, Equatable, Sendable {
     /// Whether there is an invite link.
     public var hasLink: Bool
     /// The version of the member list.
-    public var version: UInt64
+    public var version: GroupVersion
     /// The version in effect for the messages that are put in order now.
-    public var versionInForce: UInt64
+    public var versionInForce: GroupVersion
     /// Messages and changes that have a number but are not stored for all members yet.
     public var underWay: Int
     /// The members, in the order in which they joined.

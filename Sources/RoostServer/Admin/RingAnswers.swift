@@ -5,7 +5,7 @@ import RoostRing
 /// The answer of `POST /admin/v1/ring/change`: the change is decided.
 struct RingChangedAnswer: Encodable {
     /// The epoch of the new ring.
-    var epoch: UInt64
+    var epoch: Epoch
 }
 
 /// The answer of `POST /admin/v1/ring/plan`.
@@ -17,7 +17,7 @@ struct RingPlanAnswer: Encodable {
         var after: Int
     }
 
-    var epoch: UInt64
+    var epoch: Epoch
     var shares: [Share]
     var replicasToMove: Int
     var bytesToMove: Int
@@ -70,7 +70,7 @@ struct RingProgressAnswer: Encodable {
         var slotsQuarantined: Int
     }
 
-    var epoch: UInt64
+    var epoch: Epoch
     var planned: Int
     var left: Int
     var moving: Int

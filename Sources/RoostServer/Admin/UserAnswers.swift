@@ -10,7 +10,7 @@ public struct UserAnswer: Codable, Equatable, Sendable {
         /// The name that the user gave it.
         public var name: String
         /// When it was added, in milliseconds since 1970.
-        public var addedAtMs: UInt64
+        public var addedAtMs: WallTime
     }
 
     /// The user's name.
@@ -39,7 +39,7 @@ public struct UserAnswer: Codable, Equatable, Sendable {
         email = account.handle(.email)?.text
         mobile = account.handle(.mobile)?.text
         devices = account.devices.map {
-            Device(device: String($0.id), name: $0.name.text, addedAtMs: $0.addedAtMilliseconds)
+            Device(device: String($0.id), name: $0.name.text, addedAtMs: $0.addedAt)
         }
         contacts = people.contacts.count
         blocked = people.blocked.count
@@ -68,7 +68,7 @@ public struct QueueAnswer: Codable, Equatable, Sendable {
     /// The number of streams they belong to.
     public var streams: Int
     /// When the oldest was sent, in milliseconds since 1970; absent if the queue is empty.
-    public var oldestSentAtMs: UInt64?
+    public var oldestSentAtMs: WallTime?
     /// The devices.
     public var devices: [Device]
 
@@ -78,7 +78,7 @@ public struct QueueAnswer: Codable, Equatable, Sendable {
         messages = facts.messages
         bytes = facts.bytes
         streams = facts.streams
-        oldestSentAtMs = facts.oldestSentAtMilliseconds
+        oldestSentAtMs = facts.oldestSentAt
         devices = facts.devices.map { Device(device: String($0.id), messages: $0.messages) }
     }
 }

@@ -27,7 +27,7 @@ struct LineLogHandler: LogHandler {
 
     /// The time in UTC with milliseconds, in the format of RFC 3339.
     private static var timestamp: String {
-        let milliseconds = Clock.wallMilliseconds
+        let milliseconds = Clock.wallTime.milliseconds
         var seconds = time_t(milliseconds / 1000)
         var parts = tm()
         gmtime_r(&seconds, &parts)

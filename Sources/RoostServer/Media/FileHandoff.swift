@@ -49,7 +49,7 @@ struct FileHandoff {
         var pending = 0
         for listing in listings where !Task.isCancelled {
             // If the bytes are in a bucket, the owners still need the record.
-            guard listing.hasBytes || gateway.filesMove, listing.record.isKept(atMilliseconds: Clock.wallMilliseconds)
+            guard listing.hasBytes || gateway.filesMove, listing.record.isKept(at: Clock.wallTime)
             else { continue }
             let result = await gateway.ask(
                 .copy(listing.file, listing.record), body: ByteBuffer(), goal: .quorum, without: [],

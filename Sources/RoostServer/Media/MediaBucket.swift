@@ -38,7 +38,7 @@ final class MediaBucket: Sendable {
     init(_ bucket: S3Bucket, credentials: @escaping @Sendable () -> S3Credentials, logger: Logger) {
         let exchange = HTTPExchange(for: bucket)
         let surroundings = S3Client.Surroundings(
-            credentials: credentials, seconds: { Clock.wallMilliseconds / 1000 },
+            credentials: credentials, seconds: { Clock.wallTime.seconds },
             pause: { pause in
                 do {
                     try await Task.sleep(for: pause)

@@ -14,7 +14,7 @@ extension MediaGateway {
         _ settings: MediaSettings, in directory: DataDirectory, node: NodeID, tls: PeerTLS?, counters: NodeCounters,
         logger: Logger
     ) throws -> MediaGateway {
-        var options = MediaOptions { Clock.wallMilliseconds }
+        var options = MediaOptions { Clock.wallTime }
         options.limits = settings.limits
         options.freePercentMin = settings.freePercentMin
         let bucket = try settings.bucket.open(logger: logger)

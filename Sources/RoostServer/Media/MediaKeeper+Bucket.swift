@@ -17,7 +17,7 @@ extension MediaKeeper {
     private static let jobsMax = 4
     /// How long a file must have been kept before its bytes may leave the nodes, in milliseconds. A deletion takes at
     /// most a minute.
-    private static let keptMin: UInt64 = 10 * 60 * 1000
+    private static let keptMin = TimeSpan.seconds(10 * 60)
 
     /// Works for the bucket until the task is cancelled.
     func serve(_ bucket: MediaBucket) async {
@@ -71,9 +71,9 @@ extension MediaKeeper {
 
     private func move(_ file: FileID, to bucket: MediaBucket) async {
         guard let record = await record(of: file) else { return }
-        let now = Clock.wallMilliseconds
+        let now = Clock.wallTime
         let isOldEnough = record.isKept(
-            sinceMilliseconds: now - min(now, MediaKeeper.keptMin), atMilliseconds: now)
+            since: now - MediaKeeper.keptMin, at: now)
         // The first owner stores a new file. If it does not, another one does in its next round.
         let isFirstOwner = await gateway.owners(of: file)?.first == node
         guard isOldEnough || isFirstOwner else { return }

@@ -81,12 +81,12 @@ struct MediaKeeper: Sendable {
 
     /// Returns whether the file belongs here.
     private func tend(_ listing: MediaListing) async -> Bool {
-        let now = Clock.wallMilliseconds
+        let now = Clock.wallTime
         let (file, record) = (listing.file, listing.record)
         // Deletes the bytes. The record stays until all deletions in it have ended.
-        let isKept = record.isKept(atMilliseconds: now)
+        let isKept = record.isKept(at: now)
         if listing.hasBytes, !isKept { store.perform(.copy(file, record)) { _, _ in } }
-        guard !record.isOver(atMilliseconds: now) else {
+        guard !record.isOver(at: now) else {
             if let bucket = gateway.bucket {
                 // The object goes first: without the record nobody would know of it.
                 bucket.add(.delete(file, expired: record))
@@ -132,8 +132,8 @@ struct MediaKeeper: Sendable {
     private func prolonged(_ record: StoredFile, of file: FileID) async -> StoredFile {
         guard let registers = gateway.registers else { return record }
         let prolonged = await registers.prolonged(
-            record, of: file, lifetimeMilliseconds: UInt64(gateway.limits.days) * 24 * 3600 * 1000,
-            atMilliseconds: Clock.wallMilliseconds)
+            record, of: file, lifetime: .days(gateway.limits.days),
+            at: Clock.wallTime)
         if prolonged != record { store.perform(.copy(file, prolonged)) { _, _ in } }
         return prolonged
     }

@@ -1,5 +1,6 @@
 import Metrics
 import NIOCore
+import RoostCore
 import RoostNode
 import RoostRing
 import RoostStorage
@@ -16,7 +17,7 @@ struct NodeMetrics: Sendable {
         let (version, offer) = await control.read { ($0.record?.clusterVersion, $0.versions.own) }
         Gauge(label: "roost_cluster_version").record(version ?? 0)
         Gauge(label: "roost_highest_supported_version").record(offer.versions.upperBound)
-        Gauge(label: "roost_ring_epoch").record(status.epoch)
+        Gauge(label: "roost_ring_epoch").record(status.epoch.rawValue)
         Gauge(label: "roost_ring_slots_owned").record(status.slots)
         Gauge(label: "roost_sessions").record(status.sessions)
         Gauge(label: "roost_mailbox_pending_messages").record(status.pendingMessages)

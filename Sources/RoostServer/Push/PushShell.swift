@@ -40,10 +40,10 @@ final class PushShell: @unchecked Sendable {
     func receive(_ events: [(user: Address, event: WaitingEvent)], slotCount: SlotCount) {
         loop.execute { [self] in
             self.slotCount = slotCount
-            let (now, wall) = (Clock.now, Clock.wallMilliseconds)
+            let (now, wall) = (Clock.now, Clock.wallTime)
             step { machine, actions in
                 for (user, event) in events {
-                    machine.handle(event, of: user, now: now, wallMilliseconds: wall, into: &actions)
+                    machine.handle(event, of: user, now: now, wallTime: wall, into: &actions)
                 }
             }
         }
@@ -77,7 +77,7 @@ final class PushShell: @unchecked Sendable {
             shard.loop.execute { shard.step { machine, actions in machine.reportWaiting(of: user, into: &actions) } }
         case .send(let push):
             Task {
-                let failure = await sender.send(push, wallMilliseconds: Clock.wallMilliseconds)
+                let failure = await sender.send(push, wallTime: Clock.wallTime)
                 loop.execute { self.finished(push, failure) }
             }
         case .prune(let user, let gone):
@@ -97,7 +97,7 @@ final class PushShell: @unchecked Sendable {
         step { machine, actions in
             machine.finished(
                 push, failure?.outcome ?? .accepted, retryAfter: failure?.retryAfter, now: Clock.now,
-                wallMilliseconds: Clock.wallMilliseconds, into: &actions)
+                wallTime: Clock.wallTime, into: &actions)
         }
     }
 }
@@ -106,7 +106,7 @@ extension PushShell: PushProvider {
     var services: [PushService] { sender.configuration.services }
 
     func publicKey() async throws -> [UInt8] {
-        try await sender.publicKey(wallMilliseconds: Clock.wallMilliseconds)
+        try await sender.publicKey(wallTime: Clock.wallTime)
     }
 
     func objection(to subscription: PushSubscription) -> String? {

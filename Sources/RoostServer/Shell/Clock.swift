@@ -10,7 +10,7 @@ enum Clock {
     }
 
     /// Milliseconds since 1970.
-    static var wallMilliseconds: UInt64 {
-        WallClock.milliseconds
+    static var wallTime: WallTime {
+        WallClock.now
     }
 }

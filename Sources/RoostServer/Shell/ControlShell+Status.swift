@@ -74,7 +74,7 @@ extension ControlShell {
                     standing: NodeStatus.Standing(of: local.id, in: record), slotsArriving: sum(\.slotsArriving),
                     bytesPulled: sum(\.bytesCopied), slotsQuarantined: sum(\.slotsQuarantined),
                     mediaBytes: mediaUsage.bytes, clusterKeys: keys.keyring?.keys.map(\.id) ?? [],
-                    dataKeys: log.keysInUse, wallMilliseconds: Clock.wallMilliseconds))
+                    dataKeys: log.keysInUse, wallTime: Clock.wallTime))
         }
     }
 
@@ -101,7 +101,7 @@ extension ControlShell {
     func received(_ status: NodeStatus, token: UInt64, from peer: NodeID) {
         guard let collection = statusCollections[token], status.id == peer else { return }
         var status = status
-        status.clockAheadMilliseconds = Int64(status.wallMilliseconds) - Int64(Clock.wallMilliseconds)
+        status.clockAheadMilliseconds = Int64(status.wallTime.milliseconds) - Int64(Clock.wallTime.milliseconds)
         collection.statuses[peer] = status
         if collection.statuses.count == collection.expected { finishStatus(token) }
     }

@@ -363,7 +363,7 @@ final class ControlShell: @unchecked Sendable {
     }
 
     /// This node has copied all its data of a slot to disk. Called by a shard, on any loop.
-    func slotMerged(slot: Slot, version: UInt64) {
+    func slotMerged(slot: Slot, version: SlotVersion) {
         loop.execute { [self] in
             step { machine, actions in
                 machine.slotMerged(slot, version: version, now: Clock.now, into: &actions)

@@ -32,7 +32,7 @@ final class ShardShell: @unchecked Sendable {
     /// Messages to other shards of this node, created during the current tick.
     private var siblingMessages: [[PeerMessage]] = []
     private var siblings: [ShardShell] = []
-    private var slotMerged: (Slot, UInt64) -> Void = { _, _ in }
+    private var slotMerged: (Slot, SlotVersion) -> Void = { _, _ in }
     private var repairs: LogRepairs?
     private var push: PushShell?
     private var clients: [GatewayToken: Client] = [:]
@@ -82,7 +82,8 @@ final class ShardShell: @unchecked Sendable {
     /// Connects the shard with all shards of the node, including itself, and with the receivers of moved and damaged
     /// slots and of news about waiting messages.
     func join(
-        _ siblings: [ShardShell], repairs: LogRepairs, push: PushShell, slotMerged: @escaping (Slot, UInt64) -> Void
+        _ siblings: [ShardShell], repairs: LogRepairs, push: PushShell,
+        slotMerged: @escaping (Slot, SlotVersion) -> Void
     ) {
         loop.assertInEventLoop()
         self.siblings = siblings
@@ -245,7 +246,7 @@ final class ShardShell: @unchecked Sendable {
         timer = loop.scheduleTask(in: .nanoseconds(pause)) { [self] in
             timerDeadline = .distantFuture
             step { machine, actions in
-                machine.timerFired(now: Clock.now, wallMilliseconds: Clock.wallMilliseconds, into: &actions)
+                machine.timerFired(now: Clock.now, wallTime: Clock.wallTime, into: &actions)
             }
         }
     }
@@ -435,7 +436,7 @@ final class ShardShell: @unchecked Sendable {
             step { machine, actions in
                 let now = Clock.now
                 machine.clientSent(
-                    batch.frames, session: batch.session, now: now, wallMilliseconds: Clock.wallMilliseconds,
+                    batch.frames, session: batch.session, now: now, wallTime: Clock.wallTime,
                     into: &actions)
                 guard let refusal = batch.refusal else { return }
                 machine.clientSentMalformed(refusal, session: batch.session, now: now, into: &actions)
@@ -450,12 +451,12 @@ extension ShardShell: ClientPortDelegate {
         step { machine, _ in
             let token = machine.clientOpened(bearerToken: bearerToken, now: Clock.now)
             clients[token] = Client(connection: connection, encoding: encoding)
-            connection.label = token
+            connection.label = token.rawValue
         }
     }
 
     func received(_ connection: ClientConnection, _ message: ByteBuffer) {
-        let token = connection.label
+        let token = GatewayToken(connection.label)
         guard let encoding = clients[token]?.encoding else { return }
         do throws(WireError) {
             let frame = try ClientFrameCodec.decodeClientFrame(message.readableBytesSpan, encoding)
@@ -469,12 +470,14 @@ extension ShardShell: ClientPortDelegate {
     }
 
     func readCycleEnded(_ connection: ClientConnection) {
-        if inbox.isEmpty, !isStepping { machine.clientWasActive(session: connection.label, now: Clock.now) }
+        if inbox.isEmpty, !isStepping {
+            machine.clientWasActive(session: GatewayToken(connection.label), now: Clock.now)
+        }
         takeInbox()
     }
 
     func writabilityChanged(_ connection: ClientConnection, isWritable: Bool) {
-        let token = connection.label
+        let token = GatewayToken(connection.label)
         guard clients[token] != nil else { return }
         // This can happen during a step, when a write fills the socket. Data that is already on its way to the client
         // is still sent.
@@ -490,7 +493,7 @@ extension ShardShell: ClientPortDelegate {
     }
 
     func closed(_ connection: ClientConnection, reason: ClientCloseReason) {
-        let token = connection.label
+        let token = GatewayToken(connection.label)
         guard clients.removeValue(forKey: token) != nil else { return }
         counters.connectionClosed()
         // A failed write can close the socket during a step; the session ends after that step.
@@ -508,12 +511,14 @@ extension WireError {
         case .unknownFrame: ErrorFrame(.badFrame, "not a frame of this protocol")
         case .unknownErrorCode(let code): ErrorFrame(.badFrame, "unknown error code \(code)")
         case .badNumber(let id, let to, let stream, let number):
-            ErrorFrame(.badNumber, WireError.numberRanges, id: id, to: to, stream: stream, number: number)
+            ErrorFrame(
+                .badNumber, WireError.numberRanges, id: id, to: to, stream: stream,
+                number: StreamNumber(unchecked: number))
         case .bodyTooLarge(let bytes, let id, let to, let stream, let number):
             ErrorFrame(
                 .bodyTooLarge, "the body has \(bytes) bytes: the limit is \(Limits.bodyBytesMax)", id: id, to: to,
                 stream: stream,
-                number: number)
+                number: StreamNumber(unchecked: number))
         }
     }
 }

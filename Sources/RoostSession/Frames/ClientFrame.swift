@@ -13,7 +13,7 @@ public enum ClientFrame: Equatable, Sendable {
     /// The device has stored these receipts: do not send them again.
     case receiptsKnown([StreamReceipt])
     /// Asks for the state of one of the client's own streams.
-    case query(id: UInt64, to: String, stream: UInt64)
+    case query(id: UInt64, to: String, stream: StreamID)
     /// Asks for a `pong` with the same nonce.
     case ping(nonce: UInt64)
     /// Replaces the set of watched people and groups; the names are not checked yet.
@@ -45,7 +45,7 @@ public enum ClientFrame: Equatable, Sendable {
         /// The recipient's name, not checked yet.
         public var to: String
         /// The stream; 0 if the gateway chooses it.
-        public var stream: UInt64
+        public var stream: StreamID
         /// The number in the stream; 0 if the gateway chooses it.
         public var number: StreamNumber
         /// The message itself.
@@ -57,7 +57,7 @@ public enum ClientFrame: Equatable, Sendable {
 
         /// Creates a `send`.
         public init(
-            id: UInt64 = 0, to: String, stream: UInt64, number: StreamNumber, content: MessageContent,
+            id: UInt64 = 0, to: String, stream: StreamID, number: StreamNumber, content: MessageContent,
             isRetry: Bool = false, seen: SeenKeys? = nil
         ) {
             self.seen = seen
@@ -71,7 +71,7 @@ public enum ClientFrame: Equatable, Sendable {
 
         /// Creates a `send` of a plain message.
         public init(
-            id: UInt64 = 0, to: String, stream: UInt64, number: StreamNumber, body: [UInt8], isRetry: Bool = false
+            id: UInt64 = 0, to: String, stream: StreamID, number: StreamNumber, body: [UInt8], isRetry: Bool = false
         ) {
             self.init(
                 id: id, to: to, stream: stream, number: number, content: MessageContent(body: body), isRetry: isRetry)

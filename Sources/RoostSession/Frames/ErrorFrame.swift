@@ -79,7 +79,7 @@ public struct ErrorFrame: Equatable, Sendable {
     /// The recipient of the message; empty if the error is about no message.
     public var to: String
     /// The stream of that message.
-    public var stream: UInt64
+    public var stream: StreamID
     /// The number of that message.
     public var number: StreamNumber
     /// With ``ErrorCode/sequenceGap``: the next number that the node accepts.
@@ -93,7 +93,7 @@ public struct ErrorFrame: Equatable, Sendable {
 
     /// Creates a refusal.
     public init(
-        _ code: ErrorCode, _ text: String, id: UInt64 = 0, to: String = "", stream: UInt64 = 0,
+        _ code: ErrorCode, _ text: String, id: UInt64 = 0, to: String = "", stream: StreamID = 0,
         number: StreamNumber = 0, expected: StreamNumber = 0,
         retryAfterMilliseconds: UInt64 = 0, because: StreamNumber = 0, seen: SeenKeys? = nil
     ) {
@@ -118,7 +118,7 @@ public struct ErrorFrame: Equatable, Sendable {
 
     /// The error for a message behind another refused one.
     static func givenUp(
-        because cause: StreamNumber, id: UInt64 = 0, to: String, stream: UInt64, number: StreamNumber
+        because cause: StreamNumber, id: UInt64 = 0, to: String, stream: StreamID, number: StreamNumber
     ) -> ErrorFrame {
         ErrorFrame(
             .givenUp, "message \(cause) was refused: resend it first", id: id, to: to, stream: stream, number: number,

@@ -7,8 +7,8 @@ public enum PresenceState: Hashable, Sendable {
     case unknown
     /// At least one device is connected.
     case online
-    /// No device is connected. The time is when one last was, in milliseconds since 1970; 0 if unknown.
-    case offline(lastSeenMilliseconds: UInt64)
+    /// No device is connected. The time is when one last was; 0 if unknown.
+    case offline(lastSeen: WallTime)
 }
 
 extension ServerFrame {

@@ -5,10 +5,10 @@ public enum ServerFrame: Equatable, Sendable {
     /// The client is authenticated.
     case welcome(Welcome)
     /// The gateway has received the message and given it this number.
-    case accepted(id: UInt64, to: Address, stream: UInt64, number: StreamNumber)
+    case accepted(id: UInt64, to: Address, stream: StreamID, number: StreamNumber)
     /// A majority of the owners has stored the stream up to here on disk. Readers see this time, in milliseconds since
     /// 1970, on the messages that this frame is the first to cover; 0 if the time of an earlier try counts.
-    case sent(to: Address, stream: UInt64, upTo: StreamNumber, sentAtMilliseconds: UInt64 = 0)
+    case sent(to: Address, stream: StreamID, upTo: StreamNumber, sentAt: WallTime = 0)
     /// A message for this device.
     case message(Message)
     /// How far a reader has received and read a stream of one of this user's devices.
@@ -75,30 +75,30 @@ public enum ServerFrame: Equatable, Sendable {
         public var content: MessageContent
         /// The first of the lost numbers directly before this message, which will never arrive; 0 if there are none.
         public var lostFrom: StreamNumber
-        /// When the sender's gateway received it, in milliseconds since 1970.
-        public var sentAtMilliseconds: UInt64
+        /// When the sender's gateway received it.
+        public var sentAt: WallTime
 
         /// Creates a `message`.
         public init(
             from: Address, key: StreamKey, number: StreamNumber, content: MessageContent, lostFrom: StreamNumber = 0,
-            sentAtMilliseconds: UInt64
+            sentAt: WallTime
         ) {
             self.lostFrom = lostFrom
             self.from = from
             self.key = key
             self.number = number
             self.content = content
-            self.sentAtMilliseconds = sentAtMilliseconds
+            self.sentAt = sentAt
         }
 
         /// Creates a `message` with a plain body.
         public init(
             from: Address, key: StreamKey, number: StreamNumber, body: [UInt8], lostFrom: StreamNumber = 0,
-            sentAtMilliseconds: UInt64
+            sentAt: WallTime
         ) {
             self.init(
                 from: from, key: key, number: number, content: MessageContent(body: body), lostFrom: lostFrom,
-                sentAtMilliseconds: sentAtMilliseconds)
+                sentAt: sentAt)
         }
 
         /// The text without the header.
@@ -112,7 +112,7 @@ public enum ServerFrame: Equatable, Sendable {
         /// The recipient asked about.
         public var to: Address
         /// The stream asked about.
-        public var stream: UInt64
+        public var stream: StreamID
         /// The highest number that is stored or delivered.
         public var heldUpTo: StreamNumber
         /// The number up to which a device of the recipient has stored the stream.
@@ -122,7 +122,7 @@ public enum ServerFrame: Equatable, Sendable {
 
         /// Creates a `state`.
         public init(
-            id: UInt64, to: Address, stream: UInt64, heldUpTo: StreamNumber, deliveredUpTo: StreamNumber,
+            id: UInt64, to: Address, stream: StreamID, heldUpTo: StreamNumber, deliveredUpTo: StreamNumber,
             readUpTo: StreamNumber
         ) {
             self.id = id

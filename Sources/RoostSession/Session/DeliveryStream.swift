@@ -20,13 +20,13 @@ struct DeliveryStream: Equatable, Sendable {
 
     /// Whether a message can be released next: its predecessor was released, or is lost together with all before it.
     func isNext(_ message: ServerFrame.Message) -> Bool {
-        message.number == released + 1
-            || message.number > released && message.lostFrom > 0 && message.lostFrom <= released + 1
+        message.number == released.next
+            || message.number > released && message.lostFrom > 0 && message.lostFrom <= released.next
     }
 
     /// Messages that the client has received but not acknowledged.
     var outstanding: Int {
-        Int(released - acknowledged) + underway
+        acknowledged.distance(to: released) + underway
     }
 
     /// The owners report that the device has stored the stream up to here, or that earlier messages are not for it.

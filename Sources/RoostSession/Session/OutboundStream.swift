@@ -38,7 +38,7 @@ struct OutboundStream: Equatable, Sendable {
     var unchecked: SeenKeys?
     /// When the current batch was received, in milliseconds since 1970; this time counts for all of its messages. 0 if
     /// the owners knew the last of them before: then the time of an earlier try counts.
-    var sentAtMilliseconds: UInt64 = 0
+    var sentAt: WallTime = 0
     /// Received messages that wait for the next batch.
     var waiting: [OutboundMessage] = []
 
@@ -62,7 +62,7 @@ struct OutboundStream: Equatable, Sendable {
             bytes += waiting[count].body.count
             if count > 0, bytes > Limits.batchBytesMax { break }
             // The numbers of a batch are consecutive: a repeated number starts the next batch.
-            if count > 0, waiting[count].number != waiting[count - 1].number + 1 { break }
+            if count > 0, waiting[count].number != waiting[count - 1].number.next { break }
             count += 1
         }
         guard count > 0 else { return [] }
@@ -75,13 +75,13 @@ struct OutboundStream: Equatable, Sendable {
             waiting.removeFirst(count)
         }
         bytes = 0
-        let time = batch[count - 1].sentAtMilliseconds
+        let time = batch[count - 1].sentAt
         for place in batch.indices {
             if batch[place].number > top { batch[place].isRetry = true }
-            batch[place].sentAtMilliseconds = time
+            batch[place].sentAt = time
             bytes += batch[place].body.count
         }
-        sentAtMilliseconds = batch[count - 1].number > top ? time : 0
+        sentAt = batch[count - 1].number > top ? time : 0
         top = max(top, batch[count - 1].number)
         state = .sending(upTo: batch[count - 1].number, messages: count, bytes: bytes)
         return batch

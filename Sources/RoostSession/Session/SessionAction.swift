@@ -5,10 +5,10 @@ public struct OutboundKey: Hashable, Comparable, Sendable {
     /// The recipient.
     public let to: Address
     /// The stream's number.
-    public let stream: UInt64
+    public let stream: StreamID
 
     /// Creates a key.
-    public init(to: Address, stream: UInt64) {
+    public init(to: Address, stream: StreamID) {
         self.to = to
         self.stream = stream
     }
@@ -28,15 +28,15 @@ public struct OutboundMessage: Equatable, Sendable {
     /// Whether an owner that already delivered this number may take it for the same message: the client has sent it
     /// before, or a majority reported that no message had the number yet.
     public internal(set) var isRetry: Bool
-    /// When the gateway received it, in milliseconds since 1970; the same for all messages of a batch.
-    public internal(set) var sentAtMilliseconds: UInt64
+    /// When the gateway received it; the same for all messages of a batch.
+    public internal(set) var sentAt: WallTime
 
     /// Creates a message.
-    public init(number: StreamNumber, body: [UInt8], isRetry: Bool, sentAtMilliseconds: UInt64) {
+    public init(number: StreamNumber, body: [UInt8], isRetry: Bool, sentAt: WallTime) {
         self.number = number
         self.body = body
         self.isRetry = isRetry
-        self.sentAtMilliseconds = sentAtMilliseconds
+        self.sentAt = sentAt
     }
 }
 

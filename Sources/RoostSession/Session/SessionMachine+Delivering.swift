@@ -238,11 +238,11 @@ extension SessionMachine {
     private mutating func release(_ message: ServerFrame.Message, now: Instant, into actions: inout [SessionAction]) {
         guard let index = deliveries.index(forKey: message.key) else { return }
         var message = message
-        let next = deliveries.values[index].released + 1
+        let next = deliveries.values[index].released.next
         message.lostFrom = message.number == next ? 0 : max(message.lostFrom, next)
         deliveries.values[index].released = message.number
         // Lost messages use the window too until the client acknowledges a later one: acknowledgements count numbers.
-        outstanding.add(messages: Int(message.number + 1 - next), bytes: message.content.bytes.count)
+        outstanding.add(messages: next.distance(to: message.number.next), bytes: message.content.bytes.count)
         lastProgress = now
         noteLag(message.key)
         actions.append(.frame(.message(message)))
@@ -266,7 +266,7 @@ extension SessionMachine {
         if let timeout, now.since(lastProgress) < timeout { return }
         guard let delivery = deliveries[key] else { return }
         fetching = key
-        actions.append(.fetch(key, from: delivery.released + 1, count: window - outstanding.messages))
+        actions.append(.fetch(key, from: delivery.released.next, count: window - outstanding.messages))
     }
 
     /// Makes room by forgetting a stream without outstanding messages. The next push contains the watermark to continue

@@ -3,7 +3,7 @@ import RoostCore
 
 extension SessionMachine {
     mutating func receivedSend(
-        _ send: ClientFrame.Send, now: Instant, wallMilliseconds: UInt64, into actions: inout [SessionAction]
+        _ send: ClientFrame.Send, now: Instant, wallTime: WallTime, into actions: inout [SessionAction]
     ) {
         func error(_ code: ErrorCode, _ text: String, expected: StreamNumber = 0) -> ErrorFrame {
             ErrorFrame(
@@ -20,7 +20,7 @@ extension SessionMachine {
             let text = "the body has \(body.count) bytes: the limit is \(Limits.bodyBytesMax)"
             return refuse(send, to: to, error(.bodyTooLarge, text), into: &actions)
         }
-        if let (code, text) = fault(in: header, to: to, wallMilliseconds: wallMilliseconds) {
+        if let (code, text) = fault(in: header, to: to, wallTime: wallTime) {
             return refuse(send, to: to, error(code, text), into: &actions)
         }
         let isNumberedHere = send.stream == 0 && send.number == 0
@@ -58,15 +58,15 @@ extension SessionMachine {
         }
         if isNew, place == nil, outbound.count >= Limits.openStreamsMax { forgetIdleStream() }
         let taken = place.map { outbound.values[$0].taken } ?? 0
-        let number = isNumberedHere ? taken + 1 : send.number
+        let number = isNumberedHere ? taken.next : send.number
         // On an open stream the next number follows the last one; a lower number is a retry after an error.
-        if taken > 0, number > taken + 1 {
+        if taken > 0, number > taken.next {
             let gap = error(
-                .sequenceGap, "earlier messages are missing: send from \(taken + 1) on", expected: taken + 1)
+                .sequenceGap, "earlier messages are missing: send from \taken.next on", expected: taken.next)
             return refuse(send, to: to, gap, into: &actions)
         }
         let message = OutboundMessage(
-            number: number, body: send.content.bytes, isRetry: send.isRetry, sentAtMilliseconds: wallMilliseconds)
+            number: number, body: send.content.bytes, isRetry: send.isRetry, sentAt: wallTime)
         unsentMessages += 1
         unsentBytes += send.content.bytes.count
         if send.id != 0 {
@@ -151,7 +151,7 @@ extension SessionMachine {
     /// the author states that time; the gateway checks the limit against it, and readers refuse a change whose time
     /// differs from what they know.
     private func fault(
-        in header: MessageHeader, to recipient: Address, wallMilliseconds: UInt64
+        in header: MessageHeader, to recipient: Address, wallTime: WallTime
     ) -> (ErrorCode, String)? {
         guard header.lifetimeSeconds <= Limits.lifetimeSecondsMax else {
             return (.badFrame, "the lifetime is too long: the limit is \(Limits.lifetimeSecondsMax) seconds")
@@ -179,8 +179,7 @@ extension SessionMachine {
         guard ownDevices.contains(about.key.device) else {
             return (.notYours, "only the sender of a message can edit or delete it")
         }
-        let age = wallMilliseconds.subtractingReportingOverflow(about.sentAtMilliseconds)
-        guard age.overflow || age.partialValue <= window.nanoseconds / 1_000_000 else {
+        guard wallTime.since(about.sentAt) <= window else {
             return (
                 .tooLate,
                 "too late: this is only possible for \(window.nanoseconds / 60_000_000_000) minutes after sending"
@@ -209,10 +208,10 @@ extension SessionMachine {
             }
         }
         guard let first = outbound.values[place].waiting.first else { return }
-        guard first.number <= top + 1 else {
+        guard first.number <= top.next else {
             return giveUp(
                 key, at: nil,
-                .init(.sequenceGap, "earlier messages are missing: send from \(top + 1) on", expected: top + 1),
+                .init(.sequenceGap, "earlier messages are missing: send from \top.next on", expected: top.next),
                 into: &actions)
         }
         startBatch(key, into: &actions)
@@ -225,8 +224,8 @@ extension SessionMachine {
         else { return }
         unsentMessages -= messages
         unsentBytes -= bytes
-        let time = outbound.values[place].sentAtMilliseconds
-        actions.append(.frame(.sent(to: key.to, stream: key.stream, upTo: upTo, sentAtMilliseconds: time)))
+        let time = outbound.values[place].sentAt
+        actions.append(.frame(.sent(to: key.to, stream: key.stream, upTo: upTo, sentAt: time)))
         outbound.values[place].state = .idle
         outbound.values[place].sentUpTo = max(outbound.values[place].sentUpTo, upTo)
         startBatch(key, into: &actions)
@@ -292,7 +291,7 @@ extension SessionMachine {
         if case .sending(let upTo, let messages, let bytes) = stream.state {
             unsentMessages -= messages
             unsentBytes -= bytes
-            numbers.append(contentsOf: (upTo + 1 - StreamNumber(messages))...upTo)
+            numbers.append(contentsOf: upTo.advanced(by: 1 - messages)...upTo)
         }
         for message in stream.waiting {
             unsentMessages -= 1
@@ -311,7 +310,7 @@ extension SessionMachine {
         // `sent` is not repeated, even if a second try of it failed.
         guard !isNumberedHere else { return }
         outbound[key] = OutboundStream(
-            state: .failed(at: max(lowest, stream.sentUpTo + 1), because: cause), sentUpTo: stream.sentUpTo,
+            state: .failed(at: max(lowest, stream.sentUpTo.next), because: cause), sentUpTo: stream.sentUpTo,
             reportedKeys: stream.reportedKeys)
     }
 
@@ -328,11 +327,12 @@ extension SessionMachine {
         return outbound.removeValue(forKey: key)
     }
 
-    private mutating func ownStream(to: Address) -> UInt64 {
+    private mutating func ownStream(to: Address) -> StreamID {
         if let open = ownStreams[to] { return open }
         let fresh = nextOwnStream
         ownStreams[to] = fresh
-        nextOwnStream = fresh + 1 < StreamKey.clientStreamEnd ? fresh + 1 : 1
+        let following = StreamID(fresh.rawValue + 1)
+        nextOwnStream = following < StreamKey.clientStreamEnd ? following : 1
         return fresh
     }
 }

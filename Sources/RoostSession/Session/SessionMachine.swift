@@ -52,10 +52,10 @@ public struct SessionMachine: Sendable {
     /// How long the sender can edit or delete a message.
     let changeWindows: ChangeWindows
     /// The next stream for messages that the client does not number. The first one differs for each connection.
-    var nextOwnStream: UInt64
+    var nextOwnStream: StreamID
     /// The open streams that the gateway numbers, by recipient. A forgotten stream is never used again, because owners
     /// may already hold its numbers.
-    var ownStreams: OrderedDictionary<Address, UInt64> = [:]
+    var ownStreams: OrderedDictionary<Address, StreamID> = [:]
 
     // Receipts.
     var receiptsKnownBucket = TokenBucket()
@@ -96,7 +96,7 @@ public struct SessionMachine: Sendable {
     ///   - changeWindows: how long the sender can edit or delete a message.
     ///   - now: the time of the connection.
     public init(
-        nodeName: String, bearerToken: String?, ownStream: UInt64, sendRate: Rate? = nil,
+        nodeName: String, bearerToken: String?, ownStream: StreamID, sendRate: Rate? = nil,
         changeWindows: ChangeWindows = .standard, now: Instant
     ) {
         self.nodeName = nodeName
@@ -118,7 +118,7 @@ public struct SessionMachine: Sendable {
 
     /// Handles a frame from the client. Call ``readEnded(into:)`` after all frames of the same read.
     public mutating func received(
-        _ frame: ClientFrame, now: Instant, wallMilliseconds: UInt64, into actions: inout [SessionAction]
+        _ frame: ClientFrame, now: Instant, wallTime: WallTime, into actions: inout [SessionAction]
     ) {
         lastReceivedAt = now
         switch state {
@@ -130,7 +130,7 @@ public struct SessionMachine: Sendable {
             // Nothing can be done before the client is known, and nothing is stored for later: the client must wait.
             refuse(.init(.badFrame, "wait for welcome before you send other frames"), into: &actions)
         case .subscribing, .live:
-            receivedAuthenticated(frame, now: now, wallMilliseconds: wallMilliseconds, into: &actions)
+            receivedAuthenticated(frame, now: now, wallTime: wallTime, into: &actions)
         }
     }
 
@@ -249,13 +249,13 @@ public struct SessionMachine: Sendable {
     }
 
     private mutating func receivedAuthenticated(
-        _ frame: ClientFrame, now: Instant, wallMilliseconds: UInt64, into actions: inout [SessionAction]
+        _ frame: ClientFrame, now: Instant, wallTime: WallTime, into actions: inout [SessionAction]
     ) {
         switch frame {
         case .hello:
             refuse(.init(.badFrame, "hello is only allowed as the first frame"), into: &actions)
         case .send(let send):
-            receivedSend(send, now: now, wallMilliseconds: wallMilliseconds, into: &actions)
+            receivedSend(send, now: now, wallTime: wallTime, into: &actions)
         case .ack(let key, let upTo):
             receivedAck(key, upTo: upTo, now: now, into: &actions)
         case .read(let from, let key, let upTo):

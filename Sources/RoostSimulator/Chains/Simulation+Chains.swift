@@ -111,7 +111,7 @@ extension Simulation {
         }
         if keys == nil { add(1, isAdded: true) }
         for pair in 0..<(1 + chainRandom.below(Simulation.pairsMax)) {
-            let device = DeviceID(1000 * (index + 1) + pair)
+            let device = DeviceID(UInt64(1000 * (index + 1) + pair))
             add(device, isAdded: true)
             add(device, isAdded: false)
         }

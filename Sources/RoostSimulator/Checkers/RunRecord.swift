@@ -11,15 +11,15 @@ struct RunRecord {
     }
 
     /// A slot at one of its versions.
-    struct SlotVersion: Hashable, Sendable {
+    struct VersionedSlot: Hashable, Sendable {
         let slot: Slot
-        let version: UInt64
+        let version: SlotVersion
     }
 
     /// A node that copies a slot.
     struct Copying: Hashable, Sendable {
         let node: Int
-        let of: SlotVersion
+        let of: VersionedSlot
     }
 
     /// A session that a node has subscribed at an owner.
@@ -27,7 +27,7 @@ struct RunRecord {
         let node: Int
         let owner: Int
         let session: GatewayToken
-        let version: UInt64
+        let version: SlotVersion
         let isPushed: Bool
     }
 
@@ -60,7 +60,7 @@ struct RunRecord {
     /// Requests that need answers from a majority, by the gateway's token.
     var requests: [GatewayToken: ReplicaRequest] = [:]
     /// Slots that are being copied, by the token of each request.
-    var pulls: [GatewayToken: SlotVersion] = [:]
+    var pulls: [GatewayToken: VersionedSlot] = [:]
     /// For a mutant: the nodes that have confirmed a batch, by its token.
     var keepers: [GatewayToken: Set<Int>] = [:]
     /// For a mutant: the only node from which a new owner has copied a slot.

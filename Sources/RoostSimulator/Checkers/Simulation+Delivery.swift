@@ -46,11 +46,11 @@ extension Simulation {
     private mutating func mayFollow(
         _ watermark: StreamNumber, _ message: ServerFrame.Message, from sender: Int, to reader: Int
     ) -> Bool {
-        guard message.number > watermark + 1 else { return true }
+        guard message.number > watermark.next else { return true }
         let stream = RunRecord.Stream(sender: sender, reader: reader)
-        let lost = (watermark + 1..<message.number).filter { !isWaived(stream, $0) }
+        let lost = (watermark.next..<message.number).filter { !isWaived(stream, $0) }
         guard !lost.isEmpty else { return true }
-        guard message.lostFrom > 0, message.lostFrom <= watermark + 1, record.sentAtLoss[stream] != nil else {
+        guard message.lostFrom > 0, message.lostFrom <= watermark.next, record.sentAtLoss[stream] != nil else {
             return false
         }
         record.reportedLost[stream, default: []].formUnion(lost)

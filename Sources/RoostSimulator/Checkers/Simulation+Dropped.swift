@@ -41,13 +41,15 @@ extension Simulation {
             return false
         }
         let stored = people[device].watermarks[message.key]
-        var next = stored.map { $0 + 1 } ?? stream.copiedFrom ?? message.number
+        var next = stored?.next ?? stream.copiedFrom ?? message.number
         // This device may also get copies for another device that was linked earlier. There may be a gap where its own
         // copies begin.
         if people[first(of: device)].others.count > 1 {
             next = max(next, owed(message.key, to: device) ?? message.number)
         }
-        guard message.number <= reach(next - 1, message.key, on: device) + 1 || isNotifiedOfMissing(message, on: device)
+        guard
+            message.number <= reach(next.previous, message.key, on: device).next
+                || isNotifiedOfMissing(message, on: device)
         else {
             violate(.order, "\(name) has stored copies up to \(stored ?? 0) and got \(message.number)")
             return false

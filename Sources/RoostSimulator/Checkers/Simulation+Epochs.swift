@@ -21,10 +21,10 @@ extension Simulation {
     }
 
     private mutating func checkNew(_ ring: EpochRecord, _ table: RingTable) {
-        if let previous = record.epochs[ring.number - 1], !ring.follows(previous) {
+        if let previous = record.epochs[ring.number.previous], !ring.follows(previous) {
             violate(.epochChain, "epoch \(ring.number) does not follow from epoch \(previous.number)")
         }
-        if let next = record.epochs[ring.number + 1], !next.follows(ring) {
+        if let next = record.epochs[ring.number.next], !next.follows(ring) {
             violate(.epochChain, "epoch \(next.number) does not follow from epoch \(ring.number)")
         }
         checkShape(of: ring)
@@ -37,7 +37,7 @@ extension Simulation {
 
     /// A loss was accepted: messages that none of the remaining owners has may be missing from now on, and no others.
     private mutating func noteLostMajority(_ ring: EpochRecord) {
-        guard let previous = record.epochs[ring.number - 1] else { return }
+        guard let previous = record.epochs[ring.number.previous] else { return }
         for (place, entry) in previous.slots.enumerated() {
             let left = entry.owners.map { previous.members[Int($0)].id }.filter { !isLost($0) }
             let owners = ring.slots[place].owners.map { ring.members[Int($0)].id }
@@ -54,11 +54,11 @@ extension Simulation {
 
     private mutating func noteLoss(of outbox: Person.Outbox, by person: Person, leaving left: [NodeID]) {
         let stream = RunRecord.Stream(sender: person.index, reader: outbox.to)
-        let key = StreamKey(device: person.device, stream: Person.streamNumber)
+        let key = StreamKey(device: person.device, stream: Person.streamID)
         let stored = people[outbox.to].watermarks[key] ?? 0
         let sent = record.sent[stream] ?? 0
         record.sentAtLoss[stream] = sent
-        for number in stride(from: stored + 1, through: max(sent, outbox.written), by: 1) {
+        for number in stride(from: stored.next, through: max(sent, outbox.written), by: 1) {
             let message = DiskIndex.Message(recipient: people[outbox.to].user, key: key, number: number)
             if left.contains(where: { places[$0].map { nodes[$0].disk.index.holds(message) } ?? false }) {
                 record.kept[stream, default: []].insert(number)

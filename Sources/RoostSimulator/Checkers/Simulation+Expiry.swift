@@ -6,7 +6,7 @@ import RoostSession
 extension Simulation {
     /// The lifetime of a message. Only some messages have one; 0 means none.
     func lifetimeSeconds(from: Int, to: Int, number: StreamNumber) -> UInt32 {
-        let mix = UInt64(from) * 7 + UInt64(to) * 13 + number * 31
+        let mix = UInt64(from) * 7 + UInt64(to) * 13 + number.rawValue * 31
         guard options.lifetimeSeconds > 0, mix % 3 != 0 else { return 0 }
         return UInt32(1 + mix % UInt64(options.lifetimeSeconds))
     }

@@ -25,7 +25,7 @@ extension Simulation {
             groupLoad.groups[group].places[written] = message.number
         }
         // Messages from before a second device was linked may have gaps.
-        if let stored = people[person].watermarks[message.key], message.number > stored + 1,
+        if let stored = people[person].watermarks[message.key], message.number > stored.next,
             people[person].first == nil || message.number > owed(in: group, to: person) ?? message.number,
             !isNotifiedOfMissing(message, on: person)
         {
@@ -56,7 +56,7 @@ extension Simulation {
         let (header, body) = message.content.parts
         guard let origin = header.origin, origin.to == groupLoad.groups[group].address else { return nil }
         if header.kind == .groupEvent {
-            return groupEvent(Array(body), version: origin.number, by: origin.author)
+            return groupEvent(Array(body), version: GroupVersion(clamping: origin.number.rawValue), by: origin.author)
         }
         guard let author = people.firstIndex(where: { $0.user == origin.author && $0.device == origin.key.device })
         else { return nil }
@@ -65,7 +65,7 @@ extension Simulation {
     }
 
     /// Reads the fields of an event's JSON that the checks need.
-    private func groupEvent(_ body: [UInt8], version: UInt64, by author: Address) -> GroupLoad.Item? {
+    private func groupEvent(_ body: [UInt8], version: GroupVersion, by author: Address) -> GroupLoad.Item? {
         let text = String(decoding: body, as: UTF8.self)
         guard text.hasPrefix("{\"version\":\(version),"),
             let kind = GroupEvent.Kind.allCases.first(where: { text.contains("\"event\":\"\($0)\"") })
@@ -102,7 +102,7 @@ extension Simulation {
             return "\(message) was sent to group \(index) and never delivered"
         }
         let seconds = people.filter { $0.first != nil && $0.revocation == .none }
-            .map { (device: $0.index, first: first(of: $0.index), from: owed(in: index, to: $0.index) ?? .max) }
+            .map { (device: $0.index, first: first(of: $0.index), from: owed(in: index, to: $0.index) ?? .highest) }
         var members = Set<Int>()
         for place in stride(from: 1, through: group.top, by: 1) {
             guard let item = group.order[place] else { return "nobody got \(place) of group \(index)" }

@@ -17,8 +17,8 @@ extension Simulation {
         if let lost = record.reportedLost[stream]?.filter({ $0 > known && $0 <= upTo }).min() {
             return violate(.sentDurable, "n\(node) reports \(lost) as sent, but \(reader) was told that it is lost")
         }
-        check(stream, from: known + 1, upTo: upTo, "n\(node) says sent")
-        checkCopies(stream, from: known + 1, upTo: upTo, "n\(node) says sent")
+        check(stream, from: known.next, upTo: upTo, "n\(node) says sent")
+        checkCopies(stream, from: known.next, upTo: upTo, "n\(node) says sent")
     }
 
     /// Checks every message that is sent and not delivered, because a disk or the ring has changed.
@@ -61,7 +61,7 @@ extension Simulation {
         let lost = owners.count { owner in
             places[owner].map { nodes[$0].isLost || nodes[$0].disk.damagedSlots.contains(slot) } ?? false
         }
-        for number in max(from, stored + 1)...upTo {
+        for number in max(from, stored.next)...upTo {
             let message = DiskIndex.Message(recipient: reader.user, key: key, number: number)
             let holders = owners.filter { owner in
                 places[owner].map { nodes[$0].disk.index.holds(message) } ?? false

@@ -13,10 +13,10 @@ extension Simulation {
         let stored =
             everyDevice(of: stream.reader).map { reach(people[$0].watermarks[key] ?? 0, key, on: $0) }.max() ?? 0
         let share = options.mailboxLimits.contact.messages
-        guard upTo > stored, upTo - stored > UInt64(2 * share) else { return }
+        guard stored.distance(to: upTo) > 2 * share else { return }
         violate(
             .limits,
-            "\(upTo - stored) messages of \(people[stream.sender].name) wait for \(people[stream.reader].name), its share is \(share)"
+            "\(stored.distance(to: upTo)) messages of \(people[stream.sender].name) wait for \(people[stream.reader].name), its share is \(share)"
         )
     }
 
@@ -37,14 +37,14 @@ extension Simulation {
     func isNotifiedOfMissing(_ message: ServerFrame.Message, on device: Int) -> Bool {
         // Messages that are older than the device, or were erased, are not missing.
         let begin = max(owed(message.key, to: device) ?? 1, 1)
-        let stored = reach(max(people[device].watermarks[message.key] ?? 0, begin - 1), message.key, on: device)
-        return message.lostFrom > 0 && message.lostFrom <= stored + 1
-            && message.number <= (people[device].missed[message.key] ?? 0) + 1
+        let stored = reach(max(people[device].watermarks[message.key] ?? 0, begin.previous), message.key, on: device)
+        return message.lostFrom > 0 && message.lostFrom <= stored.next
+            && message.number <= (people[device].missed[message.key] ?? 0).next
     }
 
     /// The place in a group's sequence up to which a device has missed the messages that it had not stored.
     func missedInGroup(_ index: Int, by device: Int) -> StreamNumber {
         let group = groupLoad.groups[index].address
-        return people[device].missed.lazy.filter { Address(group: $0.key.device) == group }.map(\.value).max() ?? 0
+        return people[device].missed.lazy.filter { $0.key.device == group.group?.asDevice }.map(\.value).max() ?? 0
     }
 }

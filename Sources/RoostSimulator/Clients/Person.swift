@@ -4,7 +4,7 @@ import RoostSession
 /// One device of a person: a correct client that follows the rules of the protocol and remembers what it was promised.
 struct Person: Sendable {
     /// The number of every stream in the simulation: streams differ only by sender and recipient.
-    static let streamNumber: UInt64 = 1
+    static let streamID: StreamID = 1
 
     /// The messages from this person to one other.
     struct Outbox: Sendable {
@@ -116,11 +116,11 @@ struct Person: Sendable {
     var isResting = false
     /// The machine to which it will connect, if it has chosen one.
     var wantedHost: Int?
-    var sentCount: Int { outbox.reduce(0) { $0 + Int($1.sentUpTo) } }
+    var sentCount: Int { outbox.reduce(0) { $0 + Int($1.sentUpTo.rawValue) } }
     var left: Int
 
     /// The only valid body of message `number` between these two people.
     static func body(from: Int, to: Int, number: StreamNumber) -> [UInt8] {
-        Array("\(from)>\(to)#\(number) ".utf8) + Array(repeating: 0x2E, count: Int(number * 37 % 200))
+        Array("\(from)>\(to)#\(number) ".utf8) + Array(repeating: 0x2E, count: Int(number.rawValue * 37 % 200))
     }
 }

@@ -17,7 +17,7 @@ extension Simulation {
         for index in 0..<options.people {
             guard let user = UserName(name(of: index)) else { return violate(.liveness, "no such name") }
             let secret = (0..<AccessToken.secretBytes).map { _ in UInt8(truncatingIfNeeded: random.next()) }
-            let token = AccessToken(user: user, device: random.next() | 1, secret: secret)
+            let token = AccessToken(user: user, device: DeviceID(random.next() | 1), secret: secret)
             let window = options.smallWindows > 0 ? 1 + random.below(3) : 0
             people.append(
                 Person(
@@ -47,7 +47,7 @@ extension Simulation {
 
     private mutating func create(_ index: Int, salt: UInt8, at node: Int) {
         let person = people[index]
-        let device = Account.Device(id: person.device, secretHash: person.token.secretHash, addedAtMilliseconds: 1)
+        let device = Account.Device(id: person.device, secretHash: person.token.secretHash, addedAt: 1)
         let account = Account(
             name: person.token.user, password: Simulation.password(salt: salt), devices: [device],
             profile: Profile(privacy: Simulation.privacy(of: index)))
@@ -89,8 +89,8 @@ extension Simulation {
 
     private mutating func drawOperation(on key: UserName, number: Int) -> AccountLoad.Operation.Kind {
         let device = Account.Device(
-            id: DeviceID(1 + random.below(4)), secretHash: [UInt8](repeating: UInt8(number), count: 32),
-            addedAtMilliseconds: 1)
+            id: DeviceID(UInt64(1 + random.below(4))), secretHash: [UInt8](repeating: UInt8(number), count: 32),
+            addedAt: 1)
         switch random.below(5) {
         case 0:
             return .create(

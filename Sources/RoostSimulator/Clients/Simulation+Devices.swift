@@ -21,7 +21,8 @@ extension Simulation {
     mutating func planDevices() {
         for index in people.indices.shuffled(using: &deviceRandom).prefix(options.devices) {
             let secret = (0..<AccessToken.secretBytes).map { _ in UInt8(truncatingIfNeeded: deviceRandom.next()) }
-            let token = AccessToken(user: people[index].token.user, device: deviceRandom.next() | 1, secret: secret)
+            let token = AccessToken(
+                user: people[index].token.user, device: DeviceID(deviceRandom.next() | 1), secret: secret)
             people[index].linking = token
             let moment = deviceRandom.below(options.safetySeconds * 1000)
             eventQueue.add(.link(person: index), at: now + .milliseconds(UInt64(moment)))
@@ -32,7 +33,7 @@ extension Simulation {
     mutating func link(_ index: Int) {
         guard let token = people[index].linking else { return }
         eventQueue.add(.link(person: index), at: now + Simulation.linkTimeout)
-        let device = Account.Device(id: token.device, secretHash: token.secretHash, addedAtMilliseconds: 2)
+        let device = Account.Device(id: token.device, secretHash: token.secretHash, addedAt: 2)
         let operation = accounts.plan(people[index].user, .putDevice(device))
         linkings[operation] = index
         beginAccountOperation(operation, at: deviceRandom.below(occupants.count))
@@ -55,7 +56,7 @@ extension Simulation {
         second.knownFromConnection = 0
         for sender in people {
             for stream in sender.outbox where stream.to == first {
-                second.owed[sender.streamKey] = stream.written + 1
+                second.owed[sender.streamKey] = stream.written.next
             }
         }
         if let stream = people[first].outbox.first { second.outbox = [.init(to: stream.to)] }
@@ -64,7 +65,7 @@ extension Simulation {
         for stream in people[first].outbox.indices { people[first].outbox[stream].copiedFrom = nil }
         for device in people[first].others {
             for stream in people[device].outbox {
-                second.owed[people[device].copyKey(to: people[stream.to].user)] = .max
+                second.owed[people[device].copyKey(to: people[stream.to].user)] = .highest
             }
         }
         people[first].others.append(index)
@@ -160,7 +161,7 @@ extension Simulation {
             reach(
                 max(
                     people[device].watermarks[key] ?? 0, people[device].missed[key] ?? 0,
-                    (owed(key, to: device) ?? .max) - 1), key, on: device)
+                    (owed(key, to: device) ?? .highest).previous), key, on: device)
         }.min() ?? 0
     }
 
@@ -185,10 +186,10 @@ extension Simulation {
 
 extension Person {
     /// The stream on which others get this person's messages.
-    var streamKey: StreamKey { StreamKey(device: device, stream: Person.streamNumber) }
+    var streamKey: StreamKey { StreamKey(device: device, stream: Person.streamID) }
 
     /// The stream on which the person's other devices get copies of the messages to one recipient.
     func copyKey(to recipient: Address) -> StreamKey {
-        .copy(of: device, to: recipient, stream: Person.streamNumber)
+        .copy(of: device, to: recipient, stream: Person.streamID)
     }
 }

@@ -14,7 +14,9 @@ extension Simulation {
         } else {
             people[index].left -= 1
             let stream = random.below(people[index].outbox.count)
-            if !people[index].outbox[stream].isGivenUp { people[index].outbox[stream].produced += 1 }
+            if !people[index].outbox[stream].isGivenUp {
+                people[index].outbox[stream].produced = people[index].outbox[stream].produced.next
+            }
             pump(index)
         }
         eventQueue.add(
@@ -28,7 +30,7 @@ extension Simulation {
             while people[index].outbox[stream].next <= people[index].outbox[stream].produced {
                 let outbox = people[index].outbox[stream]
                 let send = ClientFrame.Send(
-                    to: people[outbox.to].name, stream: Person.streamNumber, number: outbox.next,
+                    to: people[outbox.to].name, stream: Person.streamID, number: outbox.next,
                     content: content(from: index, to: outbox.to, number: outbox.next),
                     isRetry: outbox.next <= outbox.written)
                 if outbox.next > outbox.written {
@@ -39,7 +41,7 @@ extension Simulation {
                     noteHeld(stream, outbox.next)
                 }
                 people[index].outbox[stream].written = max(outbox.written, outbox.next)
-                people[index].outbox[stream].next += 1
+                people[index].outbox[stream].next = people[index].outbox[stream].next.next
                 self.send(.send(send), person: index, connection: connection)
             }
         }
@@ -50,7 +52,7 @@ extension Simulation {
             let stream = people[index].outbox.firstIndex(where: { $0.to == to })
         else { return }
         people[index].outbox[stream].isPausing = false
-        people[index].outbox[stream].next = people[index].outbox[stream].sentUpTo + 1
+        people[index].outbox[stream].next = people[index].outbox[stream].sentUpTo.next
         pump(index)
     }
 
@@ -131,9 +133,9 @@ extension Simulation {
             now, .says, UInt64(person), UInt64(connection), frame.fingerprint,
             saying: "\(people[person].name) says \(frame)")
         noteTyping(frame, by: person)
-        observer?(.clientFrame(nodes[node].shard, session: token, frame, now: clock(node), wallMilliseconds: wall))
+        observer?(.clientFrame(nodes[node].shard, session: token, frame, now: clock(node), wallTime: wall))
         shard(node) { machine, now, actions in
-            machine.clientSent([frame], session: token, now: now, wallMilliseconds: wall, into: &actions)
+            machine.clientSent([frame], session: token, now: now, wallTime: wall, into: &actions)
         }
     }
 
@@ -186,7 +188,7 @@ extension Simulation {
     mutating func ask(_ person: Int, connection: Int) {
         guard case .online(_, connection) = people[person].link else { return }
         for stream in people[person].outbox where stream.deliveredUpTo < stream.sentUpTo {
-            let query = ClientFrame.query(id: 1, to: people[stream.to].name, stream: Person.streamNumber)
+            let query = ClientFrame.query(id: 1, to: people[stream.to].name, stream: Person.streamID)
             send(query, person: person, connection: connection)
         }
         eventQueue.add(.ask(person: person, connection: connection), at: now + .seconds(5))

@@ -192,7 +192,7 @@ extension Simulation {
             let readers = members.filter { Simulation.privacy(of: $0).readReceipts }
             let counted = shown?.deliveredCount(of: top.upTo) ?? 0
             let isExact =
-                shown?.deliveredCount(of: top.upTo + 1) == 0 && counted <= UInt32(open.union(readers).count)
+                shown?.deliveredCount(of: top.upTo.next) == 0 && counted <= UInt32(open.union(readers).count)
                 && (hasLosses || counted >= UInt32(open.count))
             if isMember ? isExact && shown?.members == top.members : shown == nil { continue }
             let standing = isMember ? "a member" : "not a member"

@@ -12,7 +12,7 @@ extension Simulation {
             checkAdmission(of: person, connection: connection)
             for stream in people[person].outbox.indices {
                 people[person].outbox[stream].isPausing = false
-                people[person].outbox[stream].next = people[person].outbox[stream].sentUpTo + 1
+                people[person].outbox[stream].next = people[person].outbox[stream].sentUpTo.next
             }
             pump(person)
             beginWatching(person, connection: connection)
@@ -38,7 +38,7 @@ extension Simulation {
             if let group = groupLoad.place(of: to) {
                 return receivedSent(group, person: person, stream: number, upTo: upTo)
             }
-            guard let stream = outbox(person, to: to), number == Person.streamNumber else {
+            guard let stream = outbox(person, to: to), number == Person.streamID else {
                 return violate(.delivery, "\(people[person].name) got a frame about a stream that it does not have")
             }
             if upTo > people[person].outbox[stream].written {
@@ -53,7 +53,7 @@ extension Simulation {
             refused(error, person: person, connection: connection)
         case .state(let state):
             guard let stream = outbox(person, to: state.to) else { return }
-            let key = StreamKey(device: people[person].device, stream: Person.streamNumber)
+            let key = StreamKey(device: people[person].device, stream: Person.streamID)
             checkRead(state.readUpTo, by: people[person].outbox[stream].to, key: key, shownTo: person)
             people[person].outbox[stream].deliveredUpTo = max(
                 people[person].outbox[stream].deliveredUpTo, state.deliveredUpTo)
@@ -142,7 +142,7 @@ extension Simulation {
         case .unavailable, .overloaded, .tooManyUnsent, .sequenceGap, .givenUp, .mailboxFull, .diskFull:
             guard let to = people.firstIndex(where: { $0.name == error.to }) else { return }
             if error.code == .sequenceGap, let stream = people[person].outbox.first(where: { $0.to == to }),
-                error.expected <= stream.sentUpTo, error.number == stream.sentUpTo + 1
+                error.expected <= stream.sentUpTo, error.number == stream.sentUpTo.next
             {
                 if record.withoutMajority.contains(slot(of: error.to)) { return giveUp(person, to: to) }
                 return violate(

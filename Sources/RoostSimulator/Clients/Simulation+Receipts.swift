@@ -61,7 +61,7 @@ extension Simulation {
     /// The owners have lost the ack of this message, and perhaps also its `read`.
     mutating func readAgain(_ key: StreamKey, _ number: StreamNumber, person: Int) {
         guard number <= people[person].seen[key] ?? 0 else { return }
-        people[person].reportedRead[key] = min(people[person].reportedRead[key] ?? 0, number - 1)
+        people[person].reportedRead[key] = min(people[person].reportedRead[key] ?? 0, number.previous)
         readLater(person)
     }
 

@@ -13,7 +13,7 @@ public enum RecordedEvent: Sendable {
     /// A gossip datagram.
     case datagram(ControlMachine, from: IPEndpoint, bytes: [UInt8], now: Instant)
     /// A frame from a client.
-    case clientFrame(ShardMachine, session: GatewayToken, ClientFrame, now: Instant, wallMilliseconds: UInt64)
+    case clientFrame(ShardMachine, session: GatewayToken, ClientFrame, now: Instant, wallTime: WallTime)
     /// A record of the log, at the start of a node with this ring.
     case record(ShardMachine, LogRecord, at: LogLocation, EpochRecord, now: Instant)
 }

@@ -16,7 +16,7 @@ final class SimulatedNode {
     /// The offset of its monotonic clock.
     var skew: TimeSpan
     /// The offset of its wall clock; it may jump either way.
-    var wallMilliseconds: UInt64
+    var wallTime: WallTime
     var disk: VirtualDisk
     /// Rises with each start, so that events for an earlier incarnation do not reach the current one.
     var incarnation = 0 {
@@ -96,7 +96,7 @@ final class SimulatedNode {
         id = UniqueID.random(using: &random)
         let most = options.skewSeconds * 1000
         skew = .milliseconds(most == 0 ? 0 : UInt64(random.below(most)))
-        wallMilliseconds = most == 0 ? 1_000_000 : 1_000_000_000 + UInt64(random.below(most))
+        wallTime = most == 0 ? 1_000_000 : WallTime(clamping: 1_000_000_000 + random.below(most))
         disk = VirtualDisk(log: VirtualLog(node: id, segmentRecords: options.segmentRecords))
         identityGuard = IdentityGuard(
             node: id, own: NodeIncarnation(boot: 0, process: 0, position: 0), isLogDamaged: false,

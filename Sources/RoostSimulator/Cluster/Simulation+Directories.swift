@@ -43,7 +43,7 @@ extension Simulation {
         copies[node.host] = copy
         let end = copy.recovered ?? 0
         trace.note(
-            now, .directoryCopied, UInt64(index), copy.disk.boot, end,
+            now, .directoryCopied, UInt64(index), copy.disk.boot.rawValue, end,
             saying: "n\(index)'s directory is copied in incarnation \(copy.disk.boot), its log ends at \(end)")
     }
 
@@ -63,7 +63,7 @@ extension Simulation {
     /// Whether every other node remembers, on disk, more of a node than a copy of its directory contains.
     private mutating func isRemembered(_ copy: DirectoryCopy) -> Bool {
         let id = nodes[copy.node].id
-        let incarnation = NodeIncarnation(boot: copy.disk.boot + 1, process: 0, position: copy.recovered ?? 0)
+        let incarnation = NodeIncarnation(boot: copy.disk.boot.next, process: 0, position: copy.recovered ?? 0)
         // A machine that starts for the first time remembers no other node.
         guard !occupants.contains(where: { nodes[$0].incarnation == 0 }) else { return false }
         var witnesses = 0
@@ -100,7 +100,7 @@ extension Simulation {
         }
         crash(index)
         trace.note(
-            now, .directoryRestored, UInt64(index), copy.disk.boot,
+            now, .directoryRestored, UInt64(index), copy.disk.boot.rawValue,
             saying: "n\(index)'s directory is replaced by its state of incarnation \(copy.disk.boot)")
         node.keptDisk = node.disk
         node.disk = copy.disk.copied()
@@ -163,7 +163,7 @@ extension Simulation {
                 at: now + .milliseconds(UInt64(random.below(Simulation.absenceMillisecondsMax))))
         }
         trace.note(
-            now, .cloned, UInt64(index), UInt64(free), copy.disk.boot,
+            now, .cloned, UInt64(index), UInt64(free), copy.disk.boot.rawValue,
             saying: "a copy of n\(index)'s directory of incarnation \(copy.disk.boot) is started as n\(free)")
         nodes[free].becomeClone(of: node, disk: copy.disk.copied())
         start(free)

@@ -164,14 +164,12 @@ extension Simulation {
     mutating func clockJump(_ index: Int, seconds: Int) {
         trace.note(now, .clock, UInt64(index), UInt64(seconds), saying: "n\(index)'s clocks jump \(seconds) s")
         let node = nodes[index]
-        let milliseconds = UInt64(seconds) * 1000
+        let jump = TimeSpan.seconds(UInt64(seconds))
         if random.below(2) == 0 {
-            node.skew.nanoseconds += TimeSpan.milliseconds(milliseconds).nanoseconds
+            node.skew.nanoseconds += jump.nanoseconds
             node.timerAt = .distantFuture
             schedule(index)
         }
-        node.wallMilliseconds =
-            random.below(2) == 0
-            ? node.wallMilliseconds + milliseconds : node.wallMilliseconds - min(node.wallMilliseconds, milliseconds)
+        node.wallTime = random.below(2) == 0 ? node.wallTime + jump : node.wallTime - jump
     }
 }

@@ -93,7 +93,7 @@ extension Simulation {
         let boot = hello.incarnation.boot
         let peer = hello.node
         let known = nodes[from].boots.updateValue(boot, forKey: peer)
-        trace.note(now, .linkUp, UInt64(from), UInt64(to), boot, saying: "n\(from) → n\(to) link up")
+        trace.note(now, .linkUp, UInt64(from), UInt64(to), boot.rawValue, saying: "n\(from) → n\(to) link up")
         shard(from) { machine, now, actions in
             if let known, known < boot { machine.nodeRestarted(peer, now: now, into: &actions) }
             machine.nodeReachable(peer, now: now, into: &actions)

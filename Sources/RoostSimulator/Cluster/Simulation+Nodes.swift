@@ -11,7 +11,7 @@ extension Simulation {
     func clock(_ node: Int) -> Instant { now + nodes[node].skew }
 
     /// The node's wall clock, in milliseconds.
-    func wallClock(_ node: Int) -> UInt64 { nodes[node].wallMilliseconds + now.nanoseconds / 1_000_000 }
+    func wallClock(_ node: Int) -> WallTime { nodes[node].wallTime + now.since(.zero) }
 
     // MARK: Starts and crashes
 
@@ -20,7 +20,7 @@ extension Simulation {
         let node = nodes[index]
         guard !node.isUp, !node.isRemoved, !node.isLost, isStartable(index) else { return }
         node.incarnation += 1
-        node.disk.boot += 1
+        node.disk.boot = node.disk.boot.next
         let ring = ring(on: index)
         let address = SimulatedNode.address(node.host)
         var process = SeededRandom(seed: node.id.low ^ UInt64(index) << 32 ^ UInt64(node.incarnation))
@@ -57,7 +57,7 @@ extension Simulation {
         node.boots = [:]
         node.earlyVotes = [:]
         trace.note(
-            now, .start, UInt64(index), node.disk.boot, UInt64(node.disk.log.recordCount),
+            now, .start, UInt64(index), node.disk.boot.rawValue, UInt64(node.disk.log.recordCount),
             saying: "n\(index) starts, incarnation \(node.disk.boot), \(node.disk.log.recordCount) records")
         shard(index) { machine, now, actions in machine.replayed(into: &actions) }
         reportDamage(corruptions, of: ring?.slots.count ?? 0, on: index)
@@ -185,9 +185,9 @@ extension Simulation {
         let isShardDue = clock(index) >= node.shardDeadline
         let isControlDue = clock(index) >= node.controlDeadline
         if isShardDue {
-            let wall = wallClock(index) + (mutant == .expiredEarly ? 3_600_000 : 0)
+            let wall = wallClock(index) + .seconds(mutant == .expiredEarly ? 3600 : 0)
             shard(index) { machine, now, actions in
-                machine.timerFired(now: now, wallMilliseconds: wall, into: &actions)
+                machine.timerFired(now: now, wallTime: wall, into: &actions)
             }
         }
         if isControlDue { control(index) { machine, now, actions in machine.timerFired(now: now, into: &actions) } }
@@ -251,7 +251,8 @@ extension Simulation {
 
     private mutating func adopt(_ record: EpochRecord, on index: Int) {
         nodes[index].hasRing = true
-        trace.note(now, .adopted, UInt64(index), record.number, saying: "n\(index) adopts epoch \(record.number)")
+        trace.note(
+            now, .adopted, UInt64(index), record.number.rawValue, saying: "n\(index) adopts epoch \(record.number)")
         let table = RingTable(record)
         nodes[index].table = table
         let node = nodes[index].id

@@ -6,14 +6,14 @@ struct GroupLoad: Sendable {
     /// A message as its author wrote it.
     struct Message: Hashable, Sendable {
         let author: Int
-        let stream: UInt64
+        let stream: StreamID
         let number: StreamNumber
     }
 
     /// The content of one place in a group's sequence.
     enum Item: Equatable, Sendable {
         case message(Message)
-        case event(version: UInt64, GroupEvent.Kind, by: Address, [Address])
+        case event(version: GroupVersion, GroupEvent.Kind, by: Address, [Address])
     }
 
     /// A requested change of a member list.
@@ -51,7 +51,7 @@ struct GroupLoad: Sendable {
         /// The places that each person got.
         var received: [Int: Set<StreamNumber>] = [:]
         /// The change that made each version, as far as answers say so.
-        var changes: [UInt64: Int] = [:]
+        var changes: [GroupVersion: Int] = [:]
 
         var top: StreamNumber { order.keys.max() ?? 0 }
     }
@@ -78,7 +78,7 @@ struct GroupLoad: Sendable {
     /// The only valid body of a message to a group.
     static func body(group: Int, _ message: Message) -> [UInt8] {
         Array("g\(group) \(message.author)/\(message.stream)#\(message.number) ".utf8)
-            + Array(repeating: 0x2E, count: Int(message.number * 41 % 160))
+            + Array(repeating: 0x2E, count: Int(message.number.rawValue * 41 % 160))
     }
 }
 
@@ -86,7 +86,7 @@ struct GroupLoad: Sendable {
 struct GroupOutbox: Sendable {
     let group: Int
     /// The current stream.
-    var stream: UInt64 = 1
+    var stream: StreamID = 1
     var produced: StreamNumber = 0
     var sentUpTo: StreamNumber = 0
     var next: StreamNumber = 1
@@ -97,7 +97,7 @@ struct GroupOutbox: Sendable {
 
     /// The message of this number was refused for good, or the number belongs to another message: begins a new stream.
     mutating func beginStream() {
-        stream += 1
+        stream = StreamID(stream.rawValue + 1)
         produced = 0
         sentUpTo = 0
         next = 1
@@ -107,7 +107,7 @@ struct GroupOutbox: Sendable {
     /// The person is not a member: drops the messages that are not `sent`, and uses their numbers for the next ones.
     mutating func giveUp() {
         produced = sentUpTo
-        next = sentUpTo + 1
+        next = sentUpTo.next
         refusals += 1
     }
 }

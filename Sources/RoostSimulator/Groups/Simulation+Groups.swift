@@ -12,13 +12,13 @@ extension Simulation {
             var founders = people.indices.filter { _ in random.below(3) > 0 }
             if founders.isEmpty { founders = [0] }
             groupLoad.groups.append(
-                .init(address: Address(group: random.next() | 1), founders: founders))
+                .init(address: Address(group: GroupID(random.next() | 1)), founders: founders))
             for person in people.indices { people[person].groupOutbox.append(GroupOutbox(group: index)) }
             let others = founders.dropFirst().map { people[$0].user }
             let made = Group.create(
                 by: people[founders[0]].user, name: GroupName("group \(index)") ?? "group", with: Array(others),
                 id: random.next(),
-                atMilliseconds: 1)
+                at: 1)
             guard case .success(let group) = made else { return violate(.liveness, "group \(index) cannot be made") }
             for _ in 0..<10 where !groupLoad.groups[index].isMade {
                 for _ in 0..<2 {
@@ -64,7 +64,7 @@ extension Simulation {
         // The founder stays, so that further changes are possible.
         if author == founder, edit == .leave || edit == .remove([founder]) { return }
         let id = random.next()
-        let change = GroupChange.edit(edit, by: author, id: id, atMilliseconds: 1)
+        let change = GroupChange.edit(edit, by: author, id: id, at: 1)
         beginGroupChange(planGroupChange(change, id: id, of: group), at: node)
     }
 
@@ -103,7 +103,7 @@ extension Simulation {
     mutating func produceForGroup(_ index: Int) {
         people[index].groupLeft -= 1
         let place = random.below(people[index].groupOutbox.count)
-        people[index].groupOutbox[place].produced += 1
+        people[index].groupOutbox[place].produced = people[index].groupOutbox[place].produced.next
         pumpGroups(index)
     }
 
@@ -121,7 +121,7 @@ extension Simulation {
                     groupLoad.groups[outbox.group].written[message] = now
                 }
                 people[index].groupOutbox[place].written = max(outbox.written, outbox.next)
-                people[index].groupOutbox[place].next += 1
+                people[index].groupOutbox[place].next = people[index].groupOutbox[place].next.next
                 self.send(.send(send), person: index, connection: connection)
             }
         }
@@ -131,7 +131,7 @@ extension Simulation {
     mutating func resendToGroups(_ index: Int) {
         for place in people[index].groupOutbox.indices {
             people[index].groupOutbox[place].isPausing = false
-            people[index].groupOutbox[place].next = people[index].groupOutbox[place].sentUpTo + 1
+            people[index].groupOutbox[place].next = people[index].groupOutbox[place].sentUpTo.next
         }
         pumpGroups(index)
     }
@@ -141,7 +141,7 @@ extension Simulation {
             let place = people[index].groupOutbox.firstIndex(where: { $0.group == group })
         else { return }
         people[index].groupOutbox[place].isPausing = false
-        people[index].groupOutbox[place].next = people[index].groupOutbox[place].sentUpTo + 1
+        people[index].groupOutbox[place].next = people[index].groupOutbox[place].sentUpTo.next
         pumpGroups(index)
     }
 
@@ -170,18 +170,18 @@ extension Simulation {
     }
 
     /// A gateway reports messages to a group as sent.
-    mutating func groupSent(_ group: Int, by person: Int, stream: UInt64, upTo: StreamNumber) {
+    mutating func groupSent(_ group: Int, by person: Int, stream: StreamID, upTo: StreamNumber) {
         var number = upTo
         while number > 0 {
             let message = GroupLoad.Message(author: person, stream: stream, number: number)
             guard groupLoad.groups[group].sent[message] == nil else { break }
             groupLoad.groups[group].sent[message] = now
-            number -= 1
+            number = number.previous
         }
     }
 
     /// The person gets this `sent`.
-    mutating func receivedSent(_ group: Int, person: Int, stream: UInt64, upTo: StreamNumber) {
+    mutating func receivedSent(_ group: Int, person: Int, stream: StreamID, upTo: StreamNumber) {
         guard let place = people[person].groupOutbox.firstIndex(where: { $0.group == group }),
             people[person].groupOutbox[place].stream == stream
         else { return }

@@ -54,7 +54,7 @@ public struct SimulatedCluster {
         guard !simulation.nodes[link.node].isPaused else { return false }
         let wall = simulation.wallClock(link.node)
         simulation.shard(link.node) { machine, now, actions in
-            machine.clientSent(frames, session: link.token, now: now, wallMilliseconds: wall, into: &actions)
+            machine.clientSent(frames, session: link.token, now: now, wallTime: wall, into: &actions)
         }
         return true
     }

@@ -17,7 +17,7 @@ struct HostileClient: Sendable {
     }
 
     /// The stream with valid numbers.
-    static let streamNumber: UInt64 = 3
+    static let streamID: StreamID = 3
     /// Numbers at which arithmetic may overflow.
     static let edges: [UInt64] = [
         0, 1, 2, 1 << 31, 1 << 32, 1 << 62, (1 << 63) - 1, 1 << 63, (1 << 63) + 1, .max - 1, .max,

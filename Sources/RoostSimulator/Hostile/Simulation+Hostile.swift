@@ -14,8 +14,8 @@ extension Simulation {
         for index in 0..<options.hostileClients {
             guard let name = UserName("hostile-\(index)") else { return violate(.liveness, "no such name") }
             let secret = (0..<AccessToken.secretBytes).map { _ in UInt8(truncatingIfNeeded: hostileRandom.next()) }
-            let token = AccessToken(user: name, device: hostileRandom.next() | 1, secret: secret)
-            let device = Account.Device(id: token.device, secretHash: token.secretHash, addedAtMilliseconds: 1)
+            let token = AccessToken(user: name, device: DeviceID(hostileRandom.next() | 1), secret: secret)
+            let device = Account.Device(id: token.device, secretHash: token.secretHash, addedAt: 1)
             let account = Account(name: name, password: Simulation.password(salt: 9), devices: [device])
             beginAccountOperation(accounts.plan(Address(name), .create(account)), at: anyNode())
             hostileClients.append(HostileClient(user: Address(name), token: token))
@@ -43,11 +43,11 @@ extension Simulation {
         let wall = wallClock(link.node)
         for frame in frames {
             trace.note(
-                now, .says, UInt64(index), link.token, frame.fingerprint,
+                now, .says, UInt64(index), link.token.rawValue, frame.fingerprint,
                 saying: "\(hostileClients[index].user) says \(frame)")
         }
         shard(link.node) { machine, now, actions in
-            machine.clientSent(frames, session: link.token, now: now, wallMilliseconds: wall, into: &actions)
+            machine.clientSent(frames, session: link.token, now: now, wallTime: wall, into: &actions)
         }
     }
 
@@ -71,7 +71,7 @@ extension Simulation {
             .init(token: hostileClients[index].token.text, window: hostileRandom.below(2) == 0 ? .max : 1))
         let wall = wallClock(node)
         shard(node) { machine, now, actions in
-            machine.clientSent([hello], session: token, now: now, wallMilliseconds: wall, into: &actions)
+            machine.clientSent([hello], session: token, now: now, wallTime: wall, into: &actions)
         }
         return link
     }
@@ -100,17 +100,21 @@ extension Simulation {
         let place = hostileRandom.below(people.count)
         let name = hostileName(place)
         let device = hostileRandom.below(2) == 0 ? people[place].device : hostileClients[index].token.device
-        let stream = hostileRandom.below(3) == 0 ? hostileEdge() : Person.streamNumber
+        let stream = hostileRandom.below(3) == 0 ? StreamID(hostileEdge()) : Person.streamID
         let key = StreamKey(device: device, stream: stream)
-        let number = hostileRandom.below(3) == 0 ? hostileEdge() : StreamNumber(hostileRandom.below(30))
+        let number = StreamNumber(
+            unchecked: hostileRandom.below(3) == 0 ? hostileEdge() : UInt64(hostileRandom.below(30)))
         switch hostileRandom.below(10) {
         case 0, 1, 2: return hostileSend(by: index, to: place)
-        case 3: return .send(.init(to: name, stream: stream, number: number, body: [1], isRetry: number % 2 == 0))
+        case 3:
+            return .send(.init(to: name, stream: stream, number: number, body: [1], isRetry: number.rawValue % 2 == 0))
         case 4: return .ack(key, upTo: number)
         case 5: return .read(from: name, key, upTo: number)
         case 6:
             return .receiptsKnown([
-                StreamReceipt(reader: people[place].user, key: key, deliveredUpTo: number, readUpTo: hostileEdge())
+                StreamReceipt(
+                    reader: people[place].user, key: key, deliveredUpTo: number,
+                    readUpTo: StreamNumber(unchecked: hostileEdge()))
             ])
         case 7: return .query(id: 1, to: name, stream: stream)
         case 8: return .watch([name, people[place].name])
@@ -121,13 +125,13 @@ extension Simulation {
     /// A message that owners accept, for a mailbox that honest people need.
     private mutating func hostileSend(by index: Int, to place: Int) -> ClientFrame {
         let first = first(of: place)
-        let number = hostileClients[index].numbers[first, default: 0] + 1
+        let number = hostileClients[index].numbers[first, default: 0].next
         hostileClients[index].numbers[first] = number
         let kinds: [MessageHeader.Kind] = [.plain, .plain, .reaction, .erasure]
         let header = MessageHeader(kind: kinds[hostileRandom.below(kinds.count)])
         return .send(
             .init(
-                to: people[first].name, stream: HostileClient.streamNumber, number: number,
+                to: people[first].name, stream: HostileClient.streamID, number: number,
                 content: MessageContent(header, body: header.kind == .erasure ? [] : [7])))
     }
 
@@ -162,9 +166,9 @@ extension Simulation {
         guard let index = hostileClients.firstIndex(where: { $0.link == link }) else { return }
         let (name, device) = (hostileClients[index].user, hostileClients[index].token.device)
         switch frame {
-        case .error(let error) where error.code == .sequenceGap && error.stream == HostileClient.streamNumber:
+        case .error(let error) where error.code == .sequenceGap && error.stream == HostileClient.streamID:
             guard let place = people.firstIndex(where: { $0.name == error.to }) else { return }
-            hostileClients[index].numbers[first(of: place)] = max(error.expected, 1) - 1
+            hostileClients[index].numbers[first(of: place)] = max(error.expected, 1).previous
         case .message(let message):
             violate(.hostile, "\(name) got a message of \(message.from), who never wrote to it")
         case .typing(let typing):

@@ -54,7 +54,7 @@ extension Simulation {
         case (.noFence, _):
             tampered.version = nodes[index].table?.version(of: request.slot) ?? request.version
         case (.watermarkAbove, .acknowledge(var acknowledge)):
-            acknowledge.upTo += 1
+            acknowledge.upTo = acknowledge.upTo.next
             tampered.kind = .acknowledge(acknowledge)
         case (.retryNotMarked, .replicate(var batch)):
             for place in batch.messages.indices { batch.messages[place].isRetry = false }
@@ -75,14 +75,14 @@ extension Simulation {
             tampered.kind = .finish(finish)
         case (.receiptsNotReportedAgain, .subscribe(var subscribe)):
             // The owner treats every message as expired.
-            subscribe.wallMilliseconds = .max
+            subscribe.wallTime = .highest
             tampered.kind = .subscribe(subscribe)
         case (.expiryNotReported, .receipt(var receipt, let token)):
             let progress = receipt.progress
             receipt.progress = ReceiptProgress(
                 deliveredUpTo: progress.deliveredUpTo, readUpTo: progress.readUpTo,
-                deliveredAtMilliseconds: progress.deliveredAtMilliseconds,
-                readAtMilliseconds: progress.readAtMilliseconds)
+                deliveredAt: progress.deliveredAt,
+                readAt: progress.readAt)
             tampered.kind = .receipt(receipt, token: token)
         case (.erasedAtOne, .erase):
             let first = nodes[index].table?.owners(of: request.slot).first
@@ -134,7 +134,7 @@ extension Simulation {
             else { break }
             tampered.kind = .registerRead(promised: state.promised, accepted: state.accepted, value: state.value)
         case (.noHoldForPredecessor, .push(var push)):
-            push.watermark = push.number - 1
+            push.watermark = push.number.previous
             tampered.kind = .push(push)
         case (.lossNotReported, .push(var push)):
             push.lostFrom = 0
@@ -142,12 +142,12 @@ extension Simulation {
         case (.lossNotReported, .fetched(var answer)):
             for place in answer.messages.indices { answer.messages[place].lostFrom = 0 }
             tampered.kind = .fetched(answer)
-        case (.changeOvertakes, .collected) where reply.token.isMultiple(of: 2):
+        case (.changeOvertakes, .collected) where reply.token.rawValue.isMultiple(of: 2):
             tampered.kind = .collected([])
         case (.numbersNotReported, .announce):
             return []
         case (.receiptAbove, .receipt(let slot, var receipt)):
-            receipt.deliveredUpTo += 1
+            receipt.deliveredUpTo = receipt.deliveredUpTo.next
             tampered.kind = .receipt(slot: slot, receipt)
         case (.readsShownToAll, .registerRead(let promised, let accepted, let value)):
             tampered.kind = .registerRead(promised: promised, accepted: accepted, value: sharingReads(value))
@@ -223,7 +223,7 @@ extension Simulation {
 
     /// Whether an owner's page of a copy is withheld from the node that copies.
     private mutating func isPageLost(
-        of mutant: Mutant, _ pull: RunRecord.SlotVersion, from: Int, to index: Int
+        of mutant: Mutant, _ pull: RunRecord.VersionedSlot, from: Int, to index: Int
     ) -> Bool {
         guard let owners = nodes[index].table?.owners(of: pull.slot), owners.isNext(nodes[index].id) else {
             return false

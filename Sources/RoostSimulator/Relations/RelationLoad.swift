@@ -70,14 +70,14 @@ struct RelationLoad: Sendable {
     var openWaivers: [Int: Int] = [:]
     /// Numbers that must not arrive: when they were written, their reader had blocked their author, and all owners of
     /// the slot at this version knew it.
-    var silenced: [RunRecord.Stream: [StreamNumber: UInt64]] = [:]
+    var silenced: [RunRecord.Stream: [StreamNumber: SlotVersion]] = [:]
     /// People with a confirmed restriction of who may write first.
     var restricted: [Int: Audience] = [:]
     /// Pairs in which the first person may have accepted the second, by a request or by writing to it.
     var everAccepted: Set<Pair> = []
     /// Numbers that must not arrive yet: when they were written, their author had to ask the reader first, and all
     /// owners of the slot at this version knew it.
-    var held: [RunRecord.Stream: [StreamNumber: UInt64]] = [:]
+    var held: [RunRecord.Stream: [StreamNumber: SlotVersion]] = [:]
     /// The numbers up to which streams were `sent` when the erasure was first requested, by person.
     var sentBefore: [Int: [RunRecord.Stream: StreamNumber]] = [:]
     var erased: [Erased] = []

@@ -37,7 +37,7 @@ extension Simulation {
             return .change(user, .account(.edit(edit)))
         case .accept:
             guard let key = user.people, let other = people[pending.pair.other].user.user else { return nil }
-            return .change(key, .people(.accept(other, atMilliseconds: now.nanoseconds / 1_000_000)))
+            return .change(key, .people(.accept(other, at: WallTime(clamping: now.nanoseconds / 1_000_000))))
         case .list, .erase, .drop:
             return nil
         }

@@ -28,7 +28,7 @@ extension Simulation {
     /// The highest number up to `upTo` that the reader must get; 0 if there is none.
     func lastDue(_ stream: RunRecord.Stream, upTo: StreamNumber) -> StreamNumber {
         var number = upTo
-        while number > 0, isWaived(stream, number) { number -= 1 }
+        while number > 0, isWaived(stream, number) { number = number.previous }
         return number
     }
 
@@ -37,8 +37,8 @@ extension Simulation {
         guard !relations.waivers.isEmpty, let (stream, copies) = stream(of: key, to: device) else { return watermark }
         var number = watermark
         while number < people[stream.sender].outbox.first(where: { $0.to == stream.reader })?.written ?? 0,
-            isWaived(stream, number + 1, copies: copies)
-        { number += 1 }
+            isWaived(stream, number.next, copies: copies)
+        { number = number.next }
         return number
     }
 

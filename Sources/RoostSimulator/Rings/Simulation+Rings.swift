@@ -109,9 +109,10 @@ extension Simulation {
     }
 
     /// A node has complete data of a slot.
-    mutating func merged(_ slot: Slot, version: UInt64, on index: Int) {
+    mutating func merged(_ slot: Slot, version: SlotVersion, on index: Int) {
         trace.note(
-            now, .merged, UInt64(index), UInt64(slot.index), version, saying: "n\(index) has merged slot \(slot)")
+            now, .merged, UInt64(index), UInt64(slot.index), version.rawValue,
+            saying: "n\(index) has merged slot \(slot)")
         control(index) { machine, now, actions in
             machine.slotMerged(slot, version: version, now: now, into: &actions)
         }
@@ -119,7 +120,7 @@ extension Simulation {
 
     /// A node is not a member any more: its process ends and does not return.
     mutating func removed(_ index: Int, epoch: Epoch) {
-        trace.note(now, .removed, UInt64(index), epoch, saying: "n\(index) is no member of epoch \(epoch)")
+        trace.note(now, .removed, UInt64(index), epoch.rawValue, saying: "n\(index) is no member of epoch \(epoch)")
         guard nodes[index].foreignDirectory == nil else { return crash(index) }
         nodes[index].isRemoved = true
         eventQueue.add(.fault(.crash(node: index)), at: now + .milliseconds(UInt64(random.below(2000))))

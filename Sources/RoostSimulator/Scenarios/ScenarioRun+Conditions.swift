@@ -12,11 +12,11 @@ extension ScenarioRun {
                 && person.groupOutbox.allSatisfy { $0.sentUpTo == $0.produced }
         case .received(let reader, let count, let author):
             let key = simulation.people[author.place].streamKey
-            return simulation.people[reader.place].watermarks[key] ?? 0 >= StreamNumber(count)
+            return simulation.people[reader.place].watermarks[key] ?? 0 >= StreamNumber(clamping: count)
         case .delivered(let count, let author, let reader):
-            return outbox(author, to: reader)?.deliveredUpTo ?? 0 >= StreamNumber(count)
+            return outbox(author, to: reader)?.deliveredUpTo ?? 0 >= StreamNumber(clamping: count)
         case .read(let count, let author, let reader):
-            return outbox(author, to: reader)?.readUpTo ?? 0 >= StreamNumber(count)
+            return outbox(author, to: reader)?.readUpTo ?? 0 >= StreamNumber(clamping: count)
         case .informedOfExpiry(let author, let reader):
             guard let outbox = outbox(author, to: reader), outbox.produced > 0 else { return false }
             return (1...outbox.produced).allSatisfy { number in

@@ -12,7 +12,7 @@ extension ScenarioRun {
         log("\(name(owner)) links a device")
         let secret = (0..<AccessToken.secretBytes).map { _ in UInt8(truncatingIfNeeded: random.next()) }
         simulation.people[owner.place].linking = AccessToken(
-            user: simulation.people[owner.place].token.user, device: random.next() | 1, secret: secret)
+            user: simulation.people[owner.place].token.user, device: DeviceID(random.next() | 1), secret: secret)
         simulation.eventQueue.add(.link(person: owner.place), at: simulation.now)
         wait(until: .linked(owner))
         return Role(place: simulation.people[owner.place].others.last ?? owner.place)

@@ -8,14 +8,14 @@ extension ScenarioRun {
         log("\(members.map { name($0) }.joined(separator: ", ")) create a group")
         let place = simulation.groupLoad.groups.count
         simulation.groupLoad.groups.append(
-            .init(address: Address(group: random.next() | 1), founders: members.map(\.place)))
+            .init(address: Address(group: GroupID(random.next() | 1)), founders: members.map(\.place)))
         for person in simulation.people.indices where simulation.people[person].first == nil {
             simulation.people[person].groupOutbox.append(GroupOutbox(group: place))
         }
         let users = members.map { simulation.people[$0.place].user }
         switch Group.create(
             by: users[0], name: GroupName(scenario.name) ?? "group", with: Array(users.dropFirst()), id: random.next(),
-            atMilliseconds: 1)
+            at: 1)
         {
         case .success(let group): ask(.create(group), id: 0, of: GroupRole(place: place))
         case .failure(let refusal): preconditionFailure("no group: \(refusal)")
@@ -45,7 +45,7 @@ extension ScenarioRun {
     private mutating func change(_ group: GroupRole, _ edit: Group.Edit, by author: Role) -> AskedChange {
         let id = random.next()
         let user = simulation.people[author.place].user
-        return ask(.edit(edit, by: user, id: id, atMilliseconds: 1), id: id, of: group)
+        return ask(.edit(edit, by: user, id: id, at: 1), id: id, of: group)
     }
 
     @discardableResult

@@ -83,12 +83,12 @@ extension Simulation {
         case .person(let reader):
             guard let stream = people[index].outbox.firstIndex(where: { $0.to == reader }) else { return }
             people[index].left -= 1
-            people[index].outbox[stream].produced += 1
+            people[index].outbox[stream].produced = people[index].outbox[stream].produced.next
             pump(index)
         case .group(let group):
             guard let place = people[index].groupOutbox.firstIndex(where: { $0.group == group }) else { return }
             people[index].groupLeft -= 1
-            people[index].groupOutbox[place].produced += 1
+            people[index].groupOutbox[place].produced = people[index].groupOutbox[place].produced.next
             pumpGroups(index)
         }
     }

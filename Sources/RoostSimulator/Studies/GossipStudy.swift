@@ -171,7 +171,7 @@ public struct GossipStudy {
     }
 
     private static func hash(of epoch: Epoch) -> [UInt8] {
-        [UInt8](repeating: UInt8(truncatingIfNeeded: epoch), count: 32)
+        [UInt8](repeating: UInt8(truncatingIfNeeded: epoch.rawValue), count: 32)
     }
 
     // MARK: Steps

@@ -53,9 +53,9 @@ public final class DataDirectory: Sendable {
         let (id, boots) = try identity(file)
         var writer = ByteWriter()
         writer.write(id)
-        writer.writeFixed(boots + 1)
+        writer.writeFixed(boots.next.rawValue)
         try file.write(writer.bytes)
-        return DataDirectory(path: path, nodeID: id, boot: boots + 1, files: files, lock: lock)
+        return DataDirectory(path: path, nodeID: id, boot: boots.next, files: files, lock: lock)
     }
 
     private init(
@@ -85,10 +85,10 @@ public final class DataDirectory: Sendable {
         do throws(ByteReaderError) {
             var reader = ByteReader(content)
             let id = try reader.readUniqueID()
-            let boots = try reader.readUInt64()
+            let boots = BootCounter(clamping: try reader.readUInt64())
             try reader.finish()
             // Gossip has only 32 bits for the counter.
-            guard boots < UInt64(UInt32.max) else { throw .invalidValue(field: "boot counter") }
+            guard boots < .highest else { throw .invalidValue(field: "boot counter") }
             return (id, boots)
         } catch {
             throw .identityDamaged(path: file.path)

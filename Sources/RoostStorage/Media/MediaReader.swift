@@ -33,7 +33,7 @@ final class MediaReader {
     private func carryOut(_ request: MediaRequest) throws(MediaRefusal) -> (MediaAnswer, ByteBuffer) {
         switch request {
         case .find(let file):
-            guard let record = try shelf.record(of: file), record.isKept(atMilliseconds: shelf.now),
+            guard let record = try shelf.record(of: file), record.isKept(at: shelf.now),
                 shelf.filesMove || shelf.folder.files.exists(shelf.folder.path(of: file))
             else { throw .gone }
             return (.file(record), ByteBuffer())

@@ -22,8 +22,8 @@ final class MediaShelf: Sendable {
         var table = UploadTable(limits: options.limits)
         for upload in uploads {
             if let written = upload.written {
-                let now = options.wallMilliseconds()
-                table.restore(upload.token, OwnedUpload(terms: upload.terms, written: written, nowMilliseconds: now))
+                let now = options.wallTime()
+                table.restore(upload.token, OwnedUpload(terms: upload.terms, written: written, now: now))
             } else {
                 table.restore(finished: upload.token, upload.terms)
             }
@@ -31,8 +31,8 @@ final class MediaShelf: Sendable {
         self.table = Mutex(table)
     }
 
-    /// The time in milliseconds since 1970.
-    var now: UInt64 { options.wallMilliseconds() }
+    /// The time.
+    var now: WallTime { options.wallTime() }
 
     /// Whether the bytes of a file may be in an object store instead of on this disk.
     var filesMove: Bool { options.filesMove }

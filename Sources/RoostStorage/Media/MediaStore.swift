@@ -172,7 +172,7 @@ public final class MediaStore: Sendable {
     /// Ends the uploads whose time is over.
     public func expireUploads() {
         let now = shelf.now
-        let over = shelf.withTable { $0.expire(nowMilliseconds: now) }
+        let over = shelf.withTable { $0.expire(now: now) }
         if !over.isEmpty { push(.end(over), to: writers[0]) }
     }
 
@@ -199,12 +199,12 @@ public struct MediaOptions: Sendable {
     public var openFilesMax = 32
     /// Called for each file that an upload has completed, on any thread.
     public var onStored: @Sendable (FileID) -> Void = { _ in }
-    /// The time in milliseconds since 1970.
-    public let wallMilliseconds: @Sendable () -> UInt64
+    /// The time.
+    public let wallTime: @Sendable () -> WallTime
 
     /// Creates the default options.
-    public init(wallMilliseconds: @escaping @Sendable () -> UInt64) {
-        self.wallMilliseconds = wallMilliseconds
+    public init(wallTime: @escaping @Sendable () -> WallTime) {
+        self.wallTime = wallTime
     }
 }
 

@@ -70,7 +70,7 @@ final class MediaWriter {
             }
             try update(token) { upload throws(MediaRefusal) in
                 guard upload.terms.account == account else { throw .gone }
-                try upload.accept(claim, nowMilliseconds: shelf.now)
+                try upload.accept(claim, now: shelf.now)
             }
             return try commit(token)
         case .append(let token, let claim, let offset):
@@ -79,7 +79,7 @@ final class MediaWriter {
         case .sync(let token, let claim):
             if let terms = finishedTerms(of: token) { return .stored(terms) }
             try update(token) { upload throws(MediaRefusal) in
-                try upload.accept(claim, nowMilliseconds: shelf.now)
+                try upload.accept(claim, now: shelf.now)
             }
             return try commit(token)
         case .abandon(let token, let account):
@@ -88,7 +88,7 @@ final class MediaWriter {
             try delete(token)
             return .done
         case .delete(let file, let account, let time):
-            return try delete(file, by: account, atMilliseconds: time)
+            return try delete(file, by: account, at: time)
         case .copy(let file, let record):
             return try learn(record, of: file)
         case .readUpload, .find, .read:
@@ -112,7 +112,7 @@ final class MediaWriter {
         try shelf.requireRoom(for: terms.length)
         let now = shelf.now
         let begin = try shelf.withTable { table throws(MediaRefusal) in
-            try table.begin(token, terms, nowMilliseconds: now)
+            try table.begin(token, terms, now: now)
         }
         if case .new(let replaced) = begin {
             do throws(MediaRefusal) {
@@ -131,7 +131,7 @@ final class MediaWriter {
     ) throws(MediaRefusal) -> MediaAnswer {
         let count = body.readableBytes
         let known = try update(token) { upload throws(MediaRefusal) in
-            try upload.accept(claim, nowMilliseconds: shelf.now)
+            try upload.accept(claim, now: shelf.now)
             return try upload.known(of: count, at: offset)
         }
         if known < count {
@@ -245,8 +245,8 @@ final class MediaWriter {
         var record =
             try shelf.record(of: file) ?? StoredFile(length: terms.length, digests: hasher.partDigests(), holds: [])
         record.keep(
-            by: terms.account, untilMilliseconds: terms.keptUntilMilliseconds,
-            atMilliseconds: max(shelf.now, terms.begunMilliseconds))
+            by: terms.account, until: terms.keptUntil,
+            at: max(shelf.now, terms.begunAt))
         try shelf.disk { () throws(StorageError) in
             // The record first: bytes without one would never be deleted.
             try folder.write(record, of: file)
@@ -265,9 +265,9 @@ final class MediaWriter {
     }
 
     private func delete(
-        _ file: FileID, by account: UserName, atMilliseconds time: UInt64
+        _ file: FileID, by account: UserName, at time: WallTime
     ) throws(MediaRefusal) -> MediaAnswer {
-        guard var record = try shelf.record(of: file), record.delete(by: account, atMilliseconds: time) else {
+        guard var record = try shelf.record(of: file), record.delete(by: account, at: time) else {
             throw .gone
         }
         try save(record, of: file)
@@ -280,8 +280,8 @@ final class MediaWriter {
         let known = try shelf.record(of: file)
         let record = try merged(other, of: file)
         let hasBytes = files.exists(folder.path(of: file))
-        let isKept = record.isKept(atMilliseconds: shelf.now)
-        let hasMoved = shelf.filesMove && known?.isKept(atMilliseconds: shelf.now) == true
+        let isKept = record.isKept(at: shelf.now)
+        let hasMoved = shelf.filesMove && known?.isKept(at: shelf.now) == true
         guard hasBytes || hasMoved || !isKept else { throw .gone }
         if record != known || hasBytes && !isKept { try save(record, of: file) }
         return .done
@@ -308,7 +308,7 @@ final class MediaWriter {
         let record = try merged(other, of: file)
         guard record.isPart(part, bytes.readableBytesView) else { throw .wrongHash }
         // It may have been deleted since the copy began.
-        guard record.isKept(atMilliseconds: shelf.now) else { throw .gone }
+        guard record.isKept(at: shelf.now) else { throw .gone }
         let path = folder.path(of: file)
         let copy = folder.copy(of: file)
         let isRepair = files.exists(path)
@@ -365,7 +365,7 @@ final class MediaWriter {
     private func save(_ record: StoredFile, of file: FileID) throws(MediaRefusal) {
         try shelf.disk { () throws(StorageError) in
             try folder.write(record, of: file)
-            if !record.isKept(atMilliseconds: shelf.now) { try deleteBytes(of: file, length: record.length) }
+            if !record.isKept(at: shelf.now) { try deleteBytes(of: file, length: record.length) }
         }
     }
 }

@@ -162,10 +162,10 @@ struct AccountResources: Sendable {
         for user: UserName, device: DeviceID?, called name: DeviceName
     ) -> (token: AccessToken, device: Account.Device) {
         let random = passwords.passwords
-        let id = device ?? max(1, random.randomNumber())
+        let id = device ?? DeviceID(max(1, random.randomNumber()))
         let token = AccessToken(user: user, device: id, secret: random.randomBytes(AccessToken.secretBytes))
-        let now = WallClock.milliseconds
-        return (token, Account.Device(id: id, secretHash: token.secretHash, addedAtMilliseconds: now, name: name))
+        let now = WallClock.now
+        return (token, Account.Device(id: id, secretHash: token.secretHash, addedAt: now, name: name))
     }
 
     private func answer(_ token: AccessToken) -> Session {

@@ -14,7 +14,7 @@ public struct DeviceAnswer: Codable, Equatable, Sendable {
     init(_ device: Account.Device, askedBy caller: DeviceID? = nil) {
         self.device = String(device.id)
         name = device.name.text
-        addedAtMs = String(device.addedAtMilliseconds)
+        addedAtMs = String(device.addedAt)
         current = caller.map { $0 == device.id }
     }
 }

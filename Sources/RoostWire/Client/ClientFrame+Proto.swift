@@ -10,29 +10,31 @@ extension ClientFrame {
         case .send(let send):
             guard send.body.count <= Limits.bodyBytesMax else {
                 throw .bodyTooLarge(
-                    bytes: send.body.count, id: send.id, to: send.to, stream: send.stream, number: send.n)
+                    bytes: send.body.count, id: send.id, to: send.to, stream: StreamID(send.stream), number: send.n)
             }
-            guard send.stream < StreamKey.clientStreamEnd, send.n <= Limits.streamNumberMax else {
-                throw .badNumber(id: send.id, to: send.to, stream: send.stream, number: send.n)
+            guard StreamID(send.stream) < StreamKey.clientStreamEnd, let number = StreamNumber(exactly: send.n) else {
+                throw .badNumber(id: send.id, to: send.to, stream: StreamID(send.stream), number: send.n)
             }
             let header = MessageHeader(
                 kind: MessageHeader.Kind(send.kind), isForwarded: send.forwarded,
                 about: send.hasAbout ? try MessageReference(send.about) : nil, lifetimeSeconds: send.lifetimeS)
             self = .send(
                 Send(
-                    id: send.id, to: send.to, stream: send.stream, number: send.n,
+                    id: send.id, to: send.to, stream: StreamID(send.stream), number: number,
                     content: MessageContent(header, body: send.body), isRetry: send.retry,
                     seen: send.hasSeen ? SeenKeys(send.seen) : nil))
         case .ack(let ack):
-            self = .ack(StreamKey(device: ack.device, stream: ack.stream), upTo: try WireError.position(ack.upTo))
+            self = .ack(
+                StreamKey(device: DeviceID(ack.device), stream: StreamID(ack.stream)),
+                upTo: try WireError.checked(ack.upTo))
         case .read(let read):
-            let key = StreamKey(device: read.device, stream: read.stream)
-            self = .read(from: read.from, key, upTo: try WireError.position(read.upTo))
+            let key = StreamKey(device: DeviceID(read.device), stream: StreamID(read.stream))
+            self = .read(from: read.from, key, upTo: try WireError.checked(read.upTo))
         case .query(let query):
-            guard query.stream < StreamKey.clientStreamEnd else {
-                throw .badNumber(id: query.id, to: query.to, stream: query.stream)
+            guard StreamID(query.stream) < StreamKey.clientStreamEnd else {
+                throw .badNumber(id: query.id, to: query.to, stream: StreamID(query.stream))
             }
-            self = .query(id: query.id, to: query.to, stream: query.stream)
+            self = .query(id: query.id, to: query.to, stream: StreamID(query.stream))
         case .ping(let ping):
             self = .ping(nonce: ping.nonce)
         case .watch(let watch):
@@ -61,8 +63,8 @@ extension Roost_V1_ClientFrame {
             var proto = Roost_V1_Send()
             proto.id = send.id
             proto.to = send.to
-            proto.stream = send.stream
-            proto.n = send.number
+            proto.stream = send.stream.rawValue
+            proto.n = send.number.rawValue
             let (header, body) = send.content.parts
             proto.body = Data(body)
             proto.retry = send.isRetry
@@ -74,22 +76,22 @@ extension Roost_V1_ClientFrame {
             kind = .send(proto)
         case .ack(let key, let upTo):
             var proto = Roost_V1_Ack()
-            proto.device = key.device
-            proto.stream = key.stream
-            proto.upTo = upTo
+            proto.device = key.device.rawValue
+            proto.stream = key.stream.rawValue
+            proto.upTo = upTo.rawValue
             kind = .ack(proto)
         case .read(let from, let key, let upTo):
             var proto = Roost_V1_Read()
             proto.from = from
-            proto.device = key.device
-            proto.stream = key.stream
-            proto.upTo = upTo
+            proto.device = key.device.rawValue
+            proto.stream = key.stream.rawValue
+            proto.upTo = upTo.rawValue
             kind = .read(proto)
         case .query(let id, let to, let stream):
             var proto = Roost_V1_Query()
             proto.id = id
             proto.to = to
-            proto.stream = stream
+            proto.stream = stream.rawValue
             kind = .query(proto)
         case .ping(let nonce):
             var proto = Roost_V1_Ping()

@@ -10,7 +10,7 @@ extension ClientFrameCodec {
         let frame = ServerFrame.message(
             .init(
                 from: sender, key: key, number: message.number, content: MessageContent(bytes: message.body),
-                lostFrom: message.lostFrom, sentAtMilliseconds: message.sentAtMilliseconds))
+                lostFrom: message.lostFrom, sentAt: message.sentAt))
         return String(decoding: encode(frame, .json), as: UTF8.self)
     }
 }

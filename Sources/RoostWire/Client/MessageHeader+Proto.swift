@@ -16,19 +16,19 @@ extension Roost_V1_MessageKind {
 extension MessageReference {
     init(_ reference: Roost_V1_Reference) throws(WireError) {
         self.init(
-            key: StreamKey(device: reference.device, stream: reference.stream),
-            number: try WireError.position(reference.n),
-            sentAtMilliseconds: try WireError.milliseconds(reference.sentAtMs))
+            key: StreamKey(device: DeviceID(reference.device), stream: StreamID(reference.stream)),
+            number: try WireError.checked(reference.n),
+            sentAt: try WireError.checked(reference.sentAtMs))
     }
 }
 
 extension Roost_V1_Reference {
     init(_ reference: MessageReference) {
         self.init()
-        device = reference.key.device
-        stream = reference.key.stream
-        n = reference.number
-        sentAtMs = reference.sentAtMilliseconds
+        device = reference.key.device.rawValue
+        stream = reference.key.stream.rawValue
+        n = reference.number.rawValue
+        sentAtMs = reference.sentAt.milliseconds
     }
 }
 
@@ -37,8 +37,8 @@ extension Roost_V1_Origin {
         self.init()
         author = origin.author.text
         to = origin.to.text
-        device = origin.key.device
-        stream = origin.key.stream
-        n = origin.number
+        device = origin.key.device.rawValue
+        stream = origin.key.stream.rawValue
+        n = origin.number.rawValue
     }
 }

@@ -30,8 +30,8 @@ struct PlainFrameReader {
     private mutating func readSend() -> ClientFrame? {
         var id: UInt64 = 0
         var to = ""
-        var stream: UInt64 = 0
-        var number: UInt64 = 0
+        var stream: StreamID = 0
+        var number: StreamNumber = 0
         var body = UnsafeRawBufferPointer(start: nil, count: 0)
         var isRetry = false
         var seen: SeenKeys?
@@ -46,9 +46,9 @@ struct PlainFrameReader {
                 to = String(decoding: part, as: UTF8.self)
             case 3 << 3:
                 guard let value = readVarint() else { return nil }
-                stream = value
+                stream = StreamID(value)
             case 4 << 3:
-                guard let value = readVarint(), value <= Limits.streamNumberMax else { return nil }
+                guard let value = readVarint().flatMap(StreamNumber.init(exactly:)) else { return nil }
                 number = value
             case 5 << 3 | 2:
                 guard let part = readPart(), part.count <= Limits.bodyBytesMax else { return nil }
@@ -87,19 +87,19 @@ struct PlainFrameReader {
 
     private mutating func readAck() -> ClientFrame? {
         var key = StreamKey(device: 0, stream: 0)
-        var upTo: UInt64 = 0
+        var upTo: StreamNumber = 0
         while offset < bytes.count {
             switch readVarint() {
             case 1 << 3 | 1:
                 guard bytes.count - offset >= 8 else { return nil }
                 let device = bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-                key = StreamKey(device: UInt64(littleEndian: device), stream: key.stream)
+                key = StreamKey(device: DeviceID(UInt64(littleEndian: device)), stream: key.stream)
                 offset += 8
             case 2 << 3:
                 guard let value = readVarint() else { return nil }
-                key = StreamKey(device: key.device, stream: value)
+                key = StreamKey(device: key.device, stream: StreamID(value))
             case 3 << 3:
-                guard let value = readVarint(), value <= Limits.streamNumberMax else { return nil }
+                guard let value = readVarint().flatMap(StreamNumber.init(exactly:)) else { return nil }
                 upTo = value
             default:
                 return nil

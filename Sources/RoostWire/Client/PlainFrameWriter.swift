@@ -9,13 +9,13 @@ enum PlainFrameWriter {
     /// Appends a frame to `output`. Returns false, without writing anything, if the library has to encode it.
     static func write(_ frame: ServerFrame, to output: inout ByteWriter) -> Bool {
         switch frame {
-        case .sent(let to, let stream, let upTo, let sentAtMilliseconds):
-            let bytes = size(to.text) + size(stream) + size(upTo) + size(sentAtMilliseconds)
+        case .sent(let to, let stream, let upTo, let sentAt):
+            let bytes = size(to.text) + size(stream) + size(upTo) + size(sentAt)
             output.begin(3, bytes)
             output.write(1, to.text)
             output.write(2, stream)
             output.write(3, upTo)
-            output.write(4, sentAtMilliseconds)
+            output.write(4, sentAt)
         case .message(let message):
             write(message, to: &output)
         case .receipt(let receipt):
@@ -49,7 +49,7 @@ enum PlainFrameWriter {
             + (header.lifetimeSeconds > 0 ? 1 + size(UInt64(header.lifetimeSeconds)) : 0)
         let bytes =
             size(message.from.text) + sizeOfFixed(message.key.device) + size(message.key.stream) + size(message.number)
-            + (body.isEmpty ? 0 : sizeOfPart(body.count)) + size(message.sentAtMilliseconds) + size(message.lostFrom)
+            + (body.isEmpty ? 0 : sizeOfPart(body.count)) + size(message.sentAt) + size(message.lostFrom)
         output.begin(4, bytes + ofHeader)
         output.write(1, message.from.text)
         output.writeFixedField(2, message.key.device)
@@ -59,14 +59,14 @@ enum PlainFrameWriter {
             output.begin(5, body.count)
             output.writeRaw(body)
         }
-        output.write(6, message.sentAtMilliseconds)
+        output.write(6, message.sentAt)
         output.write(7, UInt64(header.kind.rawValue))
         if let reference = header.about, let about {
             output.begin(8, about)
             output.writeFixedField(1, reference.key.device)
             output.write(2, reference.key.stream)
             output.write(3, reference.number)
-            output.write(4, reference.sentAtMilliseconds)
+            output.write(4, reference.sentAt)
         }
         if header.isForwarded { output.write(9, 1) }
         if let author = header.origin, let origin {
@@ -86,7 +86,7 @@ enum PlainFrameWriter {
 
     private static func size(_ reference: MessageReference) -> Int {
         sizeOfFixed(reference.key.device) + size(reference.key.stream) + size(reference.number)
-            + size(reference.sentAtMilliseconds)
+            + size(reference.sentAt)
     }
 
     private static func size(_ origin: MessageOrigin) -> Int {
@@ -104,7 +104,9 @@ enum PlainFrameWriter {
     /// The size of an integer field with a number below 16.
     private static func size(_ value: UInt64) -> Int { value == 0 ? 0 : 1 + varintBytes(value) }
 
-    private static func sizeOfFixed(_ value: UInt64) -> Int { value == 0 ? 0 : 9 }
+    private static func size(_ number: some TypedNumber) -> Int { size(number.rawValue) }
+
+    private static func sizeOfFixed(_ value: DeviceID) -> Int { value == 0 ? 0 : 9 }
 
     /// The size of a text field of less than 128 bytes; every address is shorter.
     private static func size(_ text: String) -> Int { 2 + text.utf8.count }
@@ -123,7 +125,9 @@ extension ByteWriter {
         writeVarint(value)
     }
 
-    fileprivate mutating func writeFixedField(_ field: UInt8, _ value: UInt64) {
+    fileprivate mutating func write(_ field: UInt8, _ number: some TypedNumber) { write(field, number.rawValue) }
+
+    fileprivate mutating func writeFixedField(_ field: UInt8, _ value: DeviceID) {
         guard value != 0 else { return }
         write(field << 3 | 1)
         writeFixed(value)

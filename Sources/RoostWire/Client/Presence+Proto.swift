@@ -5,7 +5,7 @@ extension PresenceState {
     init(_ presence: Roost_V1_Presence) throws(WireError) {
         switch presence.state {
         case .online: self = .online
-        case .offline: self = .offline(lastSeenMilliseconds: try WireError.milliseconds(presence.lastSeenMs))
+        case .offline: self = .offline(lastSeen: try WireError.checked(presence.lastSeenMs))
         case .presenceUnknown, .UNRECOGNIZED: self = .unknown
         }
     }
@@ -18,9 +18,9 @@ extension Roost_V1_Presence {
         switch state {
         case .unknown: break
         case .online: self.state = .online
-        case .offline(let milliseconds):
+        case .offline(let time):
             self.state = .offline
-            lastSeenMs = milliseconds
+            lastSeenMs = time.milliseconds
         }
     }
 }
@@ -36,7 +36,7 @@ extension GroupProgress {
 
 extension GroupProgress.Step {
     fileprivate init(_ count: Roost_V1_MemberCount) throws(WireError) {
-        self.init(upTo: try WireError.position(count.upTo), members: count.members)
+        self.init(upTo: try WireError.checked(count.upTo), members: count.members)
     }
 }
 
@@ -53,7 +53,7 @@ extension Roost_V1_GroupReceipt {
 extension Roost_V1_MemberCount {
     fileprivate init(_ step: GroupProgress.Step) {
         self.init()
-        upTo = step.upTo
+        upTo = step.upTo.rawValue
         members = step.members
     }
 }

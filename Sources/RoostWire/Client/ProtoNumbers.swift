@@ -6,15 +6,9 @@ extension WireError {
     public static let numberRanges =
         "out of range: a stream is at most 2^63 - 1, n at most \(Limits.streamNumberMax), a time before the year 2527"
 
-    /// Checks a message number; 0 stands for none.
-    static func position(_ value: UInt64) throws(WireError) -> StreamNumber {
-        guard value <= Limits.streamNumberMax else { throw .badNumber(number: value) }
-        return value
-    }
-
-    /// Checks a time in milliseconds since 1970; 0 stands for none.
-    static func milliseconds(_ value: UInt64) throws(WireError) -> UInt64 {
-        guard value <= Limits.wallMillisecondsMax else { throw .badNumber(number: value) }
-        return value
+    /// Checks a message number or a time; 0 stands for none.
+    static func checked<Number: BoundedNumber>(_ value: UInt64) throws(WireError) -> Number {
+        guard let number = Number(exactly: value) else { throw .badNumber(number: value) }
+        return number
     }
 }

@@ -8,17 +8,17 @@ extension ServerFrame {
         case .welcome(let welcome):
             self = .welcome(
                 Welcome(
-                    user: try address(welcome.user), device: welcome.device, node: welcome.node,
+                    user: try address(welcome.user), device: DeviceID(welcome.device), node: welcome.node,
                     window: Int(welcome.window), nodes: welcome.nodes,
                     endingDevices: welcome.endingDevices.map { .init($0) }))
         case .accepted(let accepted):
             self = .accepted(
-                id: accepted.id, to: try address(accepted.to), stream: accepted.stream,
-                number: try WireError.position(accepted.n))
+                id: accepted.id, to: try address(accepted.to), stream: StreamID(accepted.stream),
+                number: try WireError.checked(accepted.n))
         case .sent(let sent):
             self = .sent(
-                to: try address(sent.to), stream: sent.stream, upTo: try WireError.position(sent.upTo),
-                sentAtMilliseconds: try WireError.milliseconds(sent.sentAtMs))
+                to: try address(sent.to), stream: StreamID(sent.stream), upTo: try WireError.checked(sent.upTo),
+                sentAt: try WireError.checked(sent.sentAtMs))
         case .message(let message):
             guard message.n > 0 else { throw .malformed("a message without a number") }
             let header = MessageHeader(
@@ -28,32 +28,35 @@ extension ServerFrame {
             self = .message(
                 Message(
                     from: try address(message.from),
-                    key: StreamKey(device: message.device, stream: message.stream),
-                    number: try WireError.position(message.n),
+                    key: StreamKey(device: DeviceID(message.device), stream: StreamID(message.stream)),
+                    number: try WireError.checked(message.n),
                     content: MessageContent(header, body: message.body),
-                    lostFrom: try WireError.position(message.lostFrom),
-                    sentAtMilliseconds: try WireError.milliseconds(message.sentAtMs)))
+                    lostFrom: try WireError.checked(message.lostFrom),
+                    sentAt: try WireError.checked(message.sentAtMs)))
         case .receipt(let receipt):
             self = .receipt(try StreamReceipt(receipt))
         case .read(let read):
             self = .read(
-                from: try address(read.from), StreamKey(device: read.device, stream: read.stream),
-                upTo: try WireError.position(read.upTo))
+                from: try address(read.from), StreamKey(device: DeviceID(read.device), stream: StreamID(read.stream)),
+                upTo: try WireError.checked(read.upTo))
         case .state(let state):
             self = .state(
                 StreamState(
-                    id: state.id, to: try address(state.to), stream: state.stream,
-                    heldUpTo: try WireError.position(state.heldUpTo),
-                    deliveredUpTo: try WireError.position(state.deliveredUpTo),
-                    readUpTo: try WireError.position(state.readUpTo)))
+                    id: state.id, to: try address(state.to), stream: StreamID(state.stream),
+                    heldUpTo: try WireError.checked(state.heldUpTo),
+                    deliveredUpTo: try WireError.checked(state.deliveredUpTo),
+                    readUpTo: try WireError.checked(state.readUpTo)))
         case .error(let error):
             guard let code = UInt8(exactly: error.code.rawValue).flatMap(ErrorCode.init(rawValue:)) else {
                 throw .unknownErrorCode(error.code.rawValue)
             }
+            // The error for a number out of range repeats that number.
             self = .error(
                 ErrorFrame(
-                    code, error.text, id: error.id, to: error.to, stream: error.stream, number: error.n,
-                    expected: error.expected, retryAfterMilliseconds: error.retryAfterMs, because: error.because,
+                    code, error.text, id: error.id, to: error.to, stream: StreamID(error.stream),
+                    number: StreamNumber(unchecked: error.n),
+                    expected: StreamNumber(clamping: error.expected), retryAfterMilliseconds: error.retryAfterMs,
+                    because: StreamNumber(clamping: error.because),
                     seen: error.hasSeen ? SeenKeys(error.seen) : nil))
         case .pong(let pong):
             self = .pong(nonce: pong.nonce)
@@ -85,7 +88,8 @@ private func address(_ text: String) throws(WireError) -> Address {
 private func origin(_ origin: Roost_V1_Origin) throws(WireError) -> MessageOrigin {
     MessageOrigin(
         author: try address(origin.author), to: try address(origin.to),
-        key: StreamKey(device: origin.device, stream: origin.stream), number: try WireError.position(origin.n))
+        key: StreamKey(device: DeviceID(origin.device), stream: StreamID(origin.stream)),
+        number: try WireError.checked(origin.n))
 }
 
 extension Roost_V1_ServerFrame {
@@ -95,7 +99,7 @@ extension Roost_V1_ServerFrame {
         case .welcome(let welcome):
             var proto = Roost_V1_Welcome()
             proto.user = welcome.user.text
-            proto.device = welcome.device
+            proto.device = welcome.device.rawValue
             proto.node = welcome.node
             proto.window = UInt32(clamping: welcome.window)
             proto.bodyBytesMax = UInt32(Limits.bodyBytesMax)
@@ -107,26 +111,26 @@ extension Roost_V1_ServerFrame {
             var proto = Roost_V1_Accepted()
             proto.id = id
             proto.to = to.text
-            proto.stream = stream
-            proto.n = number
+            proto.stream = stream.rawValue
+            proto.n = number.rawValue
             kind = .accepted(proto)
-        case .sent(let to, let stream, let upTo, let sentAtMilliseconds):
+        case .sent(let to, let stream, let upTo, let sentAt):
             var proto = Roost_V1_Sent()
             proto.to = to.text
-            proto.stream = stream
-            proto.upTo = upTo
-            proto.sentAtMs = sentAtMilliseconds
+            proto.stream = stream.rawValue
+            proto.upTo = upTo.rawValue
+            proto.sentAtMs = sentAt.milliseconds
             kind = .sent(proto)
         case .message(let message):
             var proto = Roost_V1_Message()
             proto.from = message.from.text
-            proto.device = message.key.device
-            proto.stream = message.key.stream
-            proto.n = message.number
+            proto.device = message.key.device.rawValue
+            proto.stream = message.key.stream.rawValue
+            proto.n = message.number.rawValue
             let (header, body) = message.content.parts
             proto.body = Data(body)
-            proto.lostFrom = message.lostFrom
-            proto.sentAtMs = message.sentAtMilliseconds
+            proto.lostFrom = message.lostFrom.rawValue
+            proto.sentAtMs = message.sentAt.milliseconds
             proto.kind = Roost_V1_MessageKind(header.kind)
             if let about = header.about { proto.about = Roost_V1_Reference(about) }
             proto.forwarded = header.isForwarded
@@ -138,9 +142,9 @@ extension Roost_V1_ServerFrame {
         case .read(let from, let key, let upTo):
             var proto = Roost_V1_Read()
             proto.from = from.text
-            proto.device = key.device
-            proto.stream = key.stream
-            proto.upTo = upTo
+            proto.device = key.device.rawValue
+            proto.stream = key.stream.rawValue
+            proto.upTo = upTo.rawValue
             kind = .read(proto)
         case .state(let state):
             kind = .state(Roost_V1_StreamState(state))
@@ -175,18 +179,18 @@ extension Roost_V1_ServerFrame {
 extension Account.EndingDevice {
     fileprivate init(_ proto: Roost_V1_EndingDevice) {
         self.init(
-            id: proto.device, name: proto.name, seenAtMilliseconds: proto.lastSeenMs,
-            endsAtMilliseconds: proto.endsAtMs)
+            id: DeviceID(proto.device), name: proto.name, seenAt: WallTime(clamping: proto.lastSeenMs),
+            endsAt: WallTime(clamping: proto.endsAtMs))
     }
 }
 
 extension Roost_V1_EndingDevice {
     fileprivate init(_ device: Account.EndingDevice) {
         self.init()
-        self.device = device.id
+        self.device = device.id.rawValue
         name = device.name
-        lastSeenMs = device.seenAtMilliseconds
-        endsAtMs = device.endsAtMilliseconds
+        lastSeenMs = device.seenAt.milliseconds
+        endsAtMs = device.endsAt.milliseconds
     }
 }
 
@@ -195,10 +199,10 @@ extension Roost_V1_StreamState {
         self.init()
         id = state.id
         to = state.to.text
-        stream = state.stream
-        heldUpTo = state.heldUpTo
-        deliveredUpTo = state.deliveredUpTo
-        readUpTo = state.readUpTo
+        stream = state.stream.rawValue
+        heldUpTo = state.heldUpTo.rawValue
+        deliveredUpTo = state.deliveredUpTo.rawValue
+        readUpTo = state.readUpTo.rawValue
     }
 }
 
@@ -209,11 +213,11 @@ extension Roost_V1_Error {
         text = error.text
         id = error.id
         to = error.to
-        stream = error.stream
-        n = error.number
-        expected = error.expected
+        stream = error.stream.rawValue
+        n = error.number.rawValue
+        expected = error.expected.rawValue
         retryAfterMs = error.retryAfterMilliseconds
-        because = error.because
+        because = error.because.rawValue
         if let seen = error.seen { self.seen = Roost_V1_Seen(seen) }
     }
 }

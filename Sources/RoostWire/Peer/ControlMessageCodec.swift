@@ -38,12 +38,12 @@ enum ControlMessageCodec {
         case .prepareEpoch(let token, let epoch, let ballot):
             writer.write(Kind.prepareEpoch.rawValue)
             writer.writeFixed(token)
-            writer.writeCounter(epoch)
+            writer.writeNumber(epoch)
             writer.write(ballot)
         case .prepareRescue(let token, let epoch, let ballot, let lost):
             writer.write(Kind.prepareRescue.rawValue)
             writer.writeFixed(token)
-            writer.writeCounter(epoch)
+            writer.writeNumber(epoch)
             writer.write(ballot)
             writer.writeCount(lost.count)
             for node in lost { writer.write(node) }
@@ -56,7 +56,7 @@ enum ControlMessageCodec {
         case .acceptEpoch(let token, let epoch, let ballot, let value):
             writer.write(Kind.acceptEpoch.rawValue)
             writer.writeFixed(token)
-            writer.writeCounter(epoch)
+            writer.writeNumber(epoch)
             writer.write(ballot)
             writer.writeBytes(value)
         case .epochAccepted(let token, let ballot):
@@ -73,7 +73,7 @@ enum ControlMessageCodec {
             writer.writeCount(slots.count)
             for merged in slots {
                 writer.write(merged.slot)
-                writer.writeCounter(merged.version)
+                writer.writeNumber(merged.version)
             }
         }
     }
@@ -94,10 +94,10 @@ enum ControlMessageCodec {
             return .status(token: try reader.readUInt64(), try NodeStatus(from: &reader))
         case .prepareEpoch:
             return .prepareEpoch(
-                token: try reader.readUInt64(), epoch: try reader.readCounter(), ballot: try reader.readBallot())
+                token: try reader.readUInt64(), epoch: try reader.readNumber(), ballot: try reader.readBallot())
         case .prepareRescue:
             return .prepareRescue(
-                token: try reader.readUInt64(), epoch: try reader.readCounter(), ballot: try reader.readBallot(),
+                token: try reader.readUInt64(), epoch: try reader.readNumber(), ballot: try reader.readBallot(),
                 lost: try reader.readList { reader throws(ByteReaderError) in try reader.readUniqueID() })
         case .epochPromised:
             return .epochPromised(
@@ -105,7 +105,7 @@ enum ControlMessageCodec {
                 value: try reader.readBytes(limit: EpochRecord.bytesMax))
         case .acceptEpoch:
             return .acceptEpoch(
-                token: try reader.readUInt64(), epoch: try reader.readCounter(), ballot: try reader.readBallot(),
+                token: try reader.readUInt64(), epoch: try reader.readNumber(), ballot: try reader.readBallot(),
                 value: try reader.readBytes(limit: EpochRecord.bytesMax))
         case .epochAccepted:
             return .epochAccepted(token: try reader.readUInt64(), ballot: try reader.readBallot())
@@ -115,7 +115,7 @@ enum ControlMessageCodec {
         case .merged:
             return .merged(
                 try reader.readList { reader throws(ByteReaderError) in
-                    MergedSlot(slot: try reader.readSlot(), version: try reader.readCounter())
+                    MergedSlot(slot: try reader.readSlot(), version: try reader.readNumber())
                 })
         }
     }

@@ -15,7 +15,7 @@ extension PeerMessageCodec {
 
     static func readAccountCheck(from reader: inout ByteReader) throws(ByteReaderError) -> ReplicaRequest.AccountCheck {
         .init(
-            token: try reader.readUInt64(),
+            token: try reader.readID(),
             accounts: try reader.readList { reader throws(ByteReaderError) in
                 ReplicaRequest.AccountCheck.Account(user: try reader.readAddress(), ballot: try reader.readBallot())
             })

@@ -37,10 +37,10 @@ extension PeerMessageCodec {
             case .receipt(let receipt):
                 writer.write(CopyCursor.Part.receipt.rawValue)
                 write(receipt, to: &writer)
-            case .lastSeen(let user, let milliseconds):
+            case .lastSeen(let user, let time):
                 writer.write(CopyCursor.Part.lastSeen.rawValue)
                 writer.write(user)
-                writer.writeMilliseconds(milliseconds)
+                writer.writeNumber(time)
             }
         }
     }
@@ -51,12 +51,12 @@ extension PeerMessageCodec {
         writer.writeCount(stream.watermarks.count)
         for watermark in stream.watermarks {
             watermark.reader.encode(to: &writer)
-            writer.writeStreamNumber(watermark.upTo)
+            writer.writeNumber(watermark.upTo)
         }
         writer.writeCount(stream.lost.count)
         for run in stream.lost {
-            writer.writeStreamNumber(run.from)
-            writer.writeStreamNumber(run.upTo)
+            writer.writeNumber(run.from)
+            writer.writeNumber(run.upTo)
         }
         write(stream.pending, to: &writer)
         writer.writeFixed(stream.lastSentAtSeconds)
@@ -79,7 +79,7 @@ extension PeerMessageCodec {
         case .receipt:
             return .receipt(try readReceipt(from: &reader))
         case .lastSeen:
-            return .lastSeen(try reader.readAddress(), milliseconds: try reader.readMilliseconds())
+            return .lastSeen(try reader.readAddress(), at: try reader.readWallTime())
         case nil:
             throw .invalidValue(field: "part of a copy")
         }

@@ -13,7 +13,7 @@ extension PeerMessageCodec {
 
     static func readCollect(from reader: inout ByteReader) throws(ByteReaderError) -> ReplicaRequest.Collect {
         .init(
-            token: try reader.readUInt64(), group: try reader.readAddress(), listHash: try reader.readUInt64(),
+            token: try reader.readID(), group: try reader.readAddress(), listHash: try reader.readUInt64(),
             keys: try reader.readList { reader throws(ByteReaderError) in try reader.readStreamKey() })
     }
 
@@ -24,13 +24,13 @@ extension PeerMessageCodec {
         for stream in finish.streams {
             writer.write(stream.key)
             writer.write(stream.author)
-            writer.writeStreamNumber(stream.upTo)
+            writer.writeNumber(stream.upTo)
         }
     }
 
     static func readFinish(from reader: inout ByteReader) throws(ByteReaderError) -> ReplicaRequest.Finish {
         .init(
-            token: try reader.readUInt64(), group: try reader.readAddress(),
+            token: try reader.readID(), group: try reader.readAddress(),
             streams: try reader.readList { reader throws(ByteReaderError) in
                 ReplicaRequest.Finish.Stream(
                     key: try reader.readStreamKey(), author: try reader.readAddress(),
@@ -43,7 +43,7 @@ extension PeerMessageCodec {
         for stream in reported {
             writer.write(stream.key)
             writer.write(stream.author)
-            writer.writeStreamNumber(stream.watermark)
+            writer.writeNumber(stream.watermark)
             write(stream.numbers, to: &writer)
         }
     }
@@ -60,7 +60,7 @@ extension PeerMessageCodec {
         writer.writeCount(numbers.count)
         var last: StreamNumber = 0
         for number in numbers {
-            writer.writeStreamNumber(number &- last)
+            writer.writeNumber(number.count(after: last), upTo: Limits.streamNumberMax)
             last = number
         }
     }
@@ -69,9 +69,9 @@ extension PeerMessageCodec {
     static func readNumbers(from reader: inout ByteReader) throws(ByteReaderError) -> [StreamNumber] {
         var last: StreamNumber = 0
         return try reader.readList { reader throws(ByteReaderError) in
-            let step = try reader.readNumber(upTo: Limits.streamNumberMax - last)
+            let step = try reader.readNumber(upTo: StreamNumber.highest.count(after: last))
             guard step > 0 else { throw .invalidValue(field: "number order") }
-            last += step
+            last = last.advanced(by: Int(step))
             return last
         }
     }
@@ -81,32 +81,32 @@ extension PeerMessageCodec {
         writer.write(fanOut.group)
         writer.writeCount(fanOut.messages.count)
         for message in fanOut.messages {
-            writer.writeStreamNumber(message.number)
-            writer.writeMilliseconds(message.sentAtMilliseconds)
+            writer.writeNumber(message.number)
+            writer.writeNumber(message.sentAt)
             writer.writeBytes(message.body)
         }
         writer.writeCount(fanOut.recipients.count)
         for recipient in fanOut.recipients {
             writer.write(recipient.slot)
-            writer.writeCounter(recipient.version)
+            writer.writeNumber(recipient.version)
             writer.write(recipient.member)
-            writer.writeCounter(recipient.since)
-            writer.writeStreamNumber(recipient.floor)
+            writer.writeNumber(recipient.since)
+            writer.writeNumber(recipient.floor)
         }
     }
 
     static func readFanOut(from reader: inout ByteReader) throws(ByteReaderError) -> FanOut {
         .init(
-            token: try reader.readUInt64(), group: try reader.readAddress(),
+            token: try reader.readID(), group: try reader.readAddress(),
             messages: try reader.readList { reader throws(ByteReaderError) in
                 FanOut.Message(
-                    number: try reader.readStreamNumber(), sentAtMilliseconds: try reader.readMilliseconds(),
+                    number: try reader.readStreamNumber(), sentAt: try reader.readWallTime(),
                     body: try reader.readBytes(limit: MessageContent.bytesMax))
             },
             recipients: try reader.readList { reader throws(ByteReaderError) in
                 FanOut.Recipient(
-                    slot: try reader.readSlot(), version: try reader.readCounter(), member: try reader.readAddress(),
-                    since: try reader.readCounter(), floor: try reader.readStreamNumber())
+                    slot: try reader.readSlot(), version: try reader.readNumber(), member: try reader.readAddress(),
+                    since: try reader.readNumber(), floor: try reader.readStreamNumber())
             })
     }
 
@@ -114,13 +114,13 @@ extension PeerMessageCodec {
         writer.writeCount(readers.count)
         for reader in readers {
             writer.write(reader.user)
-            writer.writeCounter(reader.since)
+            writer.writeNumber(reader.since)
             writer.write(reader.progress)
         }
     }
 
     static func readGroupReader(from reader: inout ByteReader) throws(ByteReaderError) -> GroupReader {
         .init(
-            user: try reader.readAddress(), since: try reader.readCounter(), progress: try reader.readReceiptProgress())
+            user: try reader.readAddress(), since: try reader.readNumber(), progress: try reader.readReceiptProgress())
     }
 }

@@ -39,7 +39,7 @@ extension PeerMessageCodec {
         case .watch(let slot, let version, let user, let hub, let isWatched):
             begin(.watch, &writer)
             writer.write(slot)
-            writer.writeCounter(version)
+            writer.writeNumber(version)
             writer.write(user)
             writer.writeFixed(hub)
             writer.write(isWatched)
@@ -51,7 +51,7 @@ extension PeerMessageCodec {
         case .askVisibility(let slot, let version, let token, let user, let watchers):
             begin(.askVisibility, &writer)
             writer.write(slot)
-            writer.writeCounter(version)
+            writer.writeNumber(version)
             writer.writeFixed(token)
             writer.write(user)
             writer.writeCount(watchers.count)
@@ -69,11 +69,11 @@ extension PeerMessageCodec {
         case .seen(let slot, let version, let seen):
             begin(.seen, &writer)
             writer.write(slot)
-            writer.writeCounter(version)
+            writer.writeNumber(version)
             writer.writeCount(seen.count)
             for one in seen {
                 writer.write(one.user)
-                writer.writeMilliseconds(one.milliseconds)
+                writer.writeNumber(one.time)
             }
         case .sessionAudit(let token, let calls):
             begin(.sessionAudit, &writer)
@@ -86,7 +86,7 @@ extension PeerMessageCodec {
         case .typing(let slot, let version, let notice):
             begin(.typing, &writer)
             writer.write(slot)
-            writer.writeCounter(version)
+            writer.writeNumber(version)
             write(notice, to: &writer)
         case .typingFor(let token, let slot, let notice):
             begin(.typingFor, &writer)
@@ -97,24 +97,24 @@ extension PeerMessageCodec {
             begin(.clockRequest, &writer)
             writer.writeFixed(token)
             writer.writeFixed(asked.nanoseconds)
-        case .clockReply(let token, let asked, let answered, let wallMilliseconds):
+        case .clockReply(let token, let asked, let answered, let wallTime):
             begin(.clockReply, &writer)
             writer.writeFixed(token)
             writer.writeFixed(asked.nanoseconds)
             writer.writeFixed(answered.nanoseconds)
-            writer.writeMilliseconds(wallMilliseconds)
+            writer.writeNumber(wallTime)
         }
     }
 
     private static func write(_ report: PresenceMessage.Report, to writer: inout ByteWriter) {
         writer.write(report.user)
-        writer.writeCounter(report.version)
+        writer.writeNumber(report.version)
         switch report.state {
         case .person(.unknown): writer.write(UInt8(0))
         case .person(.online): writer.write(UInt8(1))
-        case .person(.offline(let milliseconds)):
+        case .person(.offline(let time)):
             writer.write(UInt8(2))
-            writer.writeMilliseconds(milliseconds)
+            writer.writeNumber(time)
         case .group(let progress):
             writer.write(UInt8(3))
             writer.writeCount(Int(progress.members))
@@ -128,7 +128,7 @@ extension PeerMessageCodec {
     private static func write(_ steps: [GroupProgress.Step], to writer: inout ByteWriter) {
         writer.writeCount(steps.count)
         for step in steps {
-            writer.writeStreamNumber(step.upTo)
+            writer.writeNumber(step.upTo)
             writer.writeCount(Int(step.members))
         }
     }
@@ -149,66 +149,66 @@ extension PeerMessageCodec {
         switch kind {
         case .want:
             return .want(
-                slot: try reader.readSlot(), user: try reader.readAddress(), shard: try reader.readUInt64(),
+                slot: try reader.readSlot(), user: try reader.readAddress(), shard: try reader.readID(),
                 isWanted: try reader.readBool())
         case .handed:
             return .handed(
-                try reader.readUInt64(), try readReport(from: &reader), source: try reader.readUniqueID())
+                try reader.readID(), try readReport(from: &reader), source: try reader.readUniqueID())
         case .watch:
             return .watch(
-                slot: try reader.readSlot(), version: try reader.readCounter(), user: try reader.readAddress(),
-                hub: try reader.readUInt64(), isWatched: try reader.readBool())
+                slot: try reader.readSlot(), version: try reader.readNumber(), user: try reader.readAddress(),
+                hub: try reader.readID(), isWatched: try reader.readBool())
         case .report:
             return .report(
-                try reader.readUInt64(),
+                try reader.readID(),
                 try reader.readList { reader throws(ByteReaderError) in try readReport(from: &reader) })
         case .askVisibility:
             return .askVisibility(
-                slot: try reader.readSlot(), version: try reader.readCounter(), token: try reader.readUInt64(),
+                slot: try reader.readSlot(), version: try reader.readNumber(), token: try reader.readID(),
                 user: try reader.readAddress(),
                 watchers: try reader.readList { reader throws(ByteReaderError) in try reader.readAddress() })
         case .visibility:
             return .visibility(
-                try reader.readUInt64(), user: try reader.readAddress(), rule: try reader.readUInt64(),
+                try reader.readID(), user: try reader.readAddress(), rule: try reader.readUInt64(),
                 try reader.readList { reader throws(ByteReaderError) in
                     PresenceMessage.Visibility(watcher: try reader.readAddress(), isAllowed: try reader.readBool())
                 })
         case .seen:
             return .seen(
-                slot: try reader.readSlot(), version: try reader.readCounter(),
+                slot: try reader.readSlot(), version: try reader.readNumber(),
                 try reader.readList { reader throws(ByteReaderError) in
-                    PresenceMessage.Seen(user: try reader.readAddress(), milliseconds: try reader.readMilliseconds())
+                    PresenceMessage.Seen(user: try reader.readAddress(), at: try reader.readWallTime())
                 })
         case .sessionAudit:
             return .sessionAudit(
-                try reader.readUInt64(),
+                try reader.readID(),
                 try reader.readList { reader throws(ByteReaderError) in
-                    PresenceMessage.AuditedSession(slot: try reader.readSlot(), session: try reader.readUInt64())
+                    PresenceMessage.AuditedSession(slot: try reader.readSlot(), session: try reader.readID())
                 })
         case .typing:
             return .typing(
-                slot: try reader.readSlot(), version: try reader.readCounter(), try readNotice(from: &reader))
+                slot: try reader.readSlot(), version: try reader.readNumber(), try readNotice(from: &reader))
         case .typingFor:
             return .typingFor(
-                try reader.readUInt64(), slot: try reader.readSlot(), try readNotice(from: &reader))
+                try reader.readID(), slot: try reader.readSlot(), try readNotice(from: &reader))
         case .clockRequest:
-            return .clockRequest(try reader.readUInt64(), asked: Instant(nanoseconds: try reader.readUInt64()))
+            return .clockRequest(try reader.readID(), asked: Instant(nanoseconds: try reader.readUInt64()))
         case .clockReply:
             return .clockReply(
-                try reader.readUInt64(), asked: Instant(nanoseconds: try reader.readUInt64()),
+                try reader.readID(), asked: Instant(nanoseconds: try reader.readUInt64()),
                 answered: Instant(nanoseconds: try reader.readUInt64()),
-                wallMilliseconds: try reader.readMilliseconds())
+                wallTime: try reader.readWallTime())
         }
     }
 
     private static func readReport(from reader: inout ByteReader) throws(ByteReaderError) -> PresenceMessage.Report {
         let user = try reader.readAddress()
-        let version = try reader.readCounter()
+        let version: SlotVersion = try reader.readNumber()
         let state: WatchedState
         switch try reader.readByte() {
         case 0: state = .unknown
         case 1: state = .person(.online)
-        case 2: state = .person(.offline(lastSeenMilliseconds: try reader.readMilliseconds()))
+        case 2: state = .person(.offline(lastSeen: try reader.readWallTime()))
         case 3:
             state = .group(
                 GroupProgress(

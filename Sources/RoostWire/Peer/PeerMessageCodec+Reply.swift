@@ -16,16 +16,16 @@ extension PeerMessageCodec {
         case .refused(let refusal, let number):
             begin(.refused, &writer)
             writer.write(refusal.rawValue)
-            writer.writeStreamNumber(number)
+            writer.writeNumber(number)
         case .stale(let epoch):
             begin(.stale, &writer)
-            writer.writeCounter(epoch)
+            writer.writeNumber(epoch)
         case .facts(let facts):
             begin(.facts, &writer)
             writer.write(facts.exists)
-            writer.writeStreamNumber(facts.top)
-            writer.writeStreamNumber(facts.watermark)
-            writer.writeStreamNumber(facts.deliveredUpTo)
+            writer.writeNumber(facts.top)
+            writer.writeNumber(facts.watermark)
+            writer.writeNumber(facts.deliveredUpTo)
             writer.write(facts.receipt)
             writer.writeText(facts.sender?.text ?? "")
             writer.writeNumber(UInt64(facts.keys), upTo: UInt64(UInt32.max))
@@ -35,12 +35,12 @@ extension PeerMessageCodec {
             for stream in backlog {
                 writer.write(stream.key)
                 writer.write(stream.sender)
-                writer.writeStreamNumber(stream.watermark)
-                writer.writeStreamNumber(stream.top)
+                writer.writeNumber(stream.watermark)
+                writer.writeNumber(stream.top)
             }
         case .superseded(let number):
             begin(.superseded, &writer)
-            writer.writeMilliseconds(number)
+            writer.writeNumber(number)
         case .deviceRemoved:
             begin(.deviceRemoved, &writer)
         case .devicesChanged(let count):
@@ -58,18 +58,18 @@ extension PeerMessageCodec {
             writer.write(push.slot)
             writer.write(push.key)
             writer.write(push.sender)
-            writer.writeStreamNumber(push.number)
-            writer.writeStreamNumber(push.watermark)
-            writer.writeStreamNumber(push.lostFrom)
-            writer.writeMilliseconds(push.sentAtMilliseconds)
+            writer.writeNumber(push.number)
+            writer.writeNumber(push.watermark)
+            writer.writeNumber(push.lostFrom)
+            writer.writeNumber(push.sentAt)
             writer.writeBytes(push.body)
         case .announce(let slot, let key, let sender, let number, let watermark):
             begin(.announce, &writer)
             writer.write(slot)
             writer.write(key)
             writer.write(sender)
-            writer.writeStreamNumber(number)
-            writer.writeStreamNumber(watermark)
+            writer.writeNumber(number)
+            writer.writeNumber(watermark)
         case .receipt(let slot, let receipt):
             begin(.receiptFor, &writer)
             writer.write(slot)
@@ -79,7 +79,7 @@ extension PeerMessageCodec {
             writer.write(slot)
             writer.write(key)
             writer.write(sender)
-            writer.writeStreamNumber(upTo)
+            writer.writeNumber(upTo)
         case .settingsChanged(let sharesReads, let isOpen):
             begin(.settingsChanged, &writer)
             writer.write(sharesReads)
@@ -93,8 +93,8 @@ extension PeerMessageCodec {
             for stream in streams {
                 writer.write(stream.key)
                 writer.write(stream.sender)
-                writer.writeStreamNumber(stream.top)
-                writer.writeStreamNumber(stream.seenUpTo)
+                writer.writeNumber(stream.top)
+                writer.writeNumber(stream.seenUpTo)
                 writer.write(stream.uncounted)
             }
         case .requests(let requests):
@@ -109,13 +109,13 @@ extension PeerMessageCodec {
             begin(.fetched, &writer)
             writer.write(fetched.key)
             writer.writeText(fetched.sender?.text ?? "")
-            writer.writeStreamNumber(fetched.watermark)
+            writer.writeNumber(fetched.watermark)
             writer.write(fetched.isDamaged)
             writer.writeCount(fetched.messages.count)
             for message in fetched.messages {
-                writer.writeStreamNumber(message.number)
-                writer.writeStreamNumber(message.lostFrom)
-                writer.writeMilliseconds(message.sentAtMilliseconds)
+                writer.writeNumber(message.number)
+                writer.writeNumber(message.lostFrom)
+                writer.writeNumber(message.sentAt)
                 writer.writeBytes(message.body)
             }
         case .registerRead(let promised, let accepted, let value):
@@ -165,7 +165,7 @@ extension PeerMessageCodec {
     }
 
     static func readReply(_ kind: Kind, from reader: inout ByteReader) throws(ByteReaderError) -> GatewayReply {
-        let token = try reader.readUInt64()
+        let token: GatewayToken = try reader.readID()
         return GatewayReply(token: token, kind: try readReplyKind(kind, from: &reader))
     }
 
@@ -183,7 +183,7 @@ extension PeerMessageCodec {
             }
             return .refused(refusal, at: try reader.readStreamNumber())
         case .stale:
-            return .stale(epoch: try reader.readCounter())
+            return .stale(epoch: try reader.readNumber())
         case .facts:
             return .facts(try readFacts(from: &reader))
         case .subscribed:
@@ -195,7 +195,7 @@ extension PeerMessageCodec {
                         top: try reader.readStreamNumber())
                 })
         case .superseded:
-            return .superseded(bySessionNumber: try reader.readMilliseconds())
+            return .superseded(bySessionNumber: try reader.readNumber())
         case .deviceRemoved:
             return .deviceRemoved
         case .devicesChanged:
@@ -211,7 +211,7 @@ extension PeerMessageCodec {
                 .init(
                     slot: try reader.readSlot(), key: try reader.readStreamKey(), sender: try reader.readAddress(),
                     number: try reader.readStreamNumber(), watermark: try reader.readStreamNumber(),
-                    lostFrom: try reader.readStreamNumber(), sentAtMilliseconds: try reader.readMilliseconds(),
+                    lostFrom: try reader.readStreamNumber(), sentAt: try reader.readWallTime(),
                     body: try reader.readBytes(limit: MessageContent.bytesMax)))
         case .announce:
             return .announce(
@@ -313,7 +313,7 @@ extension PeerMessageCodec {
         let messages = try reader.readList { reader throws(ByteReaderError) in
             GatewayReply.Fetched.Message(
                 number: try reader.readStreamNumber(), lostFrom: try reader.readStreamNumber(),
-                sentAtMilliseconds: try reader.readMilliseconds(),
+                sentAt: try reader.readWallTime(),
                 body: try reader.readBytes(limit: MessageContent.bytesMax))
         }
         return .init(key: key, sender: sender, watermark: watermark, messages: messages, isDamaged: isDamaged)

@@ -7,22 +7,22 @@ extension PeerMessageCodec {
         func begin(_ kind: Kind, _ writer: inout ByteWriter) {
             writer.write(kind)
             writer.write(request.slot)
-            writer.writeCounter(request.version)
+            writer.writeNumber(request.version)
         }
         switch request.kind {
         case .replicate(let batch):
             begin(batch.listVersion == nil ? .replicate : .replicateToGroup, &writer)
-            if let version = batch.listVersion { writer.writeCounter(version) }
+            if let version = batch.listVersion { writer.writeNumber(version) }
             writer.writeFixed(batch.token)
             writer.write(batch.recipient)
             writer.write(batch.sender)
             writer.write(batch.key)
-            writer.writeStreamNumber(batch.floor)
+            writer.writeNumber(batch.floor)
             writer.writeCount(batch.messages.count)
             for message in batch.messages {
-                writer.writeStreamNumber(message.number)
+                writer.writeNumber(message.number)
                 writer.writeFixed(message.bodyHash)
-                writer.writeMilliseconds(message.sentAtMilliseconds)
+                writer.writeNumber(message.sentAt)
                 writer.write(message.isRetry)
                 writer.writeBytes(message.body)
             }
@@ -31,12 +31,12 @@ extension PeerMessageCodec {
             writer.writeFixed(question.token)
             writer.write(question.mailbox)
             writer.write(question.key)
-            writer.writeFixed(question.device)
+            writer.writeFixed(question.device ?? 0)
             writer.writeText(question.reader?.text ?? "")
         case .subscribe(let subscribe):
             begin(.subscribe, &writer)
             writer.writeFixed(subscribe.session)
-            writer.writeMilliseconds(subscribe.sessionNumber)
+            writer.writeNumber(subscribe.sessionNumber)
             writer.write(subscribe.user)
             writer.writeFixed(subscribe.device)
             writer.write(subscribe.mode.rawValue)
@@ -44,10 +44,10 @@ extension PeerMessageCodec {
             writer.writeCount(subscribe.resume.count)
             for point in subscribe.resume {
                 writer.write(point.key)
-                writer.writeStreamNumber(point.released)
+                writer.writeNumber(point.released)
             }
             writer.write(subscribe.sharesReads)
-            writer.writeMilliseconds(subscribe.wallMilliseconds)
+            writer.writeNumber(subscribe.wallTime)
             writer.writeFixed(subscribe.tokenMark)
         case .unsubscribe(let user, let device, let session):
             begin(.unsubscribe, &writer)
@@ -63,7 +63,7 @@ extension PeerMessageCodec {
             acknowledge.reader.encode(to: &writer)
             writer.write(acknowledge.key)
             writer.write(acknowledge.sender)
-            writer.writeStreamNumber(acknowledge.upTo)
+            writer.writeNumber(acknowledge.upTo)
         case .receipt(let receipt, let token):
             begin(.receipt, &writer)
             writer.writeFixed(token)
@@ -90,9 +90,9 @@ extension PeerMessageCodec {
             begin(.fetch, &writer)
             writer.writeFixed(fetch.token)
             writer.write(fetch.user)
-            writer.writeFixed(fetch.device)
+            writer.writeFixed(fetch.device ?? 0)
             writer.write(fetch.key)
-            writer.writeStreamNumber(fetch.from)
+            writer.writeNumber(fetch.from)
             writer.writeCount(Int(fetch.count))
         case .readRegister(let token, let key):
             begin(.readRegister, &writer)
@@ -143,7 +143,7 @@ extension PeerMessageCodec {
         writer.writeCount(places.count)
         for place in places {
             writer.write(place.key)
-            writer.writeStreamNumber(place.upTo)
+            writer.writeNumber(place.upTo)
         }
     }
 
@@ -163,8 +163,8 @@ extension PeerMessageCodec {
     static func write(_ receipt: StreamReceipt, to writer: inout ByteWriter) {
         writer.write(receipt.reader)
         writer.write(receipt.key)
-        writer.writeStreamNumber(receipt.deliveredUpTo)
-        writer.writeStreamNumber(receipt.readUpTo)
+        writer.writeNumber(receipt.deliveredUpTo)
+        writer.writeNumber(receipt.readUpTo)
         writer.write(receipt.expired)
     }
 
@@ -177,7 +177,7 @@ extension PeerMessageCodec {
 
     static func readRequest(_ kind: Kind, from reader: inout ByteReader) throws(ByteReaderError) -> ReplicaRequest {
         let slot = try reader.readSlot()
-        let version = try reader.readCounter()
+        let version: SlotVersion = try reader.readNumber()
         return ReplicaRequest(slot: slot, version: version, kind: try readRequestKind(kind, from: &reader))
     }
 
@@ -188,7 +188,7 @@ extension PeerMessageCodec {
         case .replicate:
             .replicate(try readReplicate(listVersion: nil, from: &reader))
         case .replicateToGroup:
-            .replicate(try readReplicate(listVersion: try reader.readCounter(), from: &reader))
+            .replicate(try readReplicate(listVersion: try reader.readNumber(), from: &reader))
         case .collect:
             .collect(try readCollect(from: &reader))
         case .finish:
@@ -198,7 +198,7 @@ extension PeerMessageCodec {
         case .erase:
             .erase(
                 .init(
-                    token: try reader.readUInt64(), user: try reader.readAddress(), other: try reader.readAddress(),
+                    token: try reader.readID(), user: try reader.readAddress(), other: try reader.readAddress(),
                     inbound: try readPlaces(from: &reader), own: try readPlaces(from: &reader)))
         case .ask:
             .ask(try readQuestion(from: &reader))
@@ -206,9 +206,9 @@ extension PeerMessageCodec {
             .subscribe(try readSubscribe(from: &reader))
         case .unsubscribe:
             .unsubscribe(
-                user: try reader.readAddress(), device: try reader.readUInt64(), session: try reader.readUInt64())
+                user: try reader.readAddress(), device: try reader.readID(), session: try reader.readID())
         case .forget:
-            .forget(session: try reader.readUInt64())
+            .forget(session: try reader.readID())
         case .acknowledge:
             try readAcknowledge(from: &reader)
         case .receipt:
@@ -216,32 +216,33 @@ extension PeerMessageCodec {
         case .receiptsKnown:
             .receiptsKnown(try readReceiptsKnown(from: &reader))
         case .askReaders:
-            .askReaders(token: try reader.readUInt64(), group: try reader.readAddress())
+            .askReaders(token: try reader.readID(), group: try reader.readAddress())
         case .askUnread:
-            .askUnread(token: try reader.readUInt64(), user: try reader.readAddress())
+            .askUnread(token: try reader.readID(), user: try reader.readAddress())
         case .askRequests:
-            .askRequests(token: try reader.readUInt64(), user: try reader.readAddress())
+            .askRequests(token: try reader.readID(), user: try reader.readAddress())
         case .fetch:
             .fetch(
                 .init(
-                    token: try reader.readUInt64(), user: try reader.readAddress(), device: try reader.readUInt64(),
+                    token: try reader.readID(), user: try reader.readAddress(),
+                    device: try readOptionalDevice(from: &reader),
                     key: try reader.readStreamKey(), from: try reader.readStreamNumber(),
                     count: UInt32(try reader.readCount(limit: Limits.windowMax))))
         case .readRegister:
-            .readRegister(token: try reader.readUInt64(), key: try reader.readAddress())
+            .readRegister(token: try reader.readID(), key: try reader.readAddress())
         case .prepareRegister:
             .prepareRegister(
-                token: try reader.readUInt64(), key: try reader.readAddress(), ballot: try reader.readBallot())
+                token: try reader.readID(), key: try reader.readAddress(), ballot: try reader.readBallot())
         case .acceptRegister:
             .acceptRegister(
-                token: try reader.readUInt64(), key: try reader.readAddress(), ballot: try reader.readBallot(),
+                token: try reader.readID(), key: try reader.readAddress(), ballot: try reader.readBallot(),
                 value: try reader.readBytes(limit: registerBytesMax))
         case .pull:
-            .pull(token: try reader.readUInt64(), after: try readCursor(from: &reader))
+            .pull(token: try reader.readID(), after: try readCursor(from: &reader))
         case .compare:
-            .compare(token: try reader.readUInt64(), digest: try reader.readUInt64())
+            .compare(token: try reader.readID(), digest: try reader.readUInt64())
         case .confirm:
-            .confirm(token: try reader.readUInt64())
+            .confirm(token: try reader.readID())
         case .subscribeAgain, .presence, .replicated, .refused, .stale, .facts, .subscribed, .superseded,
             .deviceRemoved, .devicesChanged, .keysChanged, .push,
             .announce, .receiptFor, .fetched, .registerRead, .registerPromised, .registerAccepted, .registerConflict,
@@ -254,10 +255,10 @@ extension PeerMessageCodec {
     }
 
     private static func readReplicate(
-        listVersion: UInt64?, from reader: inout ByteReader
+        listVersion: GroupVersion?, from reader: inout ByteReader
     ) throws(ByteReaderError) -> ReplicaRequest.Replicate {
         .init(
-            token: try reader.readUInt64(), recipient: try reader.readAddress(), sender: try reader.readAddress(),
+            token: try reader.readID(), recipient: try reader.readAddress(), sender: try reader.readAddress(),
             key: try reader.readStreamKey(), floor: try reader.readStreamNumber(),
             messages: try reader.readList { reader throws(ByteReaderError) in try readEntry(from: &reader) },
             listVersion: listVersion)
@@ -268,17 +269,23 @@ extension PeerMessageCodec {
     ) throws(ByteReaderError) -> ReplicaRequest.Replicate.Entry {
         .init(
             number: try reader.readStreamNumber(), bodyHash: try reader.readUInt64(),
-            sentAtMilliseconds: try reader.readMilliseconds(), isRetry: try reader.readBool(),
+            sentAt: try reader.readWallTime(), isRetry: try reader.readBool(),
             body: try reader.readBytes(limit: MessageContent.bytesMax))
+    }
+
+    /// Reads a device id, where 0 stands for none.
+    private static func readOptionalDevice(from reader: inout ByteReader) throws(ByteReaderError) -> DeviceID? {
+        let device: DeviceID = try reader.readID()
+        return device == 0 ? nil : device
     }
 
     private static func readQuestion(
         from reader: inout ByteReader
     ) throws(ByteReaderError) -> ReplicaRequest.Question {
-        let token = try reader.readUInt64()
+        let token: GatewayToken = try reader.readID()
         let mailbox = try reader.readAddress()
         let key = try reader.readStreamKey()
-        let device = try reader.readUInt64()
+        let device = try readOptionalDevice(from: &reader)
         let text = try reader.readText(limit: Address.lengthMax)
         let name = Address(text)
         guard text.isEmpty || name != nil else { throw .invalidValue(field: "user name") }
@@ -288,10 +295,10 @@ extension PeerMessageCodec {
     private static func readSubscribe(
         from reader: inout ByteReader
     ) throws(ByteReaderError) -> ReplicaRequest.Subscribe {
-        let session = try reader.readUInt64()
-        let number = try reader.readMilliseconds()
+        let session: GatewayToken = try reader.readID()
+        let number: SessionNumber = try reader.readNumber()
         let user = try reader.readAddress()
-        let device = try reader.readUInt64()
+        let device: DeviceID = try reader.readID()
         guard let mode = ReplicaRequest.Subscribe.Mode(rawValue: try reader.readByte()) else {
             throw .invalidValue(field: "subscription mode")
         }
@@ -301,14 +308,14 @@ extension PeerMessageCodec {
         }
         return .init(
             session: session, sessionNumber: number, user: user, device: device, mode: mode, window: window,
-            resume: resume, sharesReads: try reader.readBool(), wallMilliseconds: try reader.readMilliseconds(),
+            resume: resume, sharesReads: try reader.readBool(), wallTime: try reader.readWallTime(),
             tokenMark: try reader.readUInt64())
     }
 
     private static func readReceiptRequest(
         from reader: inout ByteReader
     ) throws(ByteReaderError) -> ReplicaRequest.Kind {
-        let token = try reader.readUInt64()
+        let token: GatewayToken = try reader.readID()
         return .receipt(try readReceipt(from: &reader), token: token)
     }
 
@@ -316,7 +323,7 @@ extension PeerMessageCodec {
         from reader: inout ByteReader
     ) throws(ByteReaderError) -> ReplicaRequest.ReceiptsKnown {
         let user = try reader.readAddress()
-        let device = try reader.readUInt64()
+        let device: DeviceID = try reader.readID()
         let count = try reader.readCount(limit: Limits.receiptsKnownMax)
         var receipts: [StreamReceipt] = []
         for _ in 0..<count { receipts.append(try readStreamReceipt(from: &reader)) }

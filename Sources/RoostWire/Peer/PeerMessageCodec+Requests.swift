@@ -8,8 +8,8 @@ extension PeerMessageCodec {
         for request in requests {
             writer.write(request.key)
             writer.write(request.sender)
-            writer.writeStreamNumber(request.first)
-            writer.writeMilliseconds(request.sentAtMilliseconds)
+            writer.writeNumber(request.first)
+            writer.writeNumber(request.sentAt)
             writer.writeCount(request.messages)
         }
     }
@@ -18,7 +18,7 @@ extension PeerMessageCodec {
         try reader.readList { reader throws(ByteReaderError) in
             MessageRequest(
                 key: try reader.readStreamKey(), sender: try reader.readAddress(), first: try reader.readStreamNumber(),
-                sentAtMilliseconds: try reader.readMilliseconds(),
+                sentAt: try reader.readWallTime(),
                 messages: try reader.readCount(limit: 2 * Limits.mailboxMessagesMax))
         }
     }

@@ -56,7 +56,7 @@ struct ConversationBytes: Codable {
             switch record {
             case .message: messages.add(bytes)
             case .receipt(let receipt)
-            where receipt.progress.roseAtMilliseconds > 0 || !receipt.progress.expired.isEmpty:
+            where receipt.progress.roseAt > 0 || !receipt.progress.expired.isEmpty:
                 receipts.add(bytes)
             default: marks.add(bytes)
             }

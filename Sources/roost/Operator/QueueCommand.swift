@@ -33,7 +33,9 @@ struct QueueCommand: AsyncParsableCommand {
             print("\(queue.user), copy on \(queue.node)")
             print("  messages  \(queue.messages) in \(queue.streams) streams, \(ByteCount.text(queue.bytes))")
             if let oldest = queue.oldestSentAtMs {
-                print("  oldest    \(Date(timeIntervalSince1970: Double(oldest) / 1000).formatted(.iso8601))")
+                print(
+                    "  oldest    \(Date(timeIntervalSince1970: Double(oldest.milliseconds) / 1000).formatted(.iso8601))"
+                )
             }
             for device in queue.devices { print("  device    \(device.device)  \(device.messages) pending") }
         }

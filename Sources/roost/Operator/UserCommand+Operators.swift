@@ -34,7 +34,7 @@ struct UserOptions: ParsableArguments {
         print("  contacts  \(user.contacts), and \(user.blocked) blocked")
         print("  mailbox   on \(user.owners.joined(separator: ", "))")
         for device in user.devices {
-            let added = Date(timeIntervalSince1970: Double(device.addedAtMs) / 1000).formatted(.iso8601)
+            let added = Date(timeIntervalSince1970: Double(device.addedAtMs.milliseconds) / 1000).formatted(.iso8601)
             print("  device    \(device.device)  since \(added)\(device.name.isEmpty ? "" : "  \(device.name)")")
         }
     }

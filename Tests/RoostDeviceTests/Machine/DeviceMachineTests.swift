@@ -60,7 +60,7 @@ import Testing
         try alice.write(["a"], to: bob)
         try alice.answer(.refused(code: "NO_KEYS", text: ""))
         #expect(alice.history.last == .notice(.hasNoKeys(bob.user)) && alice.frames.isEmpty)
-        alice.now.wallMilliseconds -= 24 * 3600 * 1000
+        alice.now.wallTime = alice.now.wallTime - .days(1)
         alice.wait(seconds: 2)
         try alice.learn(bob)
         #expect(alice.takeSends().count == 1)

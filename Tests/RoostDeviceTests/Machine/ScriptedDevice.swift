@@ -7,7 +7,7 @@ import Testing
 /// A machine whose frames and answers a test writes by hand.
 struct ScriptedDevice {
     var machine: DeviceMachine
-    var now = DeviceMachine.Time(instant: .zero, wallMilliseconds: 1_800_000_000_000)
+    var now = DeviceMachine.Time(instant: .zero, wallTime: 1_800_000_000_000)
     private(set) var records: [[UInt8]: [UInt8]] = [:]
     private(set) var history: [HistoryChange] = []
     private(set) var requests: [KeyRequest] = []
@@ -15,7 +15,7 @@ struct ScriptedDevice {
 
     /// Connects a new device, which then asks for its account's chain.
     init(new name: String, _ id: DeviceID, seed: UInt64 = 0) throws {
-        let random = GeneratedRandomness(SeededRandom(seed: id + 1000 * seed))
+        let random = GeneratedRandomness(SeededRandom(seed: id.rawValue + 1000 * seed))
         machine = try DeviceMachine(user: try #require(UserName(name)), device: id, random: random)
         connect()
     }
@@ -93,7 +93,7 @@ struct ScriptedDevice {
 
     mutating func wait(seconds: UInt64) {
         now.instant = now.instant + .seconds(seconds)
-        now.wallMilliseconds += 1000 * seconds
+        now.wallTime = now.wallTime + .seconds(seconds)
         machine.wake(now: now)
         commit()
     }
@@ -107,6 +107,6 @@ struct ScriptedDevice {
     func message(_ send: ClientFrame.Send) -> ServerFrame.Message {
         ServerFrame.Message(
             from: Address(user), key: StreamKey(device: own.device, stream: send.stream), number: send.number,
-            content: send.content, sentAtMilliseconds: 1)
+            content: send.content, sentAt: 1)
     }
 }

@@ -27,9 +27,9 @@ private struct World {
     var shown: [String] = []
     var violations: [String] = []
     // The node's memory: the bodies by stream, and how far bob's device has acknowledged each.
-    private var held: [(stream: UInt64, bodies: [[UInt8]])] = []
-    private var acknowledged: [UInt64: StreamNumber] = [:]
-    private var streamsOfConnection: [UInt64: StreamNumber] = [:]
+    private var held: [(stream: StreamID, bodies: [[UInt8]])] = []
+    private var acknowledged: [StreamID: StreamNumber] = [:]
+    private var streamsOfConnection: [StreamID: StreamNumber] = [:]
     private let bobName = name("bob")
     private let aliceName = name("alice")
 
@@ -99,20 +99,20 @@ private struct World {
     private mutating func handle(_ send: ClientFrame.Send, refusing: Bool) -> ServerFrame? {
         let place = held.firstIndex { $0.stream == send.stream } ?? held.endIndex
         if place == held.endIndex { held.append((send.stream, [])) }
-        let count = UInt64(held[place].bodies.count)
-        if streamsOfConnection[send.stream] == nil, send.number > count + 1 {
+        let count = StreamNumber(clamping: held[place].bodies.count)
+        if streamsOfConnection[send.stream] == nil, send.number > count.next {
             violations.append("started a connection with number \(send.number) after \(count)")
         }
         streamsOfConnection[send.stream] = send.number
         if refusing, random.below(8) == 0 {
             return .error(.init(.unavailable, "", to: "bob", stream: send.stream, number: send.number))
         }
-        if send.number > count + 1 {
+        if send.number > count.next {
             return .error(
-                .init(.sequenceGap, "", to: "bob", stream: send.stream, number: send.number, expected: count + 1))
+                .init(.sequenceGap, "", to: "bob", stream: send.stream, number: send.number, expected: count.next))
         }
         if send.number <= count {
-            guard held[place].bodies[Int(send.number) - 1] == send.content.body, send.isRetry else {
+            guard held[place].bodies[Int(send.number.rawValue) - 1] == send.content.body, send.isRetry else {
                 return .error(.init(.sequenceReused, "", to: "bob", stream: send.stream, number: send.number))
             }
         } else {
@@ -126,13 +126,14 @@ private struct World {
         for (stream, bodies) in held {
             let first =
                 fromStart ? (acknowledged[stream] ?? 0) : max(acknowledged[stream] ?? 0, bob.pushed[stream] ?? 0)
-            for number in Int(first)..<max(Int(first), bodies.count) {
+            for number in Int(first.rawValue)..<max(Int(first.rawValue), bodies.count) {
                 let message = ServerFrame.Message(
-                    from: aliceName, key: StreamKey(device: 1, stream: stream), number: UInt64(number) + 1,
-                    body: bodies[number], sentAtMilliseconds: 0)
+                    from: aliceName, key: StreamKey(device: 1, stream: stream),
+                    number: StreamNumber(clamping: number).next,
+                    body: bodies[number], sentAt: 0)
                 bob.run { $0.received(.message(message), now: $1, into: &$2) }
             }
-            bob.pushed[stream] = UInt64(bodies.count)
+            bob.pushed[stream] = StreamNumber(clamping: bodies.count)
         }
         bob.run { $0.readCycleEnded(into: &$2) }
     }
@@ -143,7 +144,7 @@ private struct World {
 private struct Peer {
     var session: ClientSession
     var isConnected = false
-    var pushed: [UInt64: StreamNumber] = [:]
+    var pushed: [StreamID: StreamNumber] = [:]
     private var now = Instant(nanoseconds: 1)
     private var written: [ClientFrame] = []
     private var stored: (state: ClientSession.State, shown: [ClientSession.ReceivedMessage]) = (.init(), [])
@@ -215,7 +216,7 @@ private struct Peer {
         return stored.shown[reported...].map { String(decoding: $0.body, as: UTF8.self) }
     }
 
-    func storedUpTo(_ stream: UInt64) -> StreamNumber {
+    func storedUpTo(_ stream: StreamID) -> StreamNumber {
         stored.shown.last { $0.key.stream == stream }?.number ?? 0
     }
 }

@@ -218,12 +218,12 @@ import Testing
     @Test func `messages in flight stay within the node's limit`() {
         var client = Client.online()
         for _ in 0..<(ClientSession.inFlightMax + 10) { _ = client.compose("x") }
-        #expect(client.lastNumberWritten == UInt64(ClientSession.inFlightMax))
+        #expect(client.lastNumberWritten == StreamNumber(clamping: ClientSession.inFlightMax))
         let more = client.receive(.sent(to: bob, stream: client.stream, upTo: 4))
         #expect(more.filter(isSend).count == 4)
         var large = Client.online()
         for _ in 0..<20 { _ = large.compose(String(repeating: "x", count: Limits.bodyBytesMax)) }
-        #expect(large.lastNumberWritten == UInt64(ClientSession.inFlightBytesMax / Limits.bodyBytesMax))
+        #expect(large.lastNumberWritten == StreamNumber(clamping: ClientSession.inFlightBytesMax / Limits.bodyBytesMax))
     }
 
     @Test func `a body beyond the limit is refused`() {
@@ -309,11 +309,11 @@ func name(_ text: String) -> Address {
 }
 
 func message(_ number: StreamNumber, _ text: String) -> ServerFrame.Message {
-    .init(from: bob, key: key, number: number, body: Array(text.utf8), sentAtMilliseconds: 9)
+    .init(from: bob, key: key, number: number, body: Array(text.utf8), sentAt: 9)
 }
 
 /// How far bob has stored and read a stream of this device.
-func receipt(_ stream: UInt64, _ deliveredUpTo: StreamNumber, _ readUpTo: StreamNumber) -> ServerFrame {
+func receipt(_ stream: StreamID, _ deliveredUpTo: StreamNumber, _ readUpTo: StreamNumber) -> ServerFrame {
     .receipt(
         .init(
             reader: bob, key: StreamKey(device: welcome.device, stream: stream), deliveredUpTo: deliveredUpTo,
@@ -321,7 +321,7 @@ func receipt(_ stream: UInt64, _ deliveredUpTo: StreamNumber, _ readUpTo: Stream
 }
 
 func shown(_ number: StreamNumber, _ text: String) -> ClientSession.ReceivedMessage {
-    .init(from: bob, key: key, number: number, content: MessageContent(body: Array(text.utf8)), sentAtMilliseconds: 9)
+    .init(from: bob, key: key, number: number, content: MessageContent(body: Array(text.utf8)), sentAt: 9)
 }
 
 func isSend(_ action: ClientSession.Action) -> Bool {
@@ -332,7 +332,7 @@ func isSend(_ action: ClientSession.Action) -> Bool {
 struct Client {
     var session: ClientSession
     var now = Instant(nanoseconds: 1_000_000_000)
-    var stream: UInt64 = 0
+    var stream: StreamID = 0
     var lastNumberWritten: StreamNumber = 0
 
     init(state: ClientSession.State = .init(), seed: UInt64 = 1) {
@@ -378,7 +378,8 @@ struct Client {
     /// The expected `send`. Ids count from 1 like numbers, unless the numbers were restarted.
     func send(_ number: StreamNumber, _ text: String, id: UInt64? = nil, retry: Bool = false) -> ClientFrame.Send {
         .init(
-            id: id ?? number, to: "bob", stream: stream, number: number, body: Array(text.utf8), isRetry: retry)
+            id: id ?? number.rawValue, to: "bob", stream: stream, number: number, body: Array(text.utf8), isRetry: retry
+        )
     }
 
     private mutating func act(

@@ -33,7 +33,7 @@ final class HostileServer {
     var confirms = true
     private var prekeys: [DeviceID: [UInt8]] = [:]
     private var link: (device: DeviceID, keys: [UInt8], request: [UInt8], answer: [UInt8]?) = (0, [], [], nil)
-    private var now: UInt64 = 1_800_000_000_000
+    private var now: WallTime = 1_800_000_000_000
     private var random = Random(SeededRandom(seed: 1))
     private var work: [(Device, EncryptedSession.Action)] = []
     private var isWorking = false
@@ -42,7 +42,7 @@ final class HostileServer {
     // MARK: Devices
 
     func logIn(_ name: String, device id: DeviceID? = nil) throws -> Device {
-        let device = Device(try OwnDevice(user: .test(name), device: id ?? next(), random: &random))
+        let device = Device(try OwnDevice(user: .test(name), device: id ?? DeviceID(next()), random: &random))
         devices.append(device)
         try connect(device)
         return device
@@ -69,13 +69,13 @@ final class HostileServer {
 
     func wait(seconds: Int) throws {
         for _ in 0..<seconds {
-            now += 1000
+            now = now + .seconds(1)
             for device in devices { try pass(to: device) { $0.wake(now: $1, random: &$2) } }
         }
     }
 
     func pass(
-        to device: Device, _ event: (inout EncryptedSession, UInt64, inout Random) throws -> [EncryptedSession.Action]
+        to device: Device, _ event: (inout EncryptedSession, WallTime, inout Random) throws -> [EncryptedSession.Action]
     ) throws {
         let actions = try event(&device.session, now, &random)
         for case .save(let records) in actions {
@@ -114,7 +114,8 @@ final class HostileServer {
 
     func deliver(_ body: [UInt8], isControl: Bool = false, from: Device, to: Address, on reader: Device) throws {
         let key = StreamKey(device: from.id, stream: 1)
-        let place = Incoming.Place(from: from.user, to: to, key: key, number: next(), sentAt: now)
+        let place = Incoming.Place(
+            from: from.user, to: to, key: key, number: StreamNumber(clamping: next()), sentAt: now)
         let honest = Incoming(place: place, isControl: isControl, lifetimeSeconds: 0, body: body)
         if let incoming = reader.tamper(honest) { try pass(to: reader) { $0.receive(incoming, now: $1, random: &$2) } }
     }
@@ -132,12 +133,13 @@ final class HostileServer {
 
     var members: MembersAnswer {
         MembersAnswer(
-            group: address, version: UInt32(group?.version ?? 0), isLinkOpen: group?.invitationHash.isEmpty == false,
+            group: address, version: UInt32(group?.version.rawValue ?? 0),
+            isLinkOpen: group?.invitationHash.isEmpty == false,
             members: group?.presentMembers.compactMap(\.address.user) ?? [])
     }
 
     func createGroup(by admin: Device) throws {
-        group = try Group.create(by: Address(admin.user), name: "hens", with: [], id: next(), atMilliseconds: 1).get()
+        group = try Group.create(by: Address(admin.user), name: "hens", with: [], id: next(), at: 1).get()
         try publish(hiddenFrom: nil)
     }
 
@@ -149,7 +151,7 @@ final class HostileServer {
 
     func edit(_ edit: Group.Edit, by: Device, _ signature: GroupSignature? = nil, hiddenFrom: Device? = nil) throws {
         let id = next()
-        try group?.make(edit, by: Address(by.user), id: id, atMilliseconds: 1, signature: signature)
+        try group?.make(edit, by: Address(by.user), id: id, at: 1, signature: signature)
         try publish(hiddenFrom: hiddenFrom)
     }
 

@@ -105,8 +105,10 @@ import Testing
         #expect(more.key == first.key && new == [tablet])
         let (fewer, all) = try OwnSenderKey.prepare(first, for: [carol], now: 1, random: &random)
         #expect(fewer.key.id != first.key.id && all == [carol])
-        let week = OwnSenderKey.lifetimeMilliseconds
-        #expect(try OwnSenderKey.prepare(first, for: readers, now: week, random: &random).key.key.id != first.key.id)
+        let week = OwnSenderKey.lifetime
+        #expect(
+            try OwnSenderKey.prepare(first, for: readers, now: first.madeAt + week, random: &random).key.key.id
+                != first.key.id)
         let keys = try (0...1000).map { _ in
             _ = try speak("x", as: world.alice)
             return try #require(world.stores[world.alice]?[group]?.ownKey?.key.id)

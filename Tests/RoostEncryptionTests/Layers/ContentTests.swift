@@ -59,7 +59,7 @@ import Testing
             return try JSONDecoder().decode(KeysAnswer.self, from: Data(json.utf8))
         }
         let expected = KeysAnswer(
-            user: .test("bob"), identity: [0, 1], length: 70, from: 64, entries: [[2, 3]], prekeys: [.max: [4]])
+            user: .test("bob"), identity: [0, 1], length: 70, from: 64, entries: [[2, 3]], prekeys: [.highest: [4]])
         #expect(try answer("70", "64") == expected)
         var random = GeneratedRandomness(SeededRandom(seed: 1))
         var session = EncryptedSession(own: try OwnDevice(user: .test("bob"), device: 1, random: &random))
@@ -85,7 +85,7 @@ import Testing
         let group = try #require(Address("~5f0c2a91d3e4b687"))
         let key = SenderKey(chain: SecretBytes(hash), next: 1000, publicKey: hash)
         let keys = GroupKeys(
-            keys: [.init(group: group, user: .test("bob"), device: .max, senderKey: key)],
+            keys: [.init(group: group, user: .test("bob"), device: .highest, senderKey: key)],
             lists: [.init(group: group, version: .max, hash: hash)])
         let marks = Content.Marks(about: id, isForwarded: true, lifetimeSeconds: 60)
         let contents: [Content] = [

@@ -12,7 +12,7 @@ import Testing
     }
 
     @Test mutating func `a chain has 1 to 6 devices, and each is signed by one of them`() throws {
-        let devices = try (1...7).map { try device($0) }
+        let devices = try (1...7).map { try device(DeviceID($0)) }
         let (first, second) = (devices[0], devices[1])
         var chain = DeviceChain(user: alice)
         func refusal(_ entry: [UInt8]) -> Refused.Code? {
@@ -29,7 +29,7 @@ import Testing
         #expect(refusal(try chain.entry(adding: 7, devices[6].keys, by: first)) == .chain)
         let thief = try OwnDevice(user: alice, device: 1, random: &random)
         #expect(refusal(try chain.entry(removing: 2, by: thief)) == .signature)
-        for device: DeviceID in 2...6 { try chain.append(try chain.entry(removing: device, by: first)) }
+        for device: DeviceID in [2, 3, 4, 5, 6] { try chain.append(try chain.entry(removing: device, by: first)) }
         #expect(refusal(try chain.entry(removing: 1, by: first)) == .chain)
         #expect(refusal(try chain.entry(adding: 2, second.keys, by: first)) == .chain)
         #expect(chain.devices.map(\.id) == [1])

@@ -236,7 +236,7 @@ import Testing
 
     @Test mutating func `sessions are replaced after two weeks`() throws {
         try world.talk()
-        world.now += 14 * World.day
+        world.now = world.now + .days(14)
         let renewed = try world.send("after two weeks", from: world.alice, to: world.bob.user)
         #expect(renewed.body.count == 283 + Handshake.openingBytes)
         #expect(try world.read(renewed, by: world.bob).needsAnswer)
@@ -259,14 +259,14 @@ import Testing
 
     @Test mutating func `old prekeys are deleted a week after their replacement`() throws {
         let late = try world.send("late", from: world.alice, to: world.bob.user)
-        world.now += 7 * World.day
+        world.now = world.now + .days(7)
         #expect(world.stores[world.bob]?.prekeys.isDue(now: world.now) == true)
         try world.replacePrekey(of: world.bob)
         #expect(world.stores[world.bob]?.prekeys.isDue(now: world.now) == false)
-        world.now += 7 * World.day - 1
+        world.now = world.now + .days(7) - .milliseconds(1)
         world.stores[world.bob]?.drained(now: world.now)
         #expect(world.stores[world.bob]?.prekeys.all.map(\.id) == [1, 2])
-        world.now += 1
+        world.now = world.now + .milliseconds(1)
         world.stores[world.bob]?.drained(now: world.now)
         #expect(world.stores[world.bob]?.prekeys.all.map(\.id) == [2])
         #expect(try world.refusal(of: late, by: world.bob) == .prekey)

@@ -12,7 +12,7 @@ import Testing
     private static func datagram(_ kind: GossipDatagram.Kind, _ updates: [MemberUpdate] = sample) -> GossipDatagram {
         GossipDatagram(
             cluster: cluster, sender: nodeID(1), incarnation: Incarnation(boot: 9), process: 0xDEAD_BEEF,
-            epoch: Limits.counterMax, epochHash: 0x0102_0304_0506_0708, kind: kind, updates: updates)
+            epoch: .highest, epochHash: 0x0102_0304_0506_0708, kind: kind, updates: updates)
     }
 
     static let sample: [MemberUpdate] = [
@@ -129,7 +129,7 @@ import Testing
         let own = withLongestNames ? longest(1) : node(1)
         var machine = MembershipMachine(local: own, seeds: [address(2)], random: SeededRandom(seed: 3))
         machine.adoptRing(
-            cluster: cluster, epoch: Limits.counterMax, hash: Array(repeating: 255, count: 32), members: [])
+            cluster: cluster, epoch: .highest, hash: Array(repeating: 255, count: 32), members: [])
         machine.start(now: .zero, into: &actions)
         let listRequest = GossipDatagram.Kind.listRequest(sequence: 1, after: noCluster)
         for number in 2...Limits.membersMax {

@@ -128,7 +128,7 @@ import Testing
 
     @Test func `the highest possible incarnation cannot be exceeded`() {
         var transcript = Transcript(knowing: [2])
-        let last = Incarnation(boot: UInt64(UInt32.max))
+        let last = Incarnation(boot: .highest)
         transcript.hear(from: 2, .gossip, [.suspect(nodeID(1), incarnation: last, accuser: nodeID(2))])
         transcript.uphold()
         #expect(transcript.reported == [.dropped(.implausibleIncarnation)])

@@ -4,7 +4,7 @@ import Testing
 
 /// The time of day from the median of the nodes' clocks.
 @Suite struct WallClocksTests {
-    private static let wall: UInt64 = 1_700_000_000_000
+    private static let wall: WallTime = 1_700_000_000_000
     private let nodes = (1...5).map { UniqueID(high: 1, low: UInt64($0)) }
     private let now = Instant.zero + .seconds(500)
 
@@ -13,7 +13,8 @@ import Testing
         var clocks = WallClocks()
         clocks.adopt(Array(nodes.prefix(members)), of: nodes[0], now: now)
         for (node, seconds) in zip(nodes.dropFirst(), others) {
-            clocks.answered(UInt64(Int64(Self.wall) + seconds * 1000), by: node, asked: now, now: now)
+            clocks.answered(
+                WallTime(clamping: Int64(Self.wall.milliseconds) + seconds * 1000), by: node, asked: now, now: now)
         }
         return clocks
     }
@@ -21,7 +22,9 @@ import Testing
     /// How many seconds ahead the first node's time is, if its own clock is `own` seconds ahead.
     private func time(_ clocks: WallClocks, own: Int64) -> Int64 {
         var clocks = clocks
-        return (Int64(clocks.time(UInt64(Int64(Self.wall) + own * 1000), now: now)) - Int64(Self.wall)) / 1000
+        return
+            (Int64(clocks.time(WallTime(clamping: Int64(Self.wall.milliseconds) + own * 1000), now: now).milliseconds)
+            - Int64(Self.wall.milliseconds)) / 1000
     }
 
     @Test(
@@ -58,19 +61,19 @@ import Testing
 
     @Test func `a clock with an absurd time has no effect`() {
         var clocks = clocks(members: 3, [])
-        for (node, wall) in [(nodes[1], 1), (nodes[2], .max)] as [(NodeID, UInt64)] {
+        for (node, wall) in [(nodes[1], 1), (nodes[2], WallTime(unchecked: .max))] as [(NodeID, WallTime)] {
             clocks.answered(wall, by: node, asked: .zero + .seconds(500), now: now)
         }
-        #expect(clocks.time(.max, now: Instant(nanoseconds: .max)) > 0)
+        #expect(clocks.time(WallTime(unchecked: .max), now: Instant(nanoseconds: .max)) > 0)
         #expect(time(clocks, own: 0) == 0)
     }
 
     @Test func `operators see how far a clock is off`() {
         var clocks = clocks(members: 3, [0, 0])
         #expect(clocks.lead == nil, "it was not read yet")
-        _ = clocks.time(Self.wall + 900, now: now)
+        _ = clocks.time(Self.wall + .milliseconds(900), now: now)
         #expect(clocks.lead == 0)
-        _ = clocks.time(Self.wall + 7_200_000, now: now)
+        _ = clocks.time(Self.wall + .seconds(7200), now: now)
         #expect(clocks.lead == 7_199_000)
     }
 }

@@ -48,13 +48,13 @@ import Testing
         cluster.say(Self.send(1, .plain), sender)
         let times = cluster.receivedWithTimes(sender).compactMap { frame in
             if case .sent(_, _, _, let time) = frame { return time }
-            return nil as UInt64?
+            return nil as WallTime?
         }
-        #expect(times == [cluster.wallMilliseconds])
+        #expect(times == [cluster.wallTime])
         cluster.leave(sender)
         let editor = cluster.connect(alice, 1, at: gateway)
         let about = MessageReference(
-            key: StreamKey(device: 1, stream: 1), number: 1, sentAtMilliseconds: try #require(times.first))
+            key: StreamKey(device: 1, stream: 1), number: 1, sentAt: try #require(times.first))
         cluster.say(Self.send(2, MessageHeader(kind: .edit, about: about)), editor)
         #expect(cluster.errors(editor).isEmpty)
     }

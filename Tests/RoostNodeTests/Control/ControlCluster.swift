@@ -39,7 +39,7 @@ struct ControlCluster {
         case message(ControlMessage, from: NodeID, incarnation: BootCounter)
         case ringWritten(EpochRecord, incarnation: BootCounter)
         case voteWritten(EpochVote, token: UInt64, incarnation: BootCounter)
-        case merged(Slot, version: UInt64, incarnation: BootCounter)
+        case merged(Slot, version: SlotVersion, incarnation: BootCounter)
         case restart
     }
 
@@ -107,7 +107,7 @@ struct ControlCluster {
     mutating func crash(_ index: Int, restartAfterMilliseconds pause: Int?) {
         guard nodes[index].isUp else { return }
         nodes[index].isUp = false
-        nodes[index].incarnation += 1
+        nodes[index].incarnation = nodes[index].incarnation.next
         if let pause { add(.restart, to: index, after: pause) }
     }
 
@@ -290,7 +290,7 @@ struct ControlCluster {
         if let known = decided[record.number], known != record {
             violations.append("two records of epoch \(record.number), n\(index) has another")
         }
-        if let before = decided[record.number - 1], !record.follows(before) {
+        if let before = decided[record.number.previous], !record.follows(before) {
             violations.append("epoch \(record.number) does not follow")
         }
         if record.number < newest[index] { violations.append("n\(index) goes back to epoch \(record.number)") }

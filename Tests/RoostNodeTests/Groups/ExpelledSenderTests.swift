@@ -18,12 +18,12 @@ struct ExpelledSenderTests {
     /// The answers of an owner with this member list that holds Bob's first message, finished or not.
     private func answer(isExpelled: Bool, isFinished: Bool) throws -> [ShardAction] {
         let (ada, bob) = (try user("ada"), try user("bob"))
-        var list = try Group.create(by: ada, name: "hens", with: [bob], id: 1, atMilliseconds: 1).get()
-        if isExpelled { try list.make(.remove([bob]), by: ada, id: 2, atMilliseconds: 2) }
+        var list = try Group.create(by: ada, name: "hens", with: [bob], id: 1, at: 1).get()
+        if isExpelled { try list.make(.remove([bob]), by: ada, id: 2, at: 2) }
         let slot = SlotCount.standard.slot(of: group.text)
         let ballot = Ballot(round: 1, proposer: node)
         let head = ReplicaRecord.MessageHead(
-            recipient: group, sender: bob, key: key, number: 1, bodyHash: 9, sentAtMilliseconds: 1)
+            recipient: group, sender: bob, key: key, number: 1, bodyHash: 9, sentAt: 1)
         var records: [ReplicaRecord] = [
             .register(key: group, RegisterState(promised: ballot, accepted: ballot, value: list.encode())),
             .message(head),
@@ -44,7 +44,7 @@ struct ExpelledSenderTests {
         actions = []
         var batch = ReplicaRequest.Replicate(
             token: 77, recipient: group, sender: bob, key: key,
-            messages: [.init(number: 1, bodyHash: 9, sentAtMilliseconds: 1, isRetry: true, body: [1])])
+            messages: [.init(number: 1, bodyHash: 9, sentAt: 1, isRetry: true, body: [1])])
         batch.listVersion = 1
         shard.peerSent(
             .request(ReplicaRequest(slot: slot, version: 1, kind: .replicate(batch))), from: peer, now: now,

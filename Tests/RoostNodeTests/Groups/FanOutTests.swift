@@ -23,7 +23,7 @@ struct FanOutTests {
         shard.ringAdopted(RingTable(record), now: now, into: &actions)
     }
 
-    private func recipient(_ number: Int, version: UInt64 = 1, floor: StreamNumber = 0) -> FanOut.Recipient {
+    private func recipient(_ number: Int, version: SlotVersion = 1, floor: StreamNumber = 0) -> FanOut.Recipient {
         let user = GroupListTests.user(number)
         return .init(
             slot: SlotCount.standard.slot(of: user.text), version: version, member: user, since: 3, floor: floor)
@@ -35,7 +35,7 @@ struct FanOutTests {
         .fanOut(
             FanOut(
                 token: 9, group: group,
-                messages: numbers.map { .init(number: $0, sentAtMilliseconds: 5, body: [1, 2, 3]) },
+                messages: numbers.map { .init(number: $0, sentAt: 5, body: [1, 2, 3]) },
                 recipients: recipients))
     }
 
@@ -70,7 +70,7 @@ struct FanOutTests {
         let slot = SlotCount.standard.slot(of: user.text)
         var actions = hear(.request(ReplicaRequest(slot: slot, version: 1, kind: kind)))
         // The single owner deletes fully acked messages at the next check.
-        shard.timerFired(now: now + .seconds(2), wallMilliseconds: 0, into: &actions)
+        shard.timerFired(now: now + .seconds(2), wallTime: 0, into: &actions)
         return actions
     }
 
@@ -79,7 +79,7 @@ struct FanOutTests {
         let name = try #require(user.user)
         var account = Account(
             name: name, password: PasswordRecord(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]),
-            devices: [.init(id: 8, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)])
+            devices: [.init(id: 8, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)])
         if isDeleted {
             account.close()
             let isGone = account.delete()

@@ -13,13 +13,13 @@ struct GroupListTests {
     }
 
     static func group(with others: Range<Int> = 1..<1) throws -> Group {
-        try Group.create(by: user(0), name: "tea", with: others.map(user), id: 1, atMilliseconds: 1).get()
+        try Group.create(by: user(0), name: "tea", with: others.map(user), id: 1, at: 1).get()
     }
 
     private func refusal(_ edit: Group.Edit, by author: Address, of group: Group) -> Group.Refusal? {
         var group = group
         do throws(Group.Refusal) {
-            try group.make(edit, by: author, id: 99, atMilliseconds: 1)
+            try group.make(edit, by: author, id: 99, at: 1)
             return nil
         } catch {
             return error
@@ -55,14 +55,14 @@ struct GroupListTests {
         var group = try Self.group(with: 1..<2)
         let plain = group.encode()
         #expect(refusal(.setAvatar("cat"), by: Self.user(1), of: group) == .notAnAdmin)
-        try group.make(.setAvatar("cat"), by: Self.user(0), id: 2, atMilliseconds: 1)
+        try group.make(.setAvatar("cat"), by: Self.user(0), id: 2, at: 1)
         #expect(try Group(decoding: group.encode()) == group && group.avatar == "cat")
         let event = try #require(group.events.last)
         #expect(
             String(decoding: event.body(in: group), as: UTF8.self)
                 == #"{"version":2,"event":"avatarChanged","by":"user-0","avatar":"cat"}"#)
         #expect(plain.first == 1 && group.encode().first == 2)
-        try group.make(.setAvatar(""), by: Self.user(0), id: 3, atMilliseconds: 1)
+        try group.make(.setAvatar(""), by: Self.user(0), id: 3, at: 1)
         #expect(try Group(decoding: group.encode()) == group)
         group.markPublished([(version: 3, number: 3)])
         #expect(group.encode().first == 1)
@@ -72,7 +72,7 @@ struct GroupListTests {
         var group = try Self.group(with: 1..<Limits.groupMembersMax)
         #expect(group.count == 1024)
         #expect(refusal(.add([Self.user(2000)]), by: Self.user(0), of: group) == .full)
-        try group.make(.remove([Self.user(5)]), by: Self.user(0), id: 2, atMilliseconds: 1)
+        try group.make(.remove([Self.user(5)]), by: Self.user(0), id: 2, at: 1)
         #expect(refusal(.add([Self.user(2000)]), by: Self.user(0), of: group) == nil)
         #expect(refusal(.add([Self.user(2000), Self.user(2001)]), by: Self.user(0), of: group) == .full)
     }
@@ -80,25 +80,25 @@ struct GroupListTests {
     @Test func `a link admits anybody who has it, until it is revoked or replaced`() throws {
         let (first, second) = ([UInt8](repeating: 1, count: 32), [UInt8](repeating: 2, count: 32))
         var group = try Self.group()
-        try group.make(.makeLink(hash: first), by: Self.user(0), id: 2, atMilliseconds: 1)
+        try group.make(.makeLink(hash: first), by: Self.user(0), id: 2, at: 1)
         #expect(refusal(.join(hash: second), by: Self.user(1), of: group) == .badLink)
-        try group.make(.join(hash: first), by: Self.user(1), id: 3, atMilliseconds: 1)
+        try group.make(.join(hash: first), by: Self.user(1), id: 3, at: 1)
         #expect(group.contains(Self.user(1)) && group.member(Self.user(1))?.isAdmin == false)
         #expect(refusal(.join(hash: first), by: Self.user(1), of: group) == .alreadyIn)
-        try group.make(.makeLink(hash: second), by: Self.user(0), id: 4, atMilliseconds: 1)
+        try group.make(.makeLink(hash: second), by: Self.user(0), id: 4, at: 1)
         #expect(refusal(.join(hash: first), by: Self.user(2), of: group) == .badLink)
-        try group.make(.revokeLink, by: Self.user(0), id: 5, atMilliseconds: 1)
+        try group.make(.revokeLink, by: Self.user(0), id: 5, at: 1)
         #expect(refusal(.join(hash: second), by: Self.user(2), of: group) == .badLink)
     }
 
     @Test func `the number of changes without a number is limited, and no change is made twice`() throws {
         var group = try Self.group()
         for number in 2...UInt64(Limits.groupChangesPendingMax) {
-            try group.make(.rename(#require(GroupName("n\(number)"))), by: Self.user(0), id: number, atMilliseconds: 1)
+            try group.make(.rename(#require(GroupName("n\(number)"))), by: Self.user(0), id: number, at: 1)
         }
         #expect(refusal(.rename("x"), by: Self.user(0), of: group) == .busy)
         let before = group
-        try group.make(.rename("n5"), by: Self.user(0), id: 5, atMilliseconds: 1)
+        try group.make(.rename("n5"), by: Self.user(0), id: 5, at: 1)
         #expect(group == before)
         group.markPublished([(version: 1, number: 1)])
         #expect(refusal(.rename("x"), by: Self.user(0), of: group) == nil)
@@ -106,7 +106,7 @@ struct GroupListTests {
 
     @Test func `nothing can change in a dissolved group`() throws {
         var group = try Self.group(with: 1..<3)
-        try group.make(.dissolve, by: Self.user(0), id: 2, atMilliseconds: 1)
+        try group.make(.dissolve, by: Self.user(0), id: 2, at: 1)
         #expect(group.count == 0 && group.members(at: 1).count == 3)
         #expect(refusal(.rename("x"), by: Self.user(0), of: group) == .unknown)
         group.markPublished([(version: 1, number: 1), (version: 2, number: 2)])
@@ -118,8 +118,8 @@ struct GroupListTests {
     func `the list knows the members of every version that is not published yet`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var group = try Self.group(with: 1..<3)
-        var history: [UInt64: Set<Address>] = [0: [], 1: Set((0..<3).map(Self.user))]
-        var numbers: [UInt64: StreamNumber] = [:]
+        var history: [GroupVersion: Set<Address>] = [0: [], 1: Set((0..<3).map(Self.user))]
+        var numbers: [GroupVersion: StreamNumber] = [:]
         for step in 2..<200 {
             let somebody = Self.user(random.below(6))
             let edit: Group.Edit =
@@ -131,10 +131,10 @@ struct GroupListTests {
             let old = group.version
             var now = history[old] ?? []
             do throws(Group.Refusal) {
-                try group.make(edit, by: Self.user(0), id: UInt64(step), atMilliseconds: 1)
+                try group.make(edit, by: Self.user(0), id: UInt64(step), at: 1)
                 if case .add = edit { now.insert(somebody) }
                 if case .remove = edit { now.remove(somebody) }
-                #expect(group.version == old + 1)
+                #expect(group.version == old.next)
                 history[group.version] = now
             } catch {
                 #expect(group.version == old)
@@ -142,16 +142,17 @@ struct GroupListTests {
             #expect(Set(group.presentMembers.map(\.address)) == history[group.version])
             #expect(group.count == history[group.version]?.count)
             if random.below(4) == 0, group.publishedVersion < group.version {
-                let upTo =
-                    group.publishedVersion + 1 + UInt64(random.below(Int(group.version - group.publishedVersion)))
-                let published = (group.publishedVersion + 1...upTo).map { (version: $0, number: $0 * 10) }
+                let unpublished = group.publishedVersion.next...group.version
+                let published = unpublished.prefix(1 + random.below(unpublished.count)).map {
+                    (version: $0, number: StreamNumber(clamping: $0.rawValue * 10))
+                }
                 for entry in published { numbers[entry.version] = entry.number }
                 group.markPublished(published)
             }
             for version in group.publishedVersion...group.version {
                 #expect(Set(group.members(at: version).map(\.address)) == history[version])
                 if version > group.publishedVersion {
-                    let both = (history[version] ?? []).union(history[version - 1] ?? [])
+                    let both = (history[version] ?? []).union(history[version.previous] ?? [])
                     #expect(Set(group.audience(ofEvent: version).map(\.address)) == both)
                     #expect(group.event(version)?.version == version)
                 }
@@ -163,13 +164,13 @@ struct GroupListTests {
 
     @Test func `a creation recognises its own result, and another group with the same number`() throws {
         let group = try Self.group()
-        let other = try Group.create(by: Self.user(1), name: "tea", with: [], id: 2, atMilliseconds: 1).get()
+        let other = try Group.create(by: Self.user(1), name: "tea", with: [], id: 2, at: 1).get()
         let value = group.encode()
         #expect(GroupChange.create(group).apply(to: []) == .write(value))
         #expect(GroupChange.create(group).apply(to: value) == .keep)
         #expect(GroupChange.create(other).apply(to: value) == .refuse(reason: Group.Refusal.exists.rawValue))
         #expect(
-            GroupChange.edit(.leave, by: Self.user(0), id: 3, atMilliseconds: 1).apply(to: [])
+            GroupChange.edit(.leave, by: Self.user(0), id: 3, at: 1).apply(to: [])
                 == .refuse(reason: Group.Refusal.unknown.rawValue))
         #expect(
             GroupChange.markPublished([]).apply(to: [77]) == .refuse(reason: Group.Refusal.unreadable.rawValue))
@@ -178,7 +179,7 @@ struct GroupListTests {
     @Test func `a cluster may allow fewer members: larger groups can lose members but not add any`() throws {
         let author = Self.user(0)
         func size(of group: Group, after edit: Group.Edit) throws -> Int {
-            let change = GroupChange.edit(edit, by: author, id: 5, atMilliseconds: 1, membersMax: 3)
+            let change = GroupChange.edit(edit, by: author, id: 5, at: 1, membersMax: 3)
             switch change.apply(to: group.encode()) {
             case .write(let value): return try #require(Group(stored: value)).count
             case .keep: return group.count

@@ -68,32 +68,33 @@ struct GroupOrderTests {
     }
 
     @Test func `the window is limited, and items without room get no number`() throws {
-        let items = (1...UInt64(Limits.groupWindowMax + 5)).map { Self.message(1, $0) }
+        let items = (1...StreamNumber(clamping: Limits.groupWindowMax + 5)).map { Self.message(1, $0) }
         let value = try written(.assign(items, generation: 0), to: [])
         let order = try #require(GroupOrder(stored: value))
-        #expect(order.window.count == Limits.groupWindowMax && order.next == StreamNumber(Limits.groupWindowMax) + 1)
+        #expect(
+            order.window.count == Limits.groupWindowMax
+                && order.next == StreamNumber(clamping: Limits.groupWindowMax).next)
         #expect(value.count < GroupOrderChange.valueBytesMax)
     }
 
     /// Only damaged or hostile data gets this far. The next reader must still understand it.
     @Test(
         arguments: [
-            (Limits.streamNumberMax, 0, 0), (Limits.streamNumberMax - 1, 0, 0),
-            (1, Limits.counterMax, Limits.counterMax),
-            (1, 0, Limits.counterMax), (1, Limits.counterMax - 1, Limits.counterMax - 1),
-        ] as [(StreamNumber, UInt64, UInt64)])
+            (.highest, 0, 0), (.highest.previous, 0, 0), (1, .highest, Limits.counterMax), (1, 0, Limits.counterMax),
+            (1, .highest.previous, Limits.counterMax - 1),
+        ] as [(StreamNumber, GroupVersion, UInt64)])
     func `an order whose numbers are used up stays readable`(
-        next: StreamNumber, version: UInt64, generation: UInt64
+        next: StreamNumber, version: GroupVersion, generation: UInt64
     ) throws {
         var writer = ByteWriter()
         writer.write(UInt8(1))
-        for number in [next, version, generation, 0] { writer.writeVarint(number) }
+        for number in [next.rawValue, version.rawValue, generation, 0] { writer.writeVarint(number) }
         var value = writer.bytes
-        let items = [Self.message(1, 1), Self.message(1, 2), .change(version + 1), .change(version + 2)]
-        for change in [GroupOrderChange.assign(items, generation: generation), .finish(upTo: .max)] {
+        let items = [Self.message(1, 1), Self.message(1, 2), .change(version.next), .change(version.next.next)]
+        for change in [GroupOrderChange.assign(items, generation: generation), .finish(upTo: .highest)] {
             value = try written(change, to: value)
             let order = try #require(GroupOrder(stored: value))
-            #expect(order.next <= Limits.streamNumberMax && order.generation <= Limits.counterMax)
+            #expect(order.next <= .highest && order.generation <= Limits.counterMax)
             #expect(order.encode() == value)
         }
     }
@@ -114,7 +115,7 @@ struct GroupOrderTests {
         var random = SeededRandom(seed: seed)
         var value: [UInt8] = []
         var sequencers = [Sequencer(), Sequencer(), Sequencer()]
-        var held = (1...12).map { Self.message(UInt64(random.below(3)), StreamNumber($0)) }
+        var held = (1...12).map { Self.message(.init(UInt64(random.below(3))), StreamNumber(clamping: $0)) }
         let all = held
         var numbers: [GroupOrder.Item: Set<StreamNumber>] = [:]
         for _ in 0..<400 {

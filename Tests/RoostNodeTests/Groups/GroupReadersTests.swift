@@ -20,7 +20,7 @@ struct GroupReadersTests {
         bob = try cluster.createUser("bob", devices: [2])
         carol = try cluster.createUser("carol", devices: [3])
         let list = Group.create(
-            by: Address(alice), name: "hens", with: [Address(bob), Address(carol)], id: 1, atMilliseconds: 1)
+            by: Address(alice), name: "hens", with: [Address(bob), Address(carol)], id: 1, at: 1)
         _ = cluster.ask(.change(group, .group(.create(try list.get()))))
         cluster.wait(milliseconds: 3000)
     }
@@ -63,7 +63,7 @@ struct GroupReadersTests {
         acknowledge(two, upTo: 1)
         #expect(readers() == ["bob 1 1 0", "carol 1 1 0"])
         _ = cluster.ask(
-            .change(group, .group(.edit(.remove([Address(carol)]), by: Address(alice), id: 2, atMilliseconds: 2))))
+            .change(group, .group(.edit(.remove([Address(carol)]), by: Address(alice), id: 2, at: 2))))
         cluster.wait(milliseconds: 3000)
         #expect(readers() == ["bob 1 1 0"])
     }
@@ -74,13 +74,13 @@ struct GroupReadersTests {
         let ring = RingTable(try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: [member]))
         let slot = ring.slot(of: group)
         var list = try Group.create(
-            by: Address(alice), name: "hens", with: [Address(bob), Address(carol)], id: 1, atMilliseconds: 1
+            by: Address(alice), name: "hens", with: [Address(bob), Address(carol)], id: 1, at: 1
         ).get()
         // This change is not sequenced yet, so the list still contains her membership.
-        try list.make(.remove([Address(carol)]), by: Address(alice), id: 2, atMilliseconds: 2)
+        try list.make(.remove([Address(carol)]), by: Address(alice), id: 2, at: 2)
         let ballot = Ballot(round: 1, proposer: node)
         let progress = ReceiptProgress(
-            deliveredUpTo: 4, readUpTo: 2, deliveredAtMilliseconds: 17, readAtMilliseconds: 19,
+            deliveredUpTo: 4, readUpTo: 2, deliveredAt: 17, readAt: 19,
             known: [.init(device: 5, deliveredUpTo: 1, readUpTo: 1)])
         let records: [ReplicaRecord] =
             [.register(key: group, RegisterState(promised: ballot, accepted: ballot, value: list.encode()))]

@@ -10,11 +10,11 @@ import Testing
     private let new = GroupListTests.user(9)
 
     private func add(to group: inout Group, version: UInt32, isInvitation: Bool = false) throws(Group.Refusal) {
-        let signature = GroupSignature(bytes, device: .max, version: version, isInvitation: isInvitation)
-        try group.make(.add([new]), by: admin, id: 2, atMilliseconds: 1, signature: signature)
+        let signature = GroupSignature(bytes, device: .highest, version: version, isInvitation: isInvitation)
+        try group.make(.add([new]), by: admin, id: 2, at: 1, signature: signature)
     }
 
-    private func body(_ version: UInt64, of group: Group) throws -> String {
+    private func body(_ version: GroupVersion, of group: Group) throws -> String {
         let stored = try Group(decoding: group.encode())
         #expect(stored == group)
         return String(decoding: try #require(stored.event(version)).body(in: stored), as: UTF8.self)
@@ -37,8 +37,8 @@ import Testing
             "signature":"\(Data(bytes).base64EncodedString())","hasLink":false,"list":["user-0","user-1","user-9"]}
             """
         #expect(try body(2, of: group) == expected)
-        try group.make(.leave, by: GroupListTests.user(1), id: 3, atMilliseconds: 1)
-        try group.make(.makeLink(hash: Array(bytes.prefix(32))), by: admin, id: 4, atMilliseconds: 1)
+        try group.make(.leave, by: GroupListTests.user(1), id: 3, at: 1)
+        try group.make(.makeLink(hash: Array(bytes.prefix(32))), by: admin, id: 4, at: 1)
         group.markPublished([(1, 1)])
         #expect(try body(2, of: group) == expected)
         group.markPublished([(2, 2)])
@@ -47,7 +47,7 @@ import Testing
 
     @Test func `a list that does not fit into a message is left out`() throws {
         let names = (1000..<2000).compactMap { Address(String(repeating: "a", count: 60) + "\($0)") }
-        var group = try Group.create(by: admin, name: "tea", with: names, id: 1, atMilliseconds: 1).get()
+        var group = try Group.create(by: admin, name: "tea", with: names, id: 1, at: 1).get()
         try add(to: &group, version: 2)
         #expect(try body(2, of: group).hasSuffix(#"=="}"#))
     }

@@ -11,7 +11,7 @@ import Testing
             node: node, own: IdentityClaim(address: "b:1", boot: 6, process: 60), ringAddress: "a:1")
     }
 
-    private func answer(of other: NodeID, process: UInt64, boot: UInt64 = 5) -> PeerHello {
+    private func answer(of other: NodeID, process: UInt64, boot: BootCounter = 5) -> PeerHello {
         PeerHello(
             cluster: ClusterID(high: 7, low: 7), node: other,
             incarnation: NodeIncarnation(boot: boot, process: process, position: 1))

@@ -4,7 +4,7 @@ import Testing
 
 /// Which of two running processes with the same identity must stop.
 @Suite struct IdentityClaimTests {
-    private func claim(_ address: String, boot: UInt64, process: UInt64) -> IdentityClaim {
+    private func claim(_ address: String, boot: BootCounter, process: UInt64) -> IdentityClaim {
         IdentityClaim(address: address, boot: boot, process: process)
     }
 

@@ -9,7 +9,7 @@ import Testing
     private static let cluster = ClusterID(high: 7, low: 7)
     private static let none = ClusterID(high: 0, low: 0)
 
-    private func incarnation(boot: UInt64, process: UInt64, position: UInt64) -> NodeIncarnation {
+    private func incarnation(boot: BootCounter, process: UInt64, position: UInt64) -> NodeIncarnation {
         NodeIncarnation(boot: boot, process: process, position: position)
     }
 
@@ -21,7 +21,7 @@ import Testing
     }
 
     private func hello(
-        from node: NodeID = peer, in cluster: ClusterID = cluster, boot: UInt64 = 1, process: UInt64 = 9,
+        from node: NodeID = peer, in cluster: ClusterID = cluster, boot: BootCounter = 1, process: UInt64 = 9,
         remembering remembered: NodeIncarnation? = nil
     ) -> PeerHello {
         PeerHello(

@@ -4,7 +4,7 @@ import Testing
 
 /// Which directories are older than what their node has reported, and which only look like it.
 @Suite struct NodeIncarnationTests {
-    private func incarnation(boot: UInt64, process: UInt64 = 1, position: UInt64 = 0) -> NodeIncarnation {
+    private func incarnation(boot: BootCounter, process: UInt64 = 1, position: UInt64 = 0) -> NodeIncarnation {
         NodeIncarnation(boot: boot, process: process, position: position)
     }
 
@@ -67,7 +67,8 @@ import Testing
         var memory = KnownIncarnations()
         for number in 1...5 as ClosedRange<UInt64> {
             memory.record(
-                incarnation(boot: number, process: ~number, position: number << 40), of: NodeID(high: 9, low: number))
+                incarnation(boot: BootCounter(clamping: number), process: ~number, position: number << 40),
+                of: NodeID(high: 9, low: number))
         }
         let bytes = memory.encode()
         #expect(try KnownIncarnations(decoding: bytes) == memory)

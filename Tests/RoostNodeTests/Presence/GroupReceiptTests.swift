@@ -14,10 +14,10 @@ struct GroupReceiptTests {
         var cluster = try ShardCluster(nodes: 3)
         var names: [UserName] = []
         for (index, name) in ["alice", "bob", "carol", "dave"].enumerated() {
-            names.append(try cluster.createUser(name, devices: [DeviceID(index + 1)]))
+            names.append(try cluster.createUser(name, devices: [DeviceID(UInt64(index + 1))]))
         }
         let list = Group.create(
-            by: Address(names[0]), name: "hens", with: names[1...2].map { Address($0) }, id: 1, atMilliseconds: 1)
+            by: Address(names[0]), name: "hens", with: names[1...2].map { Address($0) }, id: 1, at: 1)
         _ = cluster.ask(.change(group, .group(.create(try list.get()))))
         cluster.wait(milliseconds: 3000)
         self.cluster = cluster
@@ -25,7 +25,7 @@ struct GroupReceiptTests {
     }
 
     private mutating func watcher(_ index: Int, at node: Int = 0) -> ShardCluster.Client {
-        let client = cluster.connect(names[index], DeviceID(index + 1), at: node)
+        let client = cluster.connect(names[index], DeviceID(UInt64(index + 1)), at: node)
         cluster.say(.watch([group.text]), client)
         cluster.wait(milliseconds: 500)
         return client
@@ -65,7 +65,7 @@ struct GroupReceiptTests {
     }
 
     private mutating func edit(_ edit: Group.Edit, id: UInt64) {
-        _ = cluster.ask(.change(group, .group(.edit(edit, by: Address(names[0]), id: id, atMilliseconds: 2))))
+        _ = cluster.ask(.change(group, .group(.edit(edit, by: Address(names[0]), id: id, at: 2))))
         cluster.wait(milliseconds: 3000)
     }
 

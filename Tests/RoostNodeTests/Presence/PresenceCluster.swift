@@ -77,7 +77,7 @@ struct PresenceCluster {
         let token = PresenceCluster.token(of: user)
         let account = Account(
             name: user, password: .none,
-            devices: [.init(id: token.device, secretHash: token.secretHash, addedAtMilliseconds: 1)],
+            devices: [.init(id: token.device, secretHash: token.secretHash, addedAt: 1)],
             profile: Profile(privacy: Privacy(presence: presence)))
         let address = Address(user)
         try store(account.encode(), at: address)
@@ -87,7 +87,7 @@ struct PresenceCluster {
     /// Adds a group to every owner's log, before the start.
     mutating func register(group address: Address, of names: [String]) throws {
         let members = try names.map { try #require(Address($0)) }
-        let made = Group.create(by: members[0], name: "hens", with: Array(members[1...]), id: 1, atMilliseconds: 1)
+        let made = Group.create(by: members[0], name: "hens", with: Array(members[1...]), id: 1, at: 1)
         try store(made.get().encode(), at: address)
     }
 
@@ -131,7 +131,7 @@ struct PresenceCluster {
         step(session.place) { machine, now, actions, _ in
             machine.clientSent(
                 [frame], session: session.token, now: now,
-                wallMilliseconds: 1_700_000_000_000 + now.nanoseconds / 1_000_000,
+                wallTime: WallTime(1_700_000_000_000) + now.since(.zero),
                 into: &actions)
         }
         deliver()
@@ -216,7 +216,7 @@ struct PresenceCluster {
             for node in machines.indices {
                 for shard in 0..<shardCount where machines[node][shard].nextDeadline <= clock(node) {
                     step(Place(node: node, shard: shard)) { machine, now, actions, _ in
-                        machine.timerFired(now: now, wallMilliseconds: 0, into: &actions)
+                        machine.timerFired(now: now, wallTime: 0, into: &actions)
                     }
                 }
             }

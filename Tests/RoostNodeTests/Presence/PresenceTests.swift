@@ -137,7 +137,7 @@ struct PresenceTests {
         next.say(.watch(["bob"]), alice)
         let frames = next.frames[alice.token] ?? []
         let last = try #require(seen.last)
-        #expect(frames.contains(.presence(user: bob, .offline(lastSeenMilliseconds: last))))
+        #expect(frames.contains(.presence(user: bob, .offline(lastSeen: last))))
     }
 
     @Test(arguments: [1, 5]) func `a change costs one message for each watching node`(nodesWithWatchers: Int) throws {

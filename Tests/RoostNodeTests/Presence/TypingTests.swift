@@ -124,9 +124,9 @@ struct TypingTests {
         let node = UniqueID(high: 1, low: 1)
         let group = Address(group: 0xABCD)
         let users = try ["alice", "bob", "carol"].map { try #require(Address($0)) }
-        var list = try Group.create(by: users[0], name: "hens", with: [users[1], users[2]], id: 1, atMilliseconds: 1)
+        var list = try Group.create(by: users[0], name: "hens", with: [users[1], users[2]], id: 1, at: 1)
             .get()
-        try list.make(.remove([users[2]]), by: users[0], id: 2, atMilliseconds: 2)
+        try list.make(.remove([users[2]]), by: users[0], id: 2, at: 2)
         let member = Member(id: node, name: "n1", zone: "z", address: "a:1", clientAddress: "c:1")
         let ring = RingTable(try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: [member]))
         let slot = ring.slot(of: group)

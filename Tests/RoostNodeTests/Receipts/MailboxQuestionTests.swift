@@ -28,13 +28,13 @@ struct MailboxQuestionTests {
         guard case .status(let status) = cluster.ask(.status(name), at: 2) else { return .none }
         guard let reader = status?.readers.first else { return .nothing }
         return .reader(
-            [reader.isDelivered, reader.isRead], [reader.deliveredByMilliseconds, reader.readByMilliseconds])
+            [reader.isDelivered, reader.isRead], [reader.deliveredBy, reader.readBy])
     }
 
     private enum MessageAnswer: Equatable {
         case none
         case nothing
-        case reader([Bool], [UInt64])
+        case reader([Bool], [WallTime])
     }
 
     @Test mutating func `messages are unread until any device reads them, whether stored or not`() throws {
@@ -64,7 +64,7 @@ struct MailboxQuestionTests {
     }
 
     @Test mutating func `all devices of a sender form one conversation`() {
-        for device in 1...2 as ClosedRange<DeviceID> {
+        for device in [1, 2] as [DeviceID] {
             cluster.send(1, to: "bob", from: cluster.connect(alice, device))
         }
         #expect(unread(bob) == ["alice 2"])
@@ -112,7 +112,7 @@ struct MailboxQuestionTests {
         var held = GatewayReply.StreamFacts()
         (held.exists, held.top, held.deliveredUpTo) = (true, 3, 2)
         var emitted = GatewayReply.StreamFacts()
-        emitted.receipt = ReceiptProgress(deliveredUpTo: 1, deliveredAtMilliseconds: 17)
+        emitted.receipt = ReceiptProgress(deliveredUpTo: 1, deliveredAt: 17)
         for (mailbox, facts) in [(name.to, held), (name.sender, emitted)] {
             guard case .send(node, .request(let request)) = actions.first, case .ask(let question) = request.kind else {
                 Issue.record("no question was sent: \(actions)")
@@ -128,7 +128,7 @@ struct MailboxQuestionTests {
             Issue.record("no status: \(actions)")
             return
         }
-        #expect(reader.isDelivered && reader.deliveredByMilliseconds == 0)
+        #expect(reader.isDelivered && reader.deliveredBy == 0)
     }
 
     @Test mutating func `a message's status says who has it, and by when`() {
@@ -140,9 +140,9 @@ struct MailboxQuestionTests {
         #expect(status(1, device: 2) == .nothing)
         let reader = cluster.connect(bob, 9, at: 1)
         let key = StreamKey(device: 1, stream: 1)
-        cluster.wallMilliseconds = 1_700_000_005_000
+        cluster.wallTime = 1_700_000_005_000
         cluster.say(.ack(key, upTo: 2), reader)
-        cluster.wallMilliseconds = 1_700_000_009_000
+        cluster.wallTime = 1_700_000_009_000
         cluster.say(.read(from: "alice", key, upTo: 1), reader)
         #expect(status(1) == .reader([true, true], [1_700_000_005_000, 1_700_000_009_000]))
         #expect(status(2) == .reader([true, false], [1_700_000_005_000, 0]))

@@ -65,9 +65,9 @@ struct ReceiptTests {
         let one = cluster.connect(alice, 1)
         cluster.send(1, to: "bob", from: one)
         read(1, by: cluster.connect(bob, 9))
-        cluster.wallMilliseconds += 30 * 24 * 60 * 60 * 1000
+        cluster.wallTime = cluster.wallTime + .days(30)
         #expect(cluster.receipts(cluster.connect(alice, 2)) == [receipt(1, 1)])
-        cluster.wallMilliseconds += 1
+        cluster.wallTime = cluster.wallTime + .milliseconds(1)
         #expect(cluster.receipts(cluster.connect(alice, 2)).isEmpty)
     }
 

@@ -26,14 +26,14 @@ import Testing
         _ client: ShardCluster.Client
     ) {
         let reference = MessageReference(
-            key: StreamKey(device: 1, stream: 1), number: about, sentAtMilliseconds: cluster.wallMilliseconds)
+            key: StreamKey(device: 1, stream: 1), number: about, sentAt: cluster.wallTime)
         let header = MessageHeader(kind: kind, about: about > 0 ? reference : nil)
         cluster.say(
             .send(.init(to: to, stream: 1, number: number, content: MessageContent(header, body: [1]))), client)
     }
 
     private mutating func makeGroup() throws {
-        let list = Group.create(by: Address(alice), name: "hens", with: [Address(bob)], id: 1, atMilliseconds: 1)
+        let list = Group.create(by: Address(alice), name: "hens", with: [Address(bob)], id: 1, at: 1)
         _ = cluster.ask(.change(group, .group(.create(try list.get()))))
         cluster.wait(milliseconds: 3000)
     }
@@ -72,7 +72,7 @@ import Testing
 
     @Test mutating func `a group that the person has left does not count`() throws {
         try makeGroup()
-        let entry = JoinedGroups.Entry(group: 7, notedAtMilliseconds: 1)
+        let entry = JoinedGroups.Entry(group: 7, notedAt: 1)
         join(bob, .add(entry))
         say(1, .plain, to: group.text, cluster.connect(alice, 1))
         cluster.wait(milliseconds: 3000)

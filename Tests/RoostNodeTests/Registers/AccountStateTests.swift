@@ -37,7 +37,7 @@ import Testing
         let bob = try cluster.createUser("bob", devices: [2, 3])
         let (thief, other) = (cluster.connect(bob, 2, at: 1), cluster.connect(bob, 3, at: 2))
         func renew(_ secret: UInt8) -> AccountChange {
-            .putDevice(.init(id: 2, secretHash: [UInt8](repeating: secret, count: 32), addedAtMilliseconds: 1))
+            .putDevice(.init(id: 2, secretHash: [UInt8](repeating: secret, count: 32), addedAt: 1))
         }
         cluster.change(bob, renew(9))
         #expect(codes(cluster.received(thief)) == [.unauthenticated])
@@ -47,7 +47,7 @@ import Testing
         let late = cluster.connect(bob, 3, at: 1)
         cluster.setCut(true, 1)
         cluster.change(
-            bob, .putDevice(.init(id: 3, secretHash: [UInt8](repeating: 8, count: 32), addedAtMilliseconds: 1)))
+            bob, .putDevice(.init(id: 3, secretHash: [UInt8](repeating: 8, count: 32), addedAt: 1)))
         cluster.setCut(false, 1)
         #expect(cluster.closeCode(late) == nil)
         cluster.stand(1)
@@ -62,8 +62,8 @@ import Testing
         )
         cluster.send(1, to: "bob", from: cluster.connect(alice, 1))
         var warned: [[DeviceID]] = []
-        for days in [0, 6, 1] as [UInt64] {
-            cluster.wallMilliseconds += days * 24 * 60 * 60 * 1000
+        for days in [0, 6, 1] {
+            cluster.wallTime = cluster.wallTime + .days(days)
             for case .welcome(let welcome) in cluster.received(cluster.connect(bob, 2)) {
                 warned.append(welcome.endingDevices.map(\.id))
             }
@@ -113,7 +113,7 @@ import Testing
         let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
         let sender = cluster.connect(alice, 1)
         _ = cluster.received(sender)
-        for number in 1...3 as ClosedRange<UInt64> { cluster.send(number, to: "bob", from: sender) }
+        for number in 1...3 as ClosedRange<StreamNumber> { cluster.send(number, to: "bob", from: sender) }
         let frames = cluster.received(sender)
         #expect(frames.contains(.sent(to: Address(bob), stream: 1, upTo: 2)))
         guard case .error(let error) = frames.last else { return #expect(Bool(false), "\(frames)") }

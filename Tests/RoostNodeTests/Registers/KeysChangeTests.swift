@@ -74,9 +74,9 @@ import Testing
     }
 
     @Test func `only the device that asks for its link gets an answer`() throws {
-        func link(_ device: DeviceID, end: UInt64 = 5) throws -> DeviceLink {
-            let tag = [UInt8](repeating: UInt8(device), count: 32)
-            return try #require(DeviceLink(device: device, keys: tag + tag, request: tag, endsAtMilliseconds: end))
+        func link(_ device: DeviceID, end: WallTime = 5) throws -> DeviceLink {
+            let tag = [UInt8](repeating: UInt8(device.rawValue), count: 32)
+            return try #require(DeviceLink(device: device, keys: tag + tag, request: tag, endsAt: end))
         }
         let tag = [UInt8](repeating: 8, count: 32)
         let start = try written(.append([try first()], at: 0), to: [])
@@ -109,7 +109,7 @@ import Testing
         var pages: [ChainPage] = []
         var all = [head]
         for number in 1..<Limits.chainEntriesMax {
-            let device = DeviceID(2 + (number - 1) / 2)
+            let device = DeviceID(UInt64(2 + (number - 1) / 2))
             head = try entry(number % 2 == 1 ? 1 : 2, device, after: head.hash)
             all.append(head)
             let keys = try #require(try PublishedKeys(stored: value))

@@ -45,7 +45,7 @@ import Testing
             cluster.received(sender) == [
                 .state(.init(id: 7, to: Address(bob), stream: 1, heldUpTo: 2, deliveredUpTo: 0, readUpTo: 0))
             ])
-        cluster.change(bob, .accept(alice, atMilliseconds: 1))
+        cluster.change(bob, .accept(alice, at: 1))
         #expect(cluster.messages(reader) == [1, 2])
         cluster.say(.ack(StreamKey(device: 1, stream: 1), upTo: 2), reader)
         #expect(cluster.receipts(sender).map(\.deliveredUpTo) == [2])
@@ -83,25 +83,25 @@ import Testing
         }
         #expect(messages.map { MessageContent(bytes: $0.body).parts.body } == [[1], [2]])
         #expect(cluster.received(sender) == [sent(1), sent(2)], "the sender does not learn that somebody looked at it")
-        cluster.change(bob, .accept(alice, atMilliseconds: 1))
+        cluster.change(bob, .accept(alice, at: 1))
         #expect(cluster.messages(later) == [1, 2])
         #expect(cluster.ask(.request(user: Address(bob), from: Address(alice))) == .request(nil, []))
     }
 
     @Test mutating func `declining drops the request and later messages for some time, without telling the sender`() {
         cluster.send(1, to: "bob", from: sender)
-        let end = cluster.wallMilliseconds + 1000
-        cluster.change(bob, .decline(alice, untilMilliseconds: end))
+        let end = cluster.wallTime + .seconds(1)
+        cluster.change(bob, .decline(alice, until: end))
         #expect(cluster.ask(.drop(user: Address(bob), from: Address(alice))) == .erased)
         cluster.send(2, to: "bob", from: sender)
         #expect(cluster.received(sender) == [sent(1), sent(2)])
         #expect(cluster.pending == [0, 0, 0])
         #expect(cluster.received(reader) == [request])
-        cluster.wallMilliseconds = end
+        cluster.wallTime = end
         cluster.send(3, to: "bob", from: sender)
         #expect(cluster.received(sender) == [sent(3)])
         #expect(cluster.received(reader) == [request], "a new request")
-        cluster.change(bob, .accept(alice, atMilliseconds: 1))
+        cluster.change(bob, .accept(alice, at: 1))
         #expect(cluster.messages(reader) == [3])
     }
 
@@ -131,7 +131,7 @@ import Testing
     @Test mutating func `a session gets accepted messages even if its node does not know of the acceptance`() {
         cluster.send(1, to: "bob", from: sender)
         cluster.setCut(true, 1)
-        cluster.change(bob, .accept(alice, atMilliseconds: 1))
+        cluster.change(bob, .accept(alice, at: 1))
         cluster.setCut(false, 1)
         _ = cluster.received(reader)
         cluster.send(2, to: "bob", from: sender)
@@ -144,7 +144,7 @@ import Testing
         for node in 0..<3 { try cluster.restart(node) }
         let later = cluster.connect(bob, 2, at: 0)
         #expect(cluster.messages(later).isEmpty)
-        cluster.change(bob, .accept(alice, atMilliseconds: 1))
+        cluster.change(bob, .accept(alice, at: 1))
         #expect(cluster.messages(later) == [1])
     }
 
@@ -152,9 +152,9 @@ import Testing
         let content = MessageContent(MessageHeader(lifetimeSeconds: 1), body: [9])
         cluster.say(.send(.init(to: "bob", stream: 1, number: 1, content: content, isRetry: false)), sender)
         _ = cluster.received(sender)
-        cluster.wait(milliseconds: 3000, atWallMilliseconds: cluster.wallMilliseconds + 5000)
+        cluster.wait(milliseconds: 3000, at: cluster.wallTime + .seconds(5))
         #expect(cluster.receipts(sender).isEmpty)
-        cluster.change(bob, .accept(alice, atMilliseconds: 1))
+        cluster.change(bob, .accept(alice, at: 1))
         #expect(cluster.receipts(sender).map { $0.expired.contains(1) } == [true])
     }
 }

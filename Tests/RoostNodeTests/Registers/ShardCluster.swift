@@ -20,7 +20,7 @@ struct ShardCluster {
     /// The log of each node, in order.
     private(set) var logged: [NodeID: [(record: LogRecord, location: LogLocation)]] = [:]
     /// The wall clock of all nodes.
-    var wallMilliseconds: UInt64 = 1_700_000_000_000
+    var wallTime: WallTime = 1_700_000_000_000
     /// How far each node's clock is ahead of that. Empty if clocks are not read while time passes.
     var leads: [UInt64] = []
     private let ring: RingTable
@@ -142,14 +142,14 @@ struct ShardCluster {
     }
 
     /// Lets time pass, so that unanswered requests are repeated.
-    mutating func wait(milliseconds: UInt64, atWallMilliseconds fixed: UInt64 = 0) {
+    mutating func wait(milliseconds: UInt64, at fixed: WallTime = 0) {
         let end = now + .milliseconds(milliseconds)
         while now < end {
             now = now + .milliseconds(100)
-            if !leads.isEmpty { wallMilliseconds += 100 }
+            if !leads.isEmpty { wallTime = wallTime + .milliseconds(100) }
             for (index, node) in nodes.enumerated() {
-                let wall = leads.isEmpty ? fixed : wallMilliseconds + leads[index]
-                act(at: node) { $0.timerFired(now: $1, wallMilliseconds: wall, into: &$2) }
+                let wall = leads.isEmpty ? fixed : wallTime + .milliseconds(leads[index])
+                act(at: node) { $0.timerFired(now: $1, wallTime: wall, into: &$2) }
             }
         }
     }
@@ -191,7 +191,7 @@ struct ShardCluster {
     // MARK: People
 
     static func token(_ name: UserName, _ device: DeviceID) -> AccessToken {
-        AccessToken(user: name, device: device, secret: [UInt8](repeating: UInt8(device), count: 32))
+        AccessToken(user: name, device: device, secret: [UInt8](repeating: UInt8(device.rawValue), count: 32))
     }
 
     /// Creates an account with these devices.
@@ -200,7 +200,7 @@ struct ShardCluster {
         change(name, .create(Account(name: name, password: .none)))
         for device in devices {
             let hash = ShardCluster.token(name, device).secretHash
-            change(name, .putDevice(.init(id: device, secretHash: hash, addedAtMilliseconds: 1)))
+            change(name, .putDevice(.init(id: device, secretHash: hash, addedAt: 1)))
         }
         return name
     }
@@ -217,9 +217,9 @@ struct ShardCluster {
 
     mutating func say(_ frame: ClientFrame, _ client: Client) {
         let lead = nodes.firstIndex(of: client.node).flatMap { leads.isEmpty ? nil : leads[$0] } ?? 0
-        let wall = wallMilliseconds + lead
+        let wall = wallTime + .milliseconds(lead)
         act(at: client.node) {
-            $0.clientSent([frame], session: client.session, now: $1, wallMilliseconds: wall, into: &$2)
+            $0.clientSent([frame], session: client.session, now: $1, wallTime: wall, into: &$2)
         }
     }
 
@@ -237,7 +237,7 @@ struct ShardCluster {
     }
 
     mutating func send(_ number: StreamNumber, to: String, from client: Client, isRetry: Bool = false) {
-        let content = MessageContent(MessageHeader(), body: [UInt8(number)])
+        let content = MessageContent(MessageHeader(), body: [UInt8(number.rawValue)])
         say(.send(.init(to: to, stream: 1, number: number, content: content, isRetry: isRetry)), client)
     }
 

@@ -30,7 +30,7 @@ import Testing
     }
 
     private mutating func send(_ number: StreamNumber, seen own: UInt32, _ other: UInt32, isRetry: Bool = false) {
-        let content = MessageContent(body: [UInt8(number), UInt8(other)])
+        let content = MessageContent(body: [UInt8(number.rawValue), UInt8(other)])
         let seen = SeenKeys(own: own, other: other)
         cluster.say(
             .send(.init(to: "bob", stream: 1, number: number, content: content, isRetry: isRetry, seen: seen)), sender)

@@ -21,7 +21,7 @@ import Testing
     }
 
     private static func device(_ id: DeviceID) -> Account.Device {
-        Account.Device(id: id, secretHash: [UInt8](repeating: 1, count: 32), addedAtMilliseconds: 1)
+        Account.Device(id: id, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)
     }
 
     private static func claim() throws -> HandleClaim {

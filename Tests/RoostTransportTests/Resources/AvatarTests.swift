@@ -7,7 +7,6 @@ import Testing
 
 /// Tests the pictures of profiles and groups, which are files that are kept as long as they are shown.
 @Suite struct AvatarTests {
-    private static let day: UInt64 = 24 * 3600 * 1000
 
     /// Gives every owner a file of this length, and returns its id.
     private func store(_ count: Int, at server: TestServer) -> FileID {
@@ -24,7 +23,7 @@ import Testing
     /// The profiles and groups that an owner keeps the file for.
     private func keepers(of file: FileID, at server: TestServer) -> [String] {
         let record = server.media.with { $0[0].records[file] }
-        return record?.avatarOwners(endingBeforeMilliseconds: .max).map(\.text) ?? []
+        return record?.avatarOwners(endingBefore: .highest).map(\.text) ?? []
     }
 
     @Test func `a profile shows a file, and the file is kept for it`() async throws {
@@ -83,22 +82,22 @@ import Testing
             let file = store(5, at: server)
             _ = try await server.ask("PATCH", "/v1/me", #"{"avatar":"\#(file)"}"#, token: ada)
             let record = try #require(server.media.with { $0[0].records[file] })
-            let now = record.keptUntilMilliseconds - 2 * Self.day
-            func prolonged(_ record: StoredFile, at time: UInt64) async -> StoredFile {
+            let now = record.keptUntil - .days(2)
+            func prolonged(_ record: StoredFile, at time: WallTime) async -> StoredFile {
                 await server.registers.prolonged(
-                    record, of: file, lifetimeMilliseconds: 30 * Self.day, atMilliseconds: time)
+                    record, of: file, lifetime: .days(30), at: time)
             }
             let month = await prolonged(record, at: now)
-            #expect(month.keptUntilMilliseconds == now + 30 * Self.day)
+            #expect(month.keptUntil == now + .days(30))
             // Half of the time is left, so nobody needs to be asked.
             server.registers.fail(with: .unavailable)
-            #expect(await prolonged(month, at: now + 15 * Self.day) == month)
-            #expect(await prolonged(month, at: now + 16 * Self.day) == month, "the next round tries again")
+            #expect(await prolonged(month, at: now + .days(15)) == month)
+            #expect(await prolonged(month, at: now + .days(16)) == month, "the next round tries again")
             server.registers.fail(with: nil)
-            let longer = await prolonged(month, at: now + 16 * Self.day)
-            #expect(longer.keptUntilMilliseconds == now + 46 * Self.day)
+            let longer = await prolonged(month, at: now + .days(16))
+            #expect(longer.keptUntil == now + .days(46))
             _ = try await server.ask("PATCH", "/v1/me", #"{"avatar":""}"#, token: ada)
-            #expect(await prolonged(longer, at: now + 40 * Self.day) == longer)
+            #expect(await prolonged(longer, at: now + .days(40)) == longer)
         }
     }
 }

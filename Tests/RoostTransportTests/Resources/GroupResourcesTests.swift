@@ -254,7 +254,7 @@ import Testing
         try await run(["ada", "bob"]) { server, tokens in
             let list = Address(try #require(UserName("bob"))).part(JoinedGroups.part)
             for number in 1...UInt64(Limits.groupsByOthersMax) {
-                let entry = JoinedGroups.Entry(group: number, notedAtMilliseconds: 1, isByOthers: true)
+                let entry = JoinedGroups.Entry(group: GroupID(number), notedAt: 1, isByOthers: true)
                 _ = await server.registers.perform(.change(list, .joined(.add(entry))))
             }
             let answer = try await make(server, ["bob"], by: tokens["ada"])
@@ -290,8 +290,8 @@ import Testing
         try await run(["ada"]) { server, tokens in
             let list = Address(try #require(UserName("ada"))).part(JoinedGroups.part)
             let now = UInt64(Date().timeIntervalSince1970 * 1000)
-            for (group, noted) in [(1, now - 3_700_000), (2, now - 3_500_000)] as [(UInt64, UInt64)] {
-                let entry = JoinedGroups.Entry(group: group, notedAtMilliseconds: noted)
+            for (group, noted) in [(1, now - 3_700_000), (2, now - 3_500_000)] as [(GroupID, UInt64)] {
+                let entry = JoinedGroups.Entry(group: group, notedAt: WallTime(clamping: noted))
                 _ = await server.registers.perform(.change(list, .joined(.add(entry))))
             }
             #expect(try await server.ask("GET", "/v1/groups", token: tokens["ada"]).body == #"{"groups":[]}"#)

@@ -36,9 +36,9 @@ import Testing
             var tokens: [DeviceID: String] = [0: try await server.register("ada")]
             _ = try await server.ask("POST", "/v1/users", #"{"name":"bob","password":"correct horse"}"#)
             for id in [11, 12, 13] as [DeviceID] {
-                let secret = [UInt8](repeating: UInt8(id), count: AccessToken.secretBytes)
+                let secret = [UInt8](repeating: UInt8(id.rawValue), count: AccessToken.secretBytes)
                 let token = AccessToken(user: bob, device: id, secret: secret)
-                let device = Account.Device(id: id, secretHash: token.secretHash, addedAtMilliseconds: 1)
+                let device = Account.Device(id: id, secretHash: token.secretHash, addedAt: 1)
                 _ = await server.registers.perform(.change(Address(bob), .account(.putDevice(device))))
                 tokens[id] = token.text
             }
@@ -176,7 +176,7 @@ import Testing
             let ended = try #require(
                 DeviceLink(
                     device: 13, keys: [UInt8](repeating: 1, count: 64), request: [UInt8](repeating: 1, count: 32),
-                    endsAtMilliseconds: 1))
+                    endsAt: 1))
             let change = StoredChange.keys(KeysChange(of: bob, .ask(ended)))
             _ = await server.registers.perform(.change(Address(bob).part(PublishedKeys.part), change))
             #expect(try await server.ask("GET", "/v1/me/link", token: tokens[13])["code"] == "NO_LINK")
@@ -188,9 +188,9 @@ import Testing
         var entries = [first]
         for number in 0..<count {
             var bytes = entries[number].hash + [number % 2 == 0 ? 1 : 2]
-            withUnsafeBytes(of: DeviceID(100 + number / 2).bigEndian) { bytes += $0 }
+            withUnsafeBytes(of: UInt64(100 + number / 2).bigEndian) { bytes += $0 }
             bytes += [UInt8](repeating: number % 2 == 0 ? 7 : 0, count: 64)
-            withUnsafeBytes(of: DeviceID(11).bigEndian) { bytes += $0 }
+            withUnsafeBytes(of: UInt64(11).bigEndian) { bytes += $0 }
             entries.append(try #require(ChainEntry(bytes + [UInt8](repeating: 9, count: 64))))
         }
         return entries
@@ -258,7 +258,7 @@ import Testing
             let ada = try #require(UserName("ada"))
             let token = AccessToken(
                 user: ada, device: 11, secret: [UInt8](repeating: 1, count: AccessToken.secretBytes))
-            let device = Account.Device(id: 11, secretHash: token.secretHash, addedAtMilliseconds: 1)
+            let device = Account.Device(id: 11, secretHash: token.secretHash, addedAt: 1)
             _ = await server.registers.perform(.change(Address(ada), .account(.putDevice(device))))
             // The signature is right, but the entry begins bob's chain.
             let entry = Data(try vectors.entries()[0].bytes).base64EncodedString()

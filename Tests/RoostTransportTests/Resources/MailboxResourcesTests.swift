@@ -31,7 +31,7 @@ import Testing
             let ada = try await server.register("ada")
             let bob = try #require(Address("bob"))
             let progress = ReceiptProgress(
-                deliveredUpTo: 4, readUpTo: 2, deliveredAtMilliseconds: 17, readAtMilliseconds: 19)
+                deliveredUpTo: 4, readUpTo: 2, deliveredAt: 17, readAt: 19)
             server.mailboxes.answer(.status(.init(readers: [.init(bob, number: 2, progress)])))
             let device = try device(ada)
             let id = "bob:\(device):1:2"
@@ -86,10 +86,10 @@ import Testing
             let (dan, eve) = (try #require(Address("dan")), try #require(Address("eve")))
             // Dan joins with the third message. Eve was removed, but that change is not ordered yet.
             let group = Address(group: 2748)
-            var list = try Group.create(by: ada, name: "hens", with: [bob, eve], id: 1, atMilliseconds: 1).get()
-            try list.make(.add([dan]), by: ada, id: 2, atMilliseconds: 1)
+            var list = try Group.create(by: ada, name: "hens", with: [bob, eve], id: 1, at: 1).get()
+            try list.make(.add([dan]), by: ada, id: 2, at: 1)
             list.markPublished([(version: 1, number: 1), (version: 2, number: 3)])
-            try list.make(.remove([eve]), by: ada, id: 3, atMilliseconds: 1)
+            try list.make(.remove([eve]), by: ada, id: 3, at: 1)
             _ = await server.registers.perform(.change(group, .group(.create(list))))
             server.mailboxes.answer(
                 .readers([

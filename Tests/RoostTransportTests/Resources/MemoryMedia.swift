@@ -122,22 +122,22 @@ extension MemoryMedia.Owner {
         switch request {
         case .begin(let token, let terms):
             guard !ended.contains(token) else { throw .ended }
-            if uploads[token] == nil { uploads[token] = (OwnedUpload(terms: terms, nowMilliseconds: 0), []) }
+            if uploads[token] == nil { uploads[token] = (OwnedUpload(terms: terms, now: 0), []) }
             return try status(of: token)
         case .claim(let token, let account, let claim):
             guard !ended.contains(token) else { throw .ended }
             guard uploads[token]?.state.terms.account == account else { throw .gone }
-            try uploads[token]?.state.accept(claim, nowMilliseconds: 0)
+            try uploads[token]?.state.accept(claim, now: 0)
             return try commit(token)
         case .append(let token, let claim, let offset):
             guard var upload = uploads[token] else { throw .gone }
-            try upload.state.accept(claim, nowMilliseconds: 0)
+            try upload.state.accept(claim, now: 0)
             upload.bytes += body[try upload.state.known(of: body.count, at: offset)...]
             upload.state.wrote(upTo: upload.bytes.count)
             uploads[token] = upload
             return try status(of: token)
         case .sync(let token, let claim):
-            try uploads[token]?.state.accept(claim, nowMilliseconds: 0)
+            try uploads[token]?.state.accept(claim, now: 0)
             return try commit(token)
         case .readUpload(let token, let offset, let count):
             guard let bytes = uploads[token]?.bytes, offset < bytes.count else { throw .gone }

@@ -25,7 +25,7 @@ import Testing
     private func request(from name: String, messages: Int = 1) throws -> MessageRequest {
         MessageRequest(
             key: StreamKey(device: 9, stream: 1), sender: Address(try #require(UserName(name))), first: 1,
-            sentAtMilliseconds: 1_700_000_000_000, messages: messages)
+            sentAt: 1_700_000_000_000, messages: messages)
     }
 
     @Test func `only senders who need permission are listed`() async throws {
@@ -47,7 +47,7 @@ import Testing
         try await run(["ada", "eve"]) { server, tokens in
             try await set(#""firstMessages":"nobody""#, of: tokens["ada"], server)
             let message = GatewayReply.Fetched.Message(
-                number: 1, sentAtMilliseconds: 1_700_000_000_000, body: MessageContent(body: Array("hi".utf8)).bytes)
+                number: 1, sentAt: 1_700_000_000_000, body: MessageContent(body: Array("hi".utf8)).bytes)
             server.mailboxes.answer(.request(try request(from: "eve"), [message]))
             let shown = try await server.ask("GET", "/v1/requests/eve", token: tokens["ada"])
             let frame = #"{"from":"eve","device":"9","stream":"1","n":"1","body":"aGk=","sentAtMs":"1700000000000"}"#
@@ -71,10 +71,10 @@ import Testing
                 Issue.record("the list is missing")
                 return
             }
-            let now = UInt64(Date().timeIntervalSince1970 * 1000)
+            let now = WallTime(clamping: UInt64(Date().timeIntervalSince1970 * 1000))
             let name = try #require(eve.user)
-            #expect(try People(decoding: value).refuses(name, atMilliseconds: now + 29 * 24 * 3_600_000))
-            #expect(try People(decoding: value).refuses(name, atMilliseconds: now + 31 * 24 * 3_600_000) == false)
+            #expect(try People(decoding: value).refuses(name, at: now + .days(29)))
+            #expect(try People(decoding: value).refuses(name, at: now + .days(31)) == false)
         }
     }
 

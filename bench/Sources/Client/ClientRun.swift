@@ -39,7 +39,8 @@ struct ClientRun {
         await bob.close()
 
         // A bare socket takes the place of the reader's device.
-        let token = try await NodeResources(node).logIn(reader, password: password, device: device).token
+        let token = try await NodeResources(node).logIn(reader, password: password, device: device.map { DeviceID($0) })
+            .token
         let socket = try await connect(token: token)
         try await send(from: alice)
         let bytes = try await next(on: socket) {
@@ -98,7 +99,10 @@ struct ClientRun {
             number += 1
             let content = MessageContent(MessageHeader(), body: Array(ClientRun.text.utf8))
             socket.send(
-                .send(.init(id: number, to: writer, stream: 1, number: number, content: content, isRetry: false)))
+                .send(
+                    .init(
+                        id: number, to: writer, stream: 1, number: StreamNumber(clamping: number), content: content,
+                        isRetry: false)))
             try await next(on: socket) { if case .sent = $0 { () } else { nil } }
         }
         let store = try Store(directory: directory.appending(path: "plain"))
@@ -130,10 +134,12 @@ struct ClientRun {
                 for number in batch {
                     let author = "friend-\(number % UInt64(ClientRun.conversations))"
                     let position = Arrival.Position(
-                        sender: author, key: StreamKey(device: 1, stream: 1), number: number + 1)
+                        sender: author, key: StreamKey(device: 1, stream: 1), number: StreamNumber(clamping: number + 1)
+                    )
                     try history.receive(
                         .text("\(number) \(ClientRun.text)"), hash: hash(number),
-                        Arrival(conversation: author, author: author, time: number, position: position))
+                        Arrival(
+                            conversation: author, author: author, time: WallTime(clamping: number), position: position))
                 }
             }
         }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RoostConnection
+import RoostCore
 
 struct FloorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -35,7 +36,7 @@ struct FloorCommand: AsyncParsableCommand {
         let address = NodeAddress(host: "127.0.0.1", port: port)
         let plans = (0..<load.pairs).map { index in
             PairPlan(
-                index: index, stream: UInt64(index) + 1,
+                index: index, stream: StreamID(UInt64(index) + 1),
                 sender: RelayServer.credentials(UInt64(index) * 2),
                 receiver: RelayServer.credentials(UInt64(index) * 2 + 1), senderNode: address, receiverNode: address)
         }

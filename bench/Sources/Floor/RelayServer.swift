@@ -11,7 +11,7 @@ import RoostWire
 enum RelayServer {
     /// The credentials of user `number`.
     static func credentials(_ number: UInt64) -> Credentials {
-        Credentials(user: "floor-\(number)", device: number + 1, token: "floor-\(number)")
+        Credentials(user: "floor-\(number)", device: DeviceID(number + 1), token: "floor-\(number)")
     }
 
     static func start(on loop: any EventLoop, port: Int) async throws -> any Channel {
@@ -88,7 +88,7 @@ final class RelayHandler: ChannelInboundHandler {
         self.user = user
         self.encoding = encoding
         self.directory = directory
-        device = (UInt64(user.text.dropFirst("floor-".count)) ?? 0) + 1
+        device = DeviceID((UInt64(user.text.dropFirst("floor-".count)) ?? 0) + 1)
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
@@ -146,7 +146,7 @@ final class RelayHandler: ChannelInboundHandler {
                 .message(
                     .init(
                         from: user, key: StreamKey(device: device, stream: send.stream), number: send.number,
-                        content: send.content, sentAtMilliseconds: 0)), to: to)
+                        content: send.content, sentAt: 0)), to: to)
         case .ack(let key, let upTo):
             guard let sender = directory.user(of: key.device) else { return }
             directory.send(

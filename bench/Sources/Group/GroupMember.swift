@@ -74,7 +74,7 @@ final class GroupMember: SessionClientOwner {
     private func handle(_ message: ClientSession.ReceivedMessage) {
         let (header, body) = message.content.parts
         guard message.from == load.group else { return load.foreign += 1 }
-        if let last = lastNumber[message.key], message.number != last + 1 { load.gaps += 1 }
+        if let last = lastNumber[message.key], message.number != last.next { load.gaps += 1 }
         lastNumber[message.key] = message.number
         guard header.kind == .plain else { return }
         guard let (sender, number, at) = load.parts(of: Array(body)) else { return load.foreign += 1 }

@@ -76,7 +76,7 @@ struct IdleCommand: AsyncParsableCommand {
     }
 }
 
-extension UInt64 {
+extension DeviceID {
     /// The index of the node for a device, of `count` nodes.
-    fileprivate func hashValueOfNode(_ count: Int) -> Int { Int(self % UInt64(count)) }
+    fileprivate func hashValueOfNode(_ count: Int) -> Int { Int(rawValue % UInt64(count)) }
 }

@@ -26,8 +26,8 @@ struct LoadBody {
 
     /// The body of message `number`. It is always the same for a pair and number, because a retry must not differ.
     mutating func body(number: StreamNumber) -> [UInt8] {
-        write(number, at: LoadBody.headerBytes / 2)
-        var random = SeededRandom(seed: seed &+ number &* 0xD129_0D3B_8B5C_6D6F)
+        write(number.rawValue, at: LoadBody.headerBytes / 2)
+        var random = SeededRandom(seed: seed &+ number.rawValue &* 0xD129_0D3B_8B5C_6D6F)
         var offset = LoadBody.headerBytes
         while offset < bytes.count {
             var word = random.next()
@@ -49,7 +49,7 @@ struct LoadBody {
 
     /// The number in a body; `nil` if the body is not from this program.
     static func number(of body: [UInt8], form: Form) -> StreamNumber? {
-        read(body, at: headerBytes / 2, form)
+        read(body, at: headerBytes / 2, form).flatMap { StreamNumber(exactly: $0) }
     }
 
     private static let characters = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)

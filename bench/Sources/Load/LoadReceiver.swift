@@ -35,7 +35,7 @@ final class LoadReceiver {
             shard.counters.duplicates += 1
             return
         }
-        if number != receivedUpTo + 1 { shard.counters.misordered += 1 }
+        if number != receivedUpTo.next { shard.counters.misordered += 1 }
         if !LoadBody.matches(body, pair: pair, number: number, form: shard.target.bodyForm) {
             shard.counters.corrupted += 1
         }

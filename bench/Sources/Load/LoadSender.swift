@@ -25,7 +25,7 @@ final class LoadSender {
         pair = plan.index
         outstandingMax = shard.options.outstandingMax
         body = LoadBody(
-            pair: plan.index, count: shard.options.bytes, seed: plan.stream, form: shard.target.bodyForm)
+            pair: plan.index, count: shard.options.bytes, seed: plan.stream.rawValue, form: shard.target.bodyForm)
         // `sent` may come later than `delivered`, so times are kept for more messages than the window has.
         startedAt = [UInt64](repeating: 0, count: outstandingMax * 8)
     }
@@ -45,7 +45,7 @@ final class LoadSender {
     var promisedUpTo: StreamNumber { shard.target.tellsSent ? max(sentUpTo, deliveredUpTo) : writtenUpTo }
 
     /// Messages without a receipt, on an open connection.
-    var unanswered: Int { link == nil ? 0 : Int(writtenUpTo - deliveredUpTo) }
+    var unanswered: Int { link == nil ? 0 : deliveredUpTo.distance(to: writtenUpTo) }
 
     var isIdle: Bool {
         link == nil || deliveredUpTo == writtenUpTo && (sentUpTo == writtenUpTo || !shard.target.tellsSent)
@@ -54,7 +54,7 @@ final class LoadSender {
     /// The number of messages that are due but not written, because too many are in flight.
     func overdue(at now: UInt64) -> Int {
         guard let pace = shard.pace else { return 0 }
-        return Int(pace.dueCount(of: pair, at: now) - min(writtenUpTo, pace.dueCount(of: pair, at: now)))
+        return Int(pace.dueCount(of: pair, at: now).count(after: writtenUpTo))
     }
 
     // MARK: Events of the link
@@ -71,7 +71,7 @@ final class LoadSender {
     func sent(upTo: StreamNumber) {
         shard.counters.sents += 1
         guard upTo > sentUpTo, upTo <= writtenUpTo else { return }
-        record(sentUpTo + 1...upTo, into: &shard.sentLatency)
+        record(sentUpTo.next...upTo, into: &shard.sentLatency)
         sentUpTo = upTo
     }
 
@@ -79,8 +79,8 @@ final class LoadSender {
     func delivered(upTo: StreamNumber) {
         shard.counters.receipts += 1
         guard upTo > deliveredUpTo, upTo <= writtenUpTo else { return }
-        record(deliveredUpTo + 1...upTo, into: &shard.deliveredLatency)
-        shard.counters.confirmed += Int(upTo - deliveredUpTo)
+        record(deliveredUpTo.next...upTo, into: &shard.deliveredLatency)
+        shard.counters.confirmed += deliveredUpTo.distance(to: upTo)
         deliveredUpTo = upTo
         fill()
     }
@@ -88,7 +88,7 @@ final class LoadSender {
     /// The receiver has this message. In its protocol each message has its own receipt, and they come in order.
     func delivered(_ number: StreamNumber) {
         if number <= deliveredUpTo { shard.counters.duplicates += 1 }
-        if number > deliveredUpTo + 1 { shard.counters.misordered += 1 }
+        if number > deliveredUpTo.next { shard.counters.misordered += 1 }
         delivered(upTo: number)
     }
 
@@ -109,11 +109,11 @@ final class LoadSender {
     private func fill() {
         guard let link, !shard.isStopping, !retryIsDue else { return }
         let now = NIODeadline.now().uptimeNanoseconds
-        while writtenUpTo - deliveredUpTo < UInt64(outstandingMax) {
-            let startsAt = shard.pace?.due(writtenUpTo + 1, of: pair) ?? now
+        while deliveredUpTo.distance(to: writtenUpTo) < outstandingMax {
+            let startsAt = shard.pace?.due(writtenUpTo.next, of: pair) ?? now
             guard startsAt <= now else { return }
-            writtenUpTo += 1
-            startedAt[Int(writtenUpTo) % startedAt.count] = startsAt
+            writtenUpTo = writtenUpTo.next
+            startedAt[Int(writtenUpTo.rawValue) % startedAt.count] = startsAt
             shard.counters.written += 1
             link.send(writtenUpTo, body.body(number: writtenUpTo), isRetry: false)
         }
@@ -131,7 +131,7 @@ final class LoadSender {
         retryIsDue = false
         guard let link else { return }
         if sentUpTo < writtenUpTo {
-            for number in sentUpTo + 1...writtenUpTo {
+            for number in sentUpTo.next...writtenUpTo {
                 link.send(number, body.body(number: number), isRetry: true)
             }
         }
@@ -141,8 +141,8 @@ final class LoadSender {
 
     private func record(_ numbers: ClosedRange<StreamNumber>, into histogram: inout Histogram<UInt64>) {
         let now = NIODeadline.now().uptimeNanoseconds
-        for number in numbers where writtenUpTo - number < UInt64(startedAt.count) {
-            let start = startedAt[Int(number) % startedAt.count]
+        for number in numbers where number.distance(to: writtenUpTo) < startedAt.count {
+            let start = startedAt[Int(number.rawValue) % startedAt.count]
             if shard.isMeasured(start) { histogram.record((now - start) / 1000) }
         }
     }

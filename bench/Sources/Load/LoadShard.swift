@@ -1,6 +1,7 @@
 import Histogram
 import NIOCore
 import RoostConnection
+import RoostCore
 
 /// The pairs of one event loop, and their counters. Everything runs on that loop.
 final class LoadShard {
@@ -22,7 +23,7 @@ final class LoadShard {
     private var senders: [LoadSender] = []
     private var receivers: [LoadReceiver] = []
     /// The sender of the next message, and its number.
-    private var turn = (sender: 0, number: UInt64(1))
+    private var turn = (sender: 0, number: 1 as StreamNumber)
 
     /// The interval between two checks for due messages. Shorter ones would cause load themselves.
     static let tick = TimeAmount.microseconds(250)
@@ -87,7 +88,7 @@ final class LoadShard {
     /// Compares the promises to senders with the messages of the receivers. Disconnected receivers are left out.
     func countLost() {
         for (sender, receiver) in zip(senders, receivers) where receiver.isConnected {
-            counters.lost += Int(sender.promisedUpTo - min(sender.promisedUpTo, receiver.receivedUpTo))
+            counters.lost += Int(sender.promisedUpTo.count(after: receiver.receivedUpTo))
             counters.unanswered += sender.unanswered
         }
     }
@@ -104,7 +105,7 @@ final class LoadShard {
         while pace.due(turn.number, of: senders[turn.sender].pair) <= now.uptimeNanoseconds {
             senders[turn.sender].send()
             turn.sender += 1
-            if turn.sender == senders.count { turn = (0, turn.number + 1) }
+            if turn.sender == senders.count { turn = (0, turn.number.next) }
         }
         let next = NIODeadline.uptimeNanoseconds(pace.due(turn.number, of: senders[turn.sender].pair))
         let bound = NIOLoopBound(self, eventLoop: eventLoop)
@@ -115,7 +116,7 @@ final class LoadShard {
 /// A pair, and the nodes that its two ends connect to.
 struct PairPlan: Sendable {
     let index: Int
-    let stream: UInt64
+    let stream: StreamID
     let sender: Credentials
     let receiver: Credentials
     let senderNode: NodeAddress

@@ -12,7 +12,7 @@ struct Pace: Sendable {
 
     /// The time when message `number` of a pair is due.
     func due(_ number: StreamNumber, of pair: Int) -> UInt64 {
-        let position = (number - 1) * UInt64(pairs) + UInt64(pair)
+        let position = number.previous.rawValue * UInt64(pairs) + UInt64(pair)
         let (seconds, rest) = position.quotientAndRemainder(dividingBy: UInt64(messagesPerSecond))
         return start + seconds * 1_000_000_000 + rest * 1_000_000_000 / UInt64(messagesPerSecond)
     }
@@ -22,6 +22,6 @@ struct Pace: Sendable {
         guard now >= start else { return 0 }
         let (seconds, rest) = (now - start).quotientAndRemainder(dividingBy: 1_000_000_000)
         let positions = seconds * UInt64(messagesPerSecond) + rest * UInt64(messagesPerSecond) / 1_000_000_000
-        return positions >= UInt64(pair) ? (positions - UInt64(pair)) / UInt64(pairs) + 1 : 0
+        return positions >= UInt64(pair) ? StreamNumber(clamping: (positions - UInt64(pair)) / UInt64(pairs) + 1) : 0
     }
 }

@@ -76,7 +76,7 @@ final class OfflineReader: ClientSocketDelegate {
             shard.counts.duplicates += 1
             return
         }
-        if message.number != stream.receivedUpTo + 1 { shard.counts.misordered += 1 }
+        if message.number != stream.receivedUpTo.next { shard.counts.misordered += 1 }
         if !LoadBody.matches(message.body, pair: stream.index, number: message.number, form: .bytes) {
             shard.counts.corrupted += 1
         }

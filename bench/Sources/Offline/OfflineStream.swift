@@ -1,10 +1,11 @@
 import RoostConnection
+import RoostCore
 
 /// The messages from one writer to one offline user.
 struct OfflineStream: Sendable {
     /// The index in the head of each body, with which the reader recognises the stream.
     let index: Int
-    let stream: UInt64
+    let stream: StreamID
     let writer: Int
     let user: Int
     let to: String
@@ -22,7 +23,7 @@ struct OfflineStream: Sendable {
                 guard count > 0 else { continue }
                 streams.append(
                     OfflineStream(
-                        index: streams.count, stream: UInt64.random(in: 1..<(1 << 53), using: &system),
+                        index: streams.count, stream: StreamID(.random(in: 1..<(1 << 53), using: &system)),
                         writer: (user * fanIn + part) % writers, user: user, to: credentials.user, count: count))
             }
         }

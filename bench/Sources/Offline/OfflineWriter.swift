@@ -16,12 +16,12 @@ final class OfflineWriter: ClientSocketDelegate {
         /// When each message in flight was written, by its number modulo the window.
         var writtenAt: [UInt64]
 
-        var isWritten: Bool { writtenUpTo == UInt64(stream.count) }
+        var isWritten: Bool { writtenUpTo == StreamNumber(clamping: stream.count) }
     }
 
     private let shard: OfflineShard
     private var streams: [Progress]
-    private let indexByStream: [UInt64: Int]
+    private let indexByStream: [StreamID: Int]
     private var next = 0
     private var onTheirWay = 0
     private var socket: ClientSocket?
@@ -37,7 +37,7 @@ final class OfflineWriter: ClientSocketDelegate {
         let window = shard.window
         self.streams = streams.map {
             Progress(
-                stream: $0, body: LoadBody(pair: $0.index, count: shard.bytes, seed: $0.stream, form: .bytes),
+                stream: $0, body: LoadBody(pair: $0.index, count: shard.bytes, seed: $0.stream.rawValue, form: .bytes),
                 writtenAt: [UInt64](repeating: 0, count: window))
         }
         indexByStream = Dictionary(uniqueKeysWithValues: streams.enumerated().map { ($1.stream, $0) })
@@ -80,16 +80,16 @@ final class OfflineWriter: ClientSocketDelegate {
         shard.counts.closeReasons["writer: \(end)", default: 0] += 1
     }
 
-    private func sent(_ stream: UInt64, upTo: StreamNumber) {
+    private func sent(_ stream: StreamID, upTo: StreamNumber) {
         guard let index = indexByStream[stream] else { return }
         let upTo = min(upTo, streams[index].writtenUpTo)
         guard upTo > streams[index].sentUpTo else { return }
         let now = NIODeadline.now().uptimeNanoseconds
-        for number in streams[index].sentUpTo + 1...upTo {
-            let at = streams[index].writtenAt[Int(number) % streams[index].writtenAt.count]
+        for number in streams[index].sentUpTo.next...upTo {
+            let at = streams[index].writtenAt[Int(number.rawValue) % streams[index].writtenAt.count]
             shard.sentLatency.record((now - at) / 1000)
         }
-        let count = Int(upTo - streams[index].sentUpTo)
+        let count = streams[index].sentUpTo.distance(to: upTo)
         streams[index].sentUpTo = upTo
         onTheirWay -= count
         shard.counts.sent += count
@@ -108,9 +108,9 @@ final class OfflineWriter: ClientSocketDelegate {
             }
             passed = 0
             onTheirWay += 1
-            streams[index].writtenUpTo += 1
+            streams[index].writtenUpTo = streams[index].writtenUpTo.next
             let number = streams[index].writtenUpTo
-            streams[index].writtenAt[Int(number) % streams[index].writtenAt.count] = now
+            streams[index].writtenAt[Int(number.rawValue) % streams[index].writtenAt.count] = now
             write(index, number, isRetry: false, to: socket)
         }
     }
@@ -137,7 +137,7 @@ final class OfflineWriter: ClientSocketDelegate {
         streams[index].isStalled = false
         guard let socket else { return }
         if streams[index].sentUpTo < streams[index].writtenUpTo {
-            for number in streams[index].sentUpTo + 1...streams[index].writtenUpTo {
+            for number in streams[index].sentUpTo.next...streams[index].writtenUpTo {
                 write(index, number, isRetry: true, to: socket)
             }
         }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import RoostConnection
+import RoostCore
 import RoostWire
 
 /// A server that Roost is compared with.

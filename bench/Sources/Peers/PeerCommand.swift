@@ -1,5 +1,6 @@
 import ArgumentParser
 import RoostConnection
+import RoostCore
 
 struct PeerCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -23,7 +24,7 @@ struct PeerCommand: AsyncParsableCommand {
         try OpenFiles.warn(about: [server.process], sockets: load.pairs * 2, nodes: 1)
         let plans = (0..<load.pairs).map { index in
             PairPlan(
-                index: index, stream: UInt64(index) + 1, sender: options.peer.credentials(index * 2),
+                index: index, stream: StreamID(UInt64(index) + 1), sender: options.peer.credentials(index * 2),
                 receiver: options.peer.credentials(index * 2 + 1), senderNode: server.address,
                 receiverNode: server.address)
         }

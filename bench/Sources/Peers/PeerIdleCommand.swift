@@ -2,6 +2,7 @@ import ArgumentParser
 import NIOCore
 import NIOPosix
 import RoostConnection
+import RoostCore
 
 struct PeerIdleCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -70,7 +71,7 @@ struct PeerIdleCommand: AsyncParsableCommand {
     private func plan(_ index: Int, _ address: NodeAddress) -> PairPlan {
         let user = options.peer.credentials(index)
         return PairPlan(
-            index: index, stream: UInt64(index) + 1, sender: user, receiver: user, senderNode: address,
+            index: index, stream: StreamID(UInt64(index) + 1), sender: user, receiver: user, senderNode: address,
             receiverNode: address)
     }
 }

@@ -6,7 +6,7 @@ import RoostSession
 final class RoostSenderLink: SenderLink, ClientSocketDelegate {
     private let sender: LoadSender
     private let socket: ClientSocket
-    private let stream: UInt64
+    private let stream: StreamID
     private let recipient: String
 
     init(_ socket: ClientSocket, plan: PairPlan, sender: LoadSender) {

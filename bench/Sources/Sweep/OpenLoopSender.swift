@@ -7,7 +7,7 @@ import RoostSession
 /// does not allow yet wait here, and their latency counts from their arrival.
 final class OpenLoopSender: ClientSocketDelegate {
     private let shard: SweepShard
-    private let stream: UInt64
+    private let stream: StreamID
     private let recipient: String
     private let unsentMax: UInt64
     private var body: LoadBody
@@ -33,7 +33,7 @@ final class OpenLoopSender: ClientSocketDelegate {
         stream = plan.stream
         recipient = plan.receiver.user
         let bytes = shard.load.options.bytes
-        body = LoadBody(pair: plan.index, count: bytes, seed: plan.stream, form: .bytes)
+        body = LoadBody(pair: plan.index, count: bytes, seed: plan.stream.rawValue, form: .bytes)
         unsentMax = UInt64(min(Limits.unsentMessagesMax, Limits.unsentBytesMax / (bytes + 64)))
     }
 
@@ -70,7 +70,7 @@ final class OpenLoopSender: ClientSocketDelegate {
     var waiting: Int { outbox.count - outboxHead }
 
     /// Messages that were written and not reported as delivered.
-    var onTheirWay: Int { socket == nil ? 0 : Int(writtenUpTo - min(sentUpTo, deliveredUpTo)) }
+    var onTheirWay: Int { socket == nil ? 0 : min(sentUpTo, deliveredUpTo).distance(to: writtenUpTo) }
 
     /// The messages that the node must deliver: those that it reported as sent or delivered.
     var promisedUpTo: StreamNumber { max(sentUpTo, deliveredUpTo) }
@@ -102,7 +102,7 @@ final class OpenLoopSender: ClientSocketDelegate {
         guard upTo > sentUpTo else { return }
         shard.load.counters.sents += 1
         let now = NIODeadline.now().uptimeNanoseconds
-        for number in sentUpTo + 1...upTo { shard.recordSent(intended: intendedAt[number], now: now) }
+        for number in sentUpTo.next...upTo { shard.recordSent(intended: intendedAt[number], now: now) }
         sentUpTo = upTo
         intendedAt.drop(upTo: min(sentUpTo, deliveredUpTo))
     }
@@ -110,19 +110,19 @@ final class OpenLoopSender: ClientSocketDelegate {
     private func delivered(upTo: StreamNumber) {
         guard upTo > deliveredUpTo else { return }
         shard.load.counters.receipts += 1
-        shard.load.counters.confirmed += Int(upTo - deliveredUpTo)
+        shard.load.counters.confirmed += deliveredUpTo.distance(to: upTo)
         let now = NIODeadline.now().uptimeNanoseconds
-        for number in deliveredUpTo + 1...upTo { shard.recordDelivered(intended: intendedAt[number], now: now) }
+        for number in deliveredUpTo.next...upTo { shard.recordDelivered(intended: intendedAt[number], now: now) }
         deliveredUpTo = upTo
         intendedAt.drop(upTo: min(sentUpTo, deliveredUpTo))
     }
 
     private func fill() {
         guard let socket, !isStalled else { return }
-        while outboxHead < outbox.count, writtenUpTo - min(writtenUpTo, sentUpTo) < unsentMax {
+        while outboxHead < outbox.count, writtenUpTo.count(after: sentUpTo) < unsentMax {
             intendedAt.append(outbox[outboxHead])
             outboxHead += 1
-            writtenUpTo += 1
+            writtenUpTo = writtenUpTo.next
             shard.load.counters.written += 1
             write(writtenUpTo, isRetry: false, to: socket)
         }
@@ -153,7 +153,7 @@ final class OpenLoopSender: ClientSocketDelegate {
         isStalled = false
         guard let socket else { return }
         if sentUpTo < writtenUpTo {
-            for number in sentUpTo + 1...writtenUpTo { write(number, isRetry: true, to: socket) }
+            for number in sentUpTo.next...writtenUpTo { write(number, isRetry: true, to: socket) }
         }
         fill()
         socket.flush()
@@ -173,13 +173,13 @@ struct NumberedTimes {
 
     /// The time of a number that was added and not dropped.
     subscript(number: StreamNumber) -> UInt64 {
-        times[head + Int(number - first)]
+        times[head + first.distance(to: number)]
     }
 
     mutating func drop(upTo number: StreamNumber) {
         guard number >= first else { return }
-        head += Int(number - first + 1)
-        first = number + 1
+        head += first.distance(to: number.next)
+        first = number.next
         guard head > 1024, head * 2 > times.count else { return }
         times.removeFirst(head)
         head = 0

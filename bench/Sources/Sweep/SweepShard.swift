@@ -1,6 +1,7 @@
 import Histogram
 import NIOCore
 import RoostConnection
+import RoostCore
 
 /// The pairs of one event loop, and the messages that they should send. Everything runs on that loop.
 final class SweepShard {
@@ -73,7 +74,7 @@ final class SweepShard {
     /// Compares the promises to senders with the messages of the receivers. Disconnected receivers are left out.
     func countLost() {
         for (sender, receiver) in zip(senders, receivers) where receiver.isConnected {
-            load.counters.lost += Int(sender.promisedUpTo - min(sender.promisedUpTo, receiver.receivedUpTo))
+            load.counters.lost += Int(sender.promisedUpTo.count(after: receiver.receivedUpTo))
         }
     }
 

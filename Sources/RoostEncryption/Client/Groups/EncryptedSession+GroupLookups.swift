@@ -42,19 +42,19 @@ extension EncryptedSession {
 
     /// Each connection asks for the account's groups: a device with a new identity has no other way to find those that
     /// must stop encrypting for the lost devices.
-    mutating func groupsAnswered(_ answer: Answer, now: UInt64) {
-        guard case .groups(let groups) = answer else { return link.groupsAt = now.adding(GroupLookups.failurePause) }
+    mutating func groupsAnswered(_ answer: Answer, now: WallTime) {
+        guard case .groups(let groups) = answer else { return link.groupsAt = now + GroupLookups.failurePause }
         link.groups.followed.formUnion(groups.prefix(Limits.groupsJoinedMax).filter(\.isGroup))
     }
 
     /// Fetches a list once for a draft or an item. Returns whether the answer is still missing.
-    mutating func awaitList(of group: Address, for id: UInt64, now: UInt64) -> Bool {
+    mutating func awaitList(of group: Address, for id: UInt64, now: WallTime) -> Bool {
         guard link.groups.lists[group]?.answered ?? 0 <= id else { return false }
         fetchList(of: group, now: now)
         return true
     }
 
-    private mutating func fetchList(of group: Address, now: UInt64) {
+    private mutating func fetchList(of group: Address, now: WallTime) {
         guard link.isOnline, now >= link.groups.retryAt[group] ?? 0, link.groups.fetching.count < GroupLookups.atOnce,
             link.groups.fetching.insert(group).inserted
         else { return }
@@ -63,33 +63,33 @@ extension EncryptedSession {
     }
 
     /// Notes that there is a newer version of a list.
-    mutating func expectEvent(after list: MemberList, now: UInt64) {
+    mutating func expectEvent(after list: MemberList, now: WallTime) {
         guard link.groups.lags[list.group]?.version != list.version else { return }
         link.groups.lags[list.group] = GroupLookups.Lag(version: list.version, since: now)
     }
 
     /// Fetches the lists that no event has brought.
-    mutating func fetchMissingLists(now: UInt64) {
+    mutating func fetchMissingLists(now: WallTime) {
         if now >= link.groupsAt {
-            link.groupsAt = .max
+            link.groupsAt = .highest
             ask(.fetchGroups)
         }
         link.groups.followed = link.groups.followed.filter { keys.members(of: $0) == nil }
         link.groups.lags = link.groups.lags.filter { keys.members(of: $0.key)?.version == $0.value.version }
-        let late = link.groups.lags.filter { now.elapsed(since: $0.value.since) >= GroupLookups.Lag.timeout }
+        let late = link.groups.lags.filter { now.since($0.value.since) >= GroupLookups.Lag.timeout }
         for group in link.groups.followed.union(late.keys).sorted() where groupItems[group] == nil {
             fetchList(of: group, now: now)
         }
     }
 
-    mutating func listAnswered(of group: Address, _ answer: Answer, now: UInt64) {
+    mutating func listAnswered(of group: Address, _ answer: Answer, now: WallTime) {
         guard link.groups.fetching.remove(group) != nil else { return }
         switch answer {
         case .members(let list) where list.group == group:
             if keys.members(of: group)?.hash(of: list.version) != list.hash { replaceList(by: list) }
             listArrived(of: group, isMember: true)
         case .refused("UNKNOWN_GROUP", _): listArrived(of: group, isMember: false)
-        default: link.groups.retryAt[group] = now.adding(GroupLookups.failurePause)
+        default: link.groups.retryAt[group] = now + GroupLookups.failurePause
         }
     }
 

@@ -5,13 +5,13 @@ extension EncryptedSession {
     private static let listsMax = 2000
 
     /// A group has changed. Acknowledge the event after the transaction.
-    public mutating func takeNews(_ news: GroupNews, now: UInt64, random: inout some Randomness) -> [Action] {
+    public mutating func takeNews(_ news: GroupNews, now: WallTime, random: inout some Randomness) -> [Action] {
         enqueue(.news(news), now: now)
         pump(now: now, random: &random)
         return finish()
     }
 
-    mutating func receiveFromGroup(_ incoming: Incoming, now: UInt64) {
+    mutating func receiveFromGroup(_ incoming: Incoming, now: WallTime) {
         if incoming.body == GroupBody.devicesChanged {
             // The keys of people who enter the list later are fetched anyway.
             guard keys.members(of: incoming.place.to)?.members.contains(incoming.place.from) == true else { return }
@@ -31,7 +31,7 @@ extension EncryptedSession {
 
     // MARK: Order
 
-    private mutating func enqueue(_ kind: GroupItem.Kind, now: UInt64) {
+    private mutating func enqueue(_ kind: GroupItem.Kind, now: WallTime) {
         let item = GroupItem(id: takeID(), kind: kind)
         if groupItems[item.group] == nil, handle(item, now: now, mayWait: true) { return }
         groupItems[item.group, default: []].append(item)
@@ -44,12 +44,12 @@ extension EncryptedSession {
     }
 
     /// Handles the items that need not wait any longer.
-    mutating func handleGroupItems(now: UInt64) {
+    mutating func handleGroupItems(now: WallTime) {
         for group in groupItems.keys.sorted() { handleItems(of: group, now: now, mayWait: true) }
     }
 
     /// `mayWait` concerns only the first item.
-    private mutating func handleItems(of group: Address, now: UInt64, mayWait: Bool) {
+    private mutating func handleItems(of group: Address, now: WallTime, mayWait: Bool) {
         let items = groupItems[group] ?? []
         var done = 0
         while done < items.count, handle(items[done], now: now, mayWait: mayWait || done > 0) {
@@ -67,7 +67,7 @@ extension EncryptedSession {
     }
 
     /// Returns `false` if the item has to wait.
-    private mutating func handle(_ item: GroupItem, now: UInt64, mayWait: Bool) -> Bool {
+    private mutating func handle(_ item: GroupItem, now: WallTime, mayWait: Bool) -> Bool {
         // A list that is on its way must not undo later events.
         if mayWait, awaitAuthor(of: item) || link.groups.fetching.contains(item.group) { return false }
         switch item.kind {
@@ -89,7 +89,7 @@ extension EncryptedSession {
     // MARK: Messages
 
     /// Reads a message to single devices. It is never repaired: the repair of the next message brings the sender key.
-    private mutating func openSlot(_ incoming: Incoming, now: UInt64) {
+    private mutating func openSlot(_ incoming: Incoming, now: WallTime) {
         let group = incoming.place.to
         do throws(Refused) {
             switch try keys.open(incoming.body, route: incoming.route, now: now).content {
@@ -106,7 +106,7 @@ extension EncryptedSession {
     }
 
     /// Saves sender keys, and opens the messages that waited for them.
-    mutating func apply(_ groupKeys: GroupKeys, from writer: Reader, now: UInt64) {
+    mutating func apply(_ groupKeys: GroupKeys, from writer: Reader, now: WallTime) {
         keys.apply(groupKeys, from: writer.user, writer.device)
         if writer.user == user, !groupKeys.lists.isEmpty {
             lists = Array((lists + groupKeys.lists).suffix(EncryptedSession.listsMax))
@@ -122,7 +122,7 @@ extension EncryptedSession {
     }
 
     /// In a group, the person is only told.
-    mutating func compareGroup(_ opened: KeyStore.Opened, _ place: Incoming.Place, now: UInt64) {
+    mutating func compareGroup(_ opened: KeyStore.Opened, _ place: Incoming.Place, now: WallTime) {
         switch opened.agreement {
         case .same, .older: break
         case .hidden:

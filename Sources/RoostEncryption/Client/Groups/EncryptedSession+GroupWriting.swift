@@ -29,7 +29,7 @@ extension EncryptedSession {
     }
 
     /// Encrypts the drafts to groups whose keys are there. The backlog comes first, because it may hold a removal.
-    mutating func pumpGroups(now: UInt64, random: inout some Randomness) {
+    mutating func pumpGroups(now: WallTime, random: inout some Randomness) {
         guard link.hasDrained, !link.fetching.contains(user), link.fetched[user] != nil else { return }
         fetchMissingLists(now: now)
         announceDevices()
@@ -75,7 +75,7 @@ extension EncryptedSession {
     // MARK: Keys of the members
 
     /// Fetches the chains and prekeys that a draft needs. Returns whether it has to wait for some.
-    private mutating func awaitKeys(of members: [UserName], for draft: Draft, now: UInt64) -> Bool {
+    private mutating func awaitKeys(of members: [UserName], for draft: Draft, now: WallTime) -> Bool {
         var waits = false
         for member in members where lacksKeys(of: member, for: draft, now: now) {
             guard awaitKeys(of: member, for: draft.id) else { continue }
@@ -85,7 +85,7 @@ extension EncryptedSession {
         return waits
     }
 
-    private func lacksKeys(of member: UserName, for draft: Draft, now: UInt64) -> Bool {
+    private func lacksKeys(of member: UserName, for draft: Draft, now: WallTime) -> Bool {
         if hasNewKeys(member) { return true }
         let chain = keys[member].chain
         guard !chain.entries.isEmpty else { return link.refetchAt[member] == nil || link.unanswered[member] != nil }
@@ -107,7 +107,7 @@ extension EncryptedSession {
 
     /// Posts the sender key for the devices that lack it, then the message. Returns whether later ones may follow.
     private mutating func postToAll(
-        _ draft: Draft, _ list: MemberList, now: UInt64, random: inout some Randomness
+        _ draft: Draft, _ list: MemberList, now: WallTime, random: inout some Randomness
     ) -> Bool {
         let holders = keys[draft.to]?.ownKey?.holders ?? []
         let reachable = readers(in: list).filter {
@@ -131,7 +131,7 @@ extension EncryptedSession {
         }
     }
 
-    private mutating func postSlots(_ draft: Draft, _ list: MemberList, now: UInt64, random: inout some Randomness) {
+    private mutating func postSlots(_ draft: Draft, _ list: MemberList, now: WallTime, random: inout some Randomness) {
         let slots = (draft.slots ?? []).filter {
             list.members.contains($0.user) && keys[$0.user].chain.keys(of: $0.device) != nil
         }

@@ -3,8 +3,8 @@ import RoostCore
 /// Derives member lists from events, and signs changes.
 extension EncryptedSession {
     /// A message can pass the check for `STALE_KEYS` and still be ordered behind an event. So new members may ask for
-    /// the messages of this many milliseconds before.
-    private static let crossingTime: UInt64 = 10 * 1000
+    /// the messages of this long before.
+    private static let crossingTime = TimeSpan.seconds(10)
 
     // MARK: Signing
 
@@ -22,7 +22,7 @@ extension EncryptedSession {
     }
 
     /// The person has looked at the members of a group and agrees to them.
-    public mutating func agree(toMembersOf group: Address, now: UInt64, random: inout some Randomness) -> [Action] {
+    public mutating func agree(toMembersOf group: Address, now: WallTime, random: inout some Randomness) -> [Action] {
         keys[group]?.members.confirmByPerson()
         pump(now: now, random: &random)
         return finish()
@@ -31,7 +31,7 @@ extension EncryptedSession {
     // MARK: Events
 
     /// Returns `false` if the event does not fit the list, which must then be fetched.
-    mutating func apply(_ news: GroupNews, now: UInt64) -> Bool {
+    mutating func apply(_ news: GroupNews, now: WallTime) -> Bool {
         let known = keys.members(of: news.group)
         if news.admits(user), known == nil || keys[news.group]?.wasAgreed == false {
             let alone = MembersAnswer(group: news.group, version: news.version, isLinkOpen: false, members: [user])
@@ -70,7 +70,7 @@ extension EncryptedSession {
         news.signature.map { MemberList.Signer(chain: keys[news.author].chain, device: $0.device, signature: $0.bytes) }
     }
 
-    private mutating func welcome(_ added: [UserName], to group: Address, now: UInt64) {
+    private mutating func welcome(_ added: [UserName], to group: Address, now: WallTime) {
         for member in added { expectNewKeys(of: member) }
         let readers = added.map(Reader.anyDevice)
         for index in drafts.indices where drafts[index].to == group && drafts[index].isForAllMembers {
@@ -78,7 +78,7 @@ extension EncryptedSession {
             changes.insert(.draft(drafts[index].id))
         }
         for index in copies.indices
-        where copies[index].to == group && now.elapsed(since: copies[index].sentAt) < EncryptedSession.crossingTime {
+        where copies[index].to == group && now.since(copies[index].sentAt) < EncryptedSession.crossingTime {
             copies[index].readers += readers
             changes.insert(.copy(copies[index].message))
         }

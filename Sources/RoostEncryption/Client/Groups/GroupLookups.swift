@@ -13,11 +13,11 @@ struct GroupLookups: Equatable, Sendable {
 
     /// A list that somebody knows a newer version of.
     struct Lag: Equatable, Sendable {
-        /// How long the missing event may take, in milliseconds. A full mailbox leaves events out.
-        static let timeout: UInt64 = 30 * 1000
+        /// How long the missing event may take. A full mailbox leaves events out.
+        static let timeout = TimeSpan.seconds(30)
 
         let version: UInt32
-        let since: UInt64
+        let since: WallTime
         /// A member whose view has the newer version.
         var witness: UserName?
     }
@@ -30,14 +30,14 @@ struct GroupLookups: Equatable, Sendable {
 
     /// How many chains, and how many lists, are fetched at a time.
     static let atOnce = 16
-    /// The pause after a failed request for a list, in milliseconds.
-    static let failurePause: UInt64 = 5 * 1000
+    /// The pause after a failed request for a list.
+    static let failurePause = TimeSpan.seconds(5)
 
     var chains: [UserName: Lookup] = [:]
     var lists: [Address: Lookup] = [:]
     /// The groups whose lists were requested.
     var fetching: Set<Address> = []
-    var retryAt: [Address: UInt64] = [:]
+    var retryAt: [Address: WallTime] = [:]
     /// Groups of the account for which this device may lack a list.
     var followed: Set<Address> = []
     var lags: [Address: Lag] = [:]

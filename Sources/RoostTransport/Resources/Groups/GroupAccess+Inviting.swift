@@ -83,7 +83,7 @@ extension GroupAccess {
     ) async throws(ResourceError) {
         guard let id = group.group else { throw .unknownGroup }
         let invitation = JoinedGroups.Invitation(
-            group: id, author: author, sentAtMilliseconds: now, signature: signature)
+            group: id, author: author, sentAt: now, signature: signature)
         try await change(user, isIgnored ? .removeInvitation(id) : .invite(invitation))
     }
 
@@ -170,17 +170,15 @@ extension GroupAccess {
         guard let id = group.group, let invitation = try await joined(by: user).invitation(into: id) else {
             throw .unknownRequest
         }
-        try await change(user, .decline(invitation.author, untilMilliseconds: now + GroupAccess.declineMilliseconds))
+        try await change(user, .decline(invitation.author, until: now + Limits.declineDuration))
     }
-
-    static let declineMilliseconds = Limits.declineDuration.nanoseconds / 1_000_000
 
     // MARK: A user's list of groups
 
     /// Records in the user's list that it may be in a group.
     func note(_ group: Address, for user: UserName, isByOthers: Bool = false) async throws(ResourceError) {
         guard let id = group.group else { throw .unknownGroup }
-        try await change(user, .add(.init(group: id, notedAtMilliseconds: now, isByOthers: isByOthers)))
+        try await change(user, .add(.init(group: id, notedAt: now, isByOthers: isByOthers)))
     }
 
     /// Updates the users' own lists to match the group's, so that a group that somebody has left takes no space.

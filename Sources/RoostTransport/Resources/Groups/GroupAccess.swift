@@ -73,7 +73,7 @@ struct GroupAccess: Sendable {
         let now = now
         func group(with members: [UserName]) throws(ResourceError) -> Group {
             let made = Group.create(
-                by: Address(author), name: name, with: members.map { Address($0) }, id: id, atMilliseconds: now)
+                by: Address(author), name: name, with: members.map { Address($0) }, id: id, at: now)
             switch made {
             case .failure(let refusal): throw ResourceError(refusal)
             case .success(let group): return group
@@ -81,7 +81,7 @@ struct GroupAccess: Sendable {
         }
         // An invalid group leaves nothing behind.
         _ = try group(with: others)
-        let address = Address(group: max(1, passwords.randomNumber()))
+        let address = Address(group: GroupID(max(1, passwords.randomNumber())))
         try await note(address, for: author)
         return try await admitting(others, into: address, by: author) { members async throws(ResourceError) in
             let group = try group(with: members)
@@ -106,7 +106,7 @@ struct GroupAccess: Sendable {
         var changed = group
         do throws(Group.Refusal) {
             try changed.make(
-                edit, by: Address(author), id: passwords.randomNumber(), atMilliseconds: now, membersMax: membersMax,
+                edit, by: Address(author), id: passwords.randomNumber(), at: now, membersMax: membersMax,
                 signature: signature)
         } catch {
             throw ResourceError(error)
@@ -120,7 +120,7 @@ struct GroupAccess: Sendable {
         let id = passwords.randomNumber()
         return try await change(
             address,
-            .edit(edit, by: Address(author), id: id, atMilliseconds: now, membersMax: membersMax, signature: signature)
+            .edit(edit, by: Address(author), id: id, at: now, membersMax: membersMax, signature: signature)
         ) { group in
             group.recentChanges.first { $0.id == id }?.version ?? group.version
         }
@@ -129,7 +129,7 @@ struct GroupAccess: Sendable {
     /// Makes a change and waits a while until it is in effect, so that messages sent after the response follow the
     /// change.
     private func change(
-        _ address: Address, _ change: GroupChange, version: (Group) -> UInt64
+        _ address: Address, _ change: GroupChange, version: (Group) -> GroupVersion
     ) async throws(ResourceError) -> Standing {
         guard let group = try GroupAccess.group(in: await registers.carryOut(.change(address, .group(change)))) else {
             throw .internalError
@@ -157,5 +157,5 @@ struct GroupAccess: Sendable {
     // MARK: Clock
 
     /// Milliseconds since 1970.
-    var now: UInt64 { WallClock.milliseconds }
+    var now: WallTime { WallClock.now }
 }

@@ -25,7 +25,7 @@ struct GroupResources: Sendable {
 
     /// A list entry that the group does not confirm is removed after this time: the group's list may be about to be
     /// written.
-    private static let pendingMillisecondsMax: UInt64 = 3_600_000
+    private static let pendingTimeMax = TimeSpan.seconds(3600)
 
     /// `POST /v1/groups`
     func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
@@ -53,7 +53,7 @@ struct GroupResources: Sendable {
                     .init(
                         group: address.text, name: group.name.text, avatar: group.avatar.text, admin: member.isAdmin,
                         members: group.count))
-            } else if entry.notedAtMilliseconds + GroupResources.pendingMillisecondsMax < access.now {
+            } else if entry.notedAt + GroupResources.pendingTimeMax < access.now {
                 try await access.change(caller.name, .remove(entry))
             }
         }

@@ -31,7 +31,7 @@ struct LinkResources: Sendable {
         let caller = try await access.caller(of: request)
         // The new device asks every two seconds.
         try limits.take(.mailbox, .account(caller.name))
-        guard let link = try await keys.keys(of: caller.name)?.link, WallClock.milliseconds < link.endsAtMilliseconds
+        guard let link = try await keys.keys(of: caller.name)?.link, WallClock.now < link.endsAt
         else { throw ResourceError.noLink }
         let answer = Link(
             device: String(link.device), keys: Data(link.keys), request: Data(link.request),
@@ -55,8 +55,8 @@ struct LinkResources: Sendable {
     }
 
     private func ask(_ keys: [UInt8], _ tag: [UInt8], _ caller: AccountAccess.Caller) async throws(ResourceError) {
-        let end = WallClock.milliseconds + Limits.linkDuration.nanoseconds / 1_000_000
-        guard let link = DeviceLink(device: caller.device, keys: keys, request: tag, endsAtMilliseconds: end) else {
+        let end = WallClock.now + Limits.linkDuration
+        guard let link = DeviceLink(device: caller.device, keys: keys, request: tag, endsAt: end) else {
             throw .badKeys("keys has \(DeviceLink.keysByteCount) bytes, and request \(DeviceLink.tagByteCount)")
         }
         guard try await self.keys.keysToChange(of: caller.name) != nil else { throw .noKeys }

@@ -12,7 +12,7 @@ struct AvatarKeeping: Sendable {
 
     /// The first hold of a picture ends after this time. The owners of the file prolong it when they see that the
     /// picture is shown. So nobody can keep many files by showing one after the other.
-    private static let firstHoldMilliseconds: UInt64 = 48 * 3600 * 1000
+    private static let firstHold = TimeSpan.days(2)
 
     /// Keeps a picture that is about to be shown. Throws if the nodes have no such file, or if it is too long. Other
     /// references, which only clients understand, need no file.
@@ -26,9 +26,9 @@ struct AvatarKeeping: Sendable {
             throw ResourceError(
                 .contentTooLarge, .mediaTooLarge, "a picture has at most \(StoredFile.avatarBytesMax) bytes: shrink it")
         }
-        let now = WallClock.milliseconds
+        let now = WallClock.now
         record.keep(
-            asAvatarOf: owner, untilMilliseconds: now + AvatarKeeping.firstHoldMilliseconds, atMilliseconds: now)
+            asAvatarOf: owner, until: now + AvatarKeeping.firstHold, at: now)
         let kept = await media.ask(.copy(file, record), goal: .quorum)
         guard kept.end == .reached else { throw kept.error }
     }
@@ -45,12 +45,12 @@ extension RegisterService {
     ///   - now: the time, in milliseconds since 1970.
     /// - Returns: the record, changed or not.
     public func prolonged(
-        _ record: StoredFile, of file: FileID, lifetimeMilliseconds lifetime: UInt64, atMilliseconds now: UInt64
+        _ record: StoredFile, of file: FileID, lifetime: TimeSpan, at now: WallTime
     ) async -> StoredFile {
         var record = record
-        for owner in record.avatarOwners(endingBeforeMilliseconds: now + lifetime / 2)
+        for owner in record.avatarOwners(endingBefore: now + TimeSpan(nanoseconds: lifetime.nanoseconds / 2))
         where await shows(file, asAvatarOf: owner) {
-            record.keep(asAvatarOf: owner, untilMilliseconds: now + lifetime, atMilliseconds: now)
+            record.keep(asAvatarOf: owner, until: now + lifetime, at: now)
         }
         return record
     }

@@ -58,7 +58,7 @@ struct MediaResources: Sendable {
     func delete(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         let deletion = MediaRequest.delete(
-            try file(in: context), by: caller.name, atMilliseconds: WallClock.milliseconds)
+            try file(in: context), by: caller.name, at: WallClock.now)
         let result = await media.ask(deletion, goal: .quorum)
         guard result.end == .reached else {
             throw result.end == .refused && result.refusals.contains(.gone) ? ResourceError.mediaGone : result.error
@@ -76,7 +76,7 @@ struct MediaResources: Sendable {
         }
         let link = FileLink(
             file: try file(in: context), account: caller.name, device: caller.device,
-            untilSeconds: WallClock.milliseconds / 1000 + FileLink.lifetimeSeconds, type: type)
+            untilSeconds: WallClock.now.seconds + FileLink.lifetimeSeconds, type: type)
         guard let secretHash = caller.account.secretHash(of: caller.device) else {
             throw ResourceError.unauthenticated
         }
@@ -98,14 +98,14 @@ struct MediaResources: Sendable {
             return ""
         }
         guard let account = query["user"].flatMap({ UserName(String($0)) }),
-            let device = query["device"].flatMap({ DeviceID($0, radix: 16) }),
+            let device = query["device"].flatMap({ UInt64($0, radix: 16) }).map({ DeviceID($0) }),
             let until = query["until"].flatMap({ UInt64($0) })
         else { throw .badMediaLink }
         let type = query["type"].map { String($0) } ?? ""
         let link = FileLink(file: file, account: account, device: device, untilSeconds: until, type: type)
         guard let known = try await access.account(named: account), known.state == .active,
             let secretHash = known.secretHash(of: device),
-            link.isValid(String(signature), secretHash: secretHash, nowSeconds: WallClock.milliseconds / 1000)
+            link.isValid(String(signature), secretHash: secretHash, nowSeconds: WallClock.now.seconds)
         else { throw .badMediaLink }
         return type
     }

@@ -63,8 +63,8 @@ enum Tus {
     }
 
     /// A point in time as in `Upload-Expires`, such as `Wed, 25 Jun 2014 16:00:00 GMT`.
-    static func date(_ milliseconds: UInt64) -> String {
-        Date(timeIntervalSince1970: TimeInterval(milliseconds / 1000)).formatted(
+    static func date(_ time: WallTime) -> String {
+        Date(timeIntervalSince1970: TimeInterval(time.seconds)).formatted(
             .verbatim(
                 """
                 \(weekday: .abbreviated), \(day: .twoDigits) \(month: .abbreviated) \(year: .defaultDigits) \

@@ -15,7 +15,6 @@ struct UploadResources: Sendable {
 
     /// Bytes of a slow client are passed on after this time, so that little is lost if the node stops.
     private static let holdMax = Duration.milliseconds(500)
-    private static let dayMilliseconds: UInt64 = 24 * 3600 * 1000
 
     let access: AccountAccess
     let media: any MediaService
@@ -49,10 +48,10 @@ struct UploadResources: Sendable {
         }
         var random = SystemRandomNumberGenerator()
         let token = UploadToken(file: file, secret: .random(using: &random))
-        let now = WallClock.milliseconds
+        let now = WallClock.now
         let terms = UploadTerms(
-            account: caller.name, length: length, begunMilliseconds: now,
-            keptUntilMilliseconds: now + UInt64(min(kept, days)) * UploadResources.dayMilliseconds)
+            account: caller.name, length: length, begunAt: now,
+            keptUntil: now + .days(min(kept, days)))
         let result = await media.ask(.begin(token, terms), goal: .quorum)
         guard result.end == .reached else { throw result.error }
         var fields = UploadResources.fields(of: terms)
@@ -152,7 +151,7 @@ struct UploadResources: Sendable {
 
     private static func fields(of terms: UploadTerms) -> HTTPFields {
         var fields = fields
-        fields[.uploadExpires] = Tus.date(terms.begunMilliseconds + UploadTable.lifetimeMilliseconds)
+        fields[.uploadExpires] = Tus.date(terms.begunAt + UploadTable.lifetime)
         return fields
     }
 }

@@ -28,7 +28,7 @@ struct UploadSession {
     static func open(
         _ token: UploadToken, by account: UserName, media: any MediaService
     ) async throws(ResourceError) -> UploadSession {
-        var number = WallClock.milliseconds
+        var number = WallClock.now.milliseconds
         var random = SystemRandomNumberGenerator()
         for _ in 0..<claimAttemptsMax {
             let claim = UploadClaim(number: number, tieBreaker: random.next())

@@ -31,12 +31,12 @@ struct MailboxResources: Sendable {
 
         /// Turning read receipts off hides them both ways.
         init(_ reader: MessageStatus.Reader, sharesReads: Bool) {
-            func time(_ milliseconds: UInt64) -> String? { milliseconds > 0 ? String(milliseconds) : nil }
+            func time(_ time: WallTime) -> String? { time > 0 ? String(time) : nil }
             user = reader.user.text
             delivered = reader.isDelivered
-            deliveredByMs = time(reader.deliveredByMilliseconds)
+            deliveredByMs = time(reader.deliveredBy)
             read = sharesReads && reader.isRead
-            readByMs = sharesReads ? time(reader.readByMilliseconds) : nil
+            readByMs = sharesReads ? time(reader.readBy) : nil
             expired = reader.hasExpired ? true : nil
         }
     }
@@ -99,7 +99,7 @@ struct MailboxResources: Sendable {
         _ context: ResourceContext
     ) async throws -> Response {
         let (standing, next) = try await groups.place(name.to, seenBy: caller.name)
-        guard name.key.device == name.to.group, name.number < next else { throw ResourceError.unknownMessage }
+        guard name.key.device == name.to.group?.asDevice, name.number < next else { throw ResourceError.unknownMessage }
         guard case .readers(let reported) = await mailboxes.ask(.readers(name.to)) else {
             throw ResourceError.unavailable
         }
@@ -121,7 +121,7 @@ extension MessageName {
     init?(id: String, sender: Address) {
         let parts = id.split(separator: ":", omittingEmptySubsequences: false)
         guard parts.count == 4, let to = Address(String(parts[0])), to.kind == .user || to.kind == .group,
-            let device = DeviceID(parts[1]), let stream = UInt64(parts[2]), let number = StreamNumber(parts[3]),
+            let device = DeviceID(parts[1]), let stream = StreamID(parts[2]), let number = StreamNumber(parts[3]),
             number > 0
         else { return nil }
         self.init(sender: sender, to: to, key: StreamKey(device: device, stream: stream), number: number)

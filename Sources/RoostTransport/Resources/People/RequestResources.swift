@@ -26,7 +26,7 @@ struct RequestResources: Sendable {
         init(_ request: MessageRequest) {
             from = request.sender.text
             messages = request.messages
-            sentAtMs = String(request.sentAtMilliseconds)
+            sentAtMs = String(request.sentAt)
         }
     }
 
@@ -48,7 +48,7 @@ struct RequestResources: Sendable {
         // An owner that missed the caller's decision may still list the sender as waiting.
         let asking = waiting.filter {
             consent.standing(of: $0.sender) == .asking
-                && !consent.refuses($0.sender, atMilliseconds: $0.sentAtMilliseconds)
+                && !consent.refuses($0.sender, at: $0.sentAt)
         }
         let answer = Requests(messages: asking.map { Sender($0) }, invitations: try await invitations(of: caller.name))
         return try answer.response(from: request, context: context)
@@ -65,7 +65,7 @@ struct RequestResources: Sendable {
             invitations.append(
                 Invitation(
                     group: address.text, name: group.name.text, from: invitation.author.text,
-                    sentAtMs: String(invitation.sentAtMilliseconds)))
+                    sentAtMs: String(invitation.sentAt)))
         }
         return invitations
     }
@@ -108,7 +108,7 @@ struct RequestResources: Sendable {
                 .response(from: request, context: context)
         }
         switch try await consent(of: caller).standing(of: sender) {
-        case .asking: try await access.change(caller.name, PeopleChange.accept(name, atMilliseconds: groups.now))
+        case .asking: try await access.change(caller.name, PeopleChange.accept(name, at: groups.now))
         // The client may have retried the request.
         case .accepted: break
         case .contact, .stranger, .blocked: throw ResourceError.unknownRequest
@@ -126,8 +126,8 @@ struct RequestResources: Sendable {
         }
         // Declining must not revoke an accepted sender by accident: use a block for that.
         guard try await consent(of: caller).standing(of: sender) == .asking else { throw ResourceError.unknownRequest }
-        let end = groups.now + GroupAccess.declineMilliseconds
-        try await access.change(caller.name, PeopleChange.decline(name, untilMilliseconds: end))
+        let end = groups.now + Limits.declineDuration
+        try await access.change(caller.name, PeopleChange.decline(name, until: end))
         guard case .erased = await mailboxes.ask(.drop(user: Address(caller.name), from: sender)) else {
             throw ResourceError.outcomeUnknown
         }

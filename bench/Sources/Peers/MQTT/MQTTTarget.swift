@@ -56,14 +56,14 @@ private final class MQTTSenderLink: SenderLink, MQTTSessionDelegate {
     }
 
     func received(_ payload: ByteBuffer) throws {
-        guard let number: StreamNumber = payload.getInteger(at: payload.readerIndex) else {
+        guard let number = payload.getInteger(at: payload.readerIndex).flatMap(StreamNumber.init(exactly:)) else {
             throw BenchFailure("a receipt without a number")
         }
         sender.delivered(number)
     }
 
     func taken() {
-        sentUpTo += 1
+        sentUpTo = sentUpTo.next
         sender.sent(upTo: sentUpTo)
     }
 
@@ -98,7 +98,7 @@ private final class MQTTReceiverLink: ReceiverLink, MQTTSessionDelegate {
             throw BenchFailure("a message without a number")
         }
         receiver.received(number, body)
-        session.publish(withUnsafeBytes(of: number.bigEndian) { Array($0) })
+        session.publish(withUnsafeBytes(of: number.rawValue.bigEndian) { Array($0) })
     }
 
     func taken() {}
