@@ -40,7 +40,7 @@ public struct PushMachine: Sendable {
     private let caughtUpAt: Instant
     private var users: [Address: User] = [:]
     private var agenda = UserAgenda()
-    private var slots = RequestSlots()
+    private var slots = SlotPools()
     private var inspections = 0
     private var random: SeededRandom
 

@@ -161,6 +161,26 @@ import Testing
         #expect(world.sent.count == 1001)
     }
 
+    @Test(arguments: [
+        ("fcm.googleapis.com", 40), ("wns2-par02p.notify.windows.com", 40), ("fcm.googleapis.com:81", 0),
+        ("a.notify.windows.com.example", 0),
+    ])
+    func `any number of slow servers leaves room for the well-known services`(host: String, sent: Int) throws {
+        world.answer = { $0.server.contains("slow") ? nil : .accepted }
+        for number in 0..<600 { world.message(to: try world.user("u\(number)", at: "slow\(number).example")) }
+        for number in 0..<40 { world.message(to: try world.user("honest\(number)", at: host)) }
+        #expect(world.open.count == 256)
+        #expect(world.sent.count == 256 + sent)
+    }
+
+    @Test func `pushes wait for their turn at a well-known service too`() throws {
+        world.answer = { _ in nil }
+        for number in 0..<40 { world.message(to: try world.user("u\(number)", at: "web.push.apple.com")) }
+        #expect(world.open.count == 32)
+        while !world.open.isEmpty { world.finishOldest() }
+        #expect(world.sent.count == 40)
+    }
+
     @Test func `busy servers get equal shares`() throws {
         world.answer = { _ in nil }
         for number in 0..<900 { world.message(to: try world.user("u\(number)", at: "busy\(number / 150).example")) }
