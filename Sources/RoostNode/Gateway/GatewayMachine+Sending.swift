@@ -170,6 +170,13 @@ extension GatewayMachine {
 
     private mutating func decided(_ operation: QuestionOperation, now: Instant, into actions: inout [ShardAction]) {
         let facts = operation.facts
+        // Only now, because any number of parallel guesses would pass a check before the question. A stream with
+        // earlier messages is no guess.
+        if facts.top == 0, let user = sessions[operation.session]?.machine.user,
+            isRateLimited(operation.purpose, session: operation.session, of: user, now: now, into: &actions)
+        {
+            return
+        }
         switch operation.purpose {
         case .open(let key):
             if !facts.exists { recipientNotFound(operation.session, now: now) }

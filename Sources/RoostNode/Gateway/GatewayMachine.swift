@@ -207,7 +207,6 @@ struct GatewayMachine: Sendable {
         case .query(let id, let key) where key.to.isGroup:
             read(key.to, for: .sender(session, key, query: id), now: now, into: &actions)
         case .open(let key):
-            guard !isRateLimited(.open(key), session: session, of: user, now: now, into: &actions) else { return }
             let question = ReplicaRequest.Question(
                 token: newToken(), mailbox: key.to, key: StreamKey(device: device, stream: key.stream))
             ask(question, session: session, purpose: .open(key), now: now, into: &actions)
@@ -227,8 +226,6 @@ struct GatewayMachine: Sendable {
                 question, session: session, purpose: .checkRead(key, upTo: upTo, sender: sender), now: now,
                 into: &actions)
         case .query(let id, let key):
-            let purpose = QuestionOperation.Purpose.queryHeld(id: id, key)
-            guard !isRateLimited(purpose, session: session, of: user, now: now, into: &actions) else { return }
             let question = ReplicaRequest.Question(
                 token: newToken(), mailbox: key.to, key: StreamKey(device: device, stream: key.stream))
             ask(question, session: session, purpose: .queryHeld(id: id, key), now: now, into: &actions)

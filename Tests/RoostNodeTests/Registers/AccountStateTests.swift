@@ -147,6 +147,20 @@ import Testing
         #expect(cluster.received(again).contains(.sent(to: Address(bob), stream: 1, upTo: 1)))
     }
 
+    @Test func `parallel guesses reveal nothing beyond the limit, and conversations continue`() throws {
+        var cluster = try ShardCluster(nodes: 2, unknownRecipients: Rate(burst: 1, interval: .seconds(600)))
+        let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
+        cluster.send(1, to: "bob", from: cluster.connect(alice, 1))
+        let sender = cluster.connect(alice, 1)
+        cluster.setCut(true, 1)
+        for name in ["a", "b", "c"] { cluster.send(1, to: name, from: sender) }
+        cluster.setCut(false, 1)
+        cluster.wait(milliseconds: 2000)
+        #expect(codes(cluster.received(sender)) == [.unknownUser, .rateLimited, .rateLimited])
+        cluster.send(2, to: "bob", from: sender)
+        #expect(cluster.received(sender).contains(.sent(to: Address(bob), stream: 1, upTo: 2)))
+    }
+
     @Test func `old data of a deleted account is removed from an owner that was away, and does not come back`() throws {
         var cluster = try ShardCluster(nodes: 3)
         let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))

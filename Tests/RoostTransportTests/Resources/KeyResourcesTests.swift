@@ -296,6 +296,34 @@ import Testing
         }
     }
 
+    @Test(arguments: ["contact", "sender", "member", "guess"])
+    func `beyond the limit of lookups, a user finds only the people whom it knows`(relation: String) async throws {
+        var rates = RequestRates.standard
+        rates.lookups = Rate(burst: 1, interval: .seconds(600))
+        try await TestServer.run(rates: rates) { server in
+            let (ada, bob) = (try await server.register("ada"), try await server.register("bob"))
+            for token in [ada, bob] {
+                _ = try await server.ask("PATCH", "/v1/me", #"{"privacy":{"firstMessages":"nobody"}}"#, token: token)
+            }
+            let group = #"{"name":"hens","members":["bob"]}"#
+            let related =
+                switch relation {
+                case "contact": try await server.ask("PUT", "/v1/contacts/bob", token: ada)
+                case "sender": try await server.ask("PUT", "/v1/requests/ada", token: bob)
+                case "member": try await server.ask("POST", "/v1/groups", group, token: ada)
+                default: try await server.ask("PUT", "/v1/requests/bob", token: ada)
+                }
+            #expect(related.status < 300)
+            _ = try await server.ask("GET", "/v1/users/eve", token: ada)
+            let keys = try await server.ask("GET", "/v1/users/bob/keys", token: ada)
+            #expect(keys["code"] == (relation == "guess" ? "RATE_LIMITED" : "NO_KEYS"))
+            let profile = try await server.ask("GET", "/v1/users/bob", token: ada)
+            let created = try await server.ask("POST", "/v1/groups", group, token: ada)
+            #expect(profile.status == (relation == "guess" ? 429 : 200))
+            #expect(created.status == (relation == "guess" ? 429 : 201))
+        }
+    }
+
     @Test func `guesses that run at the same time reveal nothing beyond the limit`() async throws {
         var rates = RequestRates.standard
         rates.lookups = Rate(burst: 1, interval: .seconds(600))

@@ -53,9 +53,7 @@ extension GroupAccess {
     /// The account of somebody who can be invited; `nil` when there is none, which counts as a lookup. An author with
     /// too many lookups of unknown users does not learn whether this one exists.
     private func account(of user: UserName, for author: UserName) async throws(ResourceError) -> Account? {
-        try await accounts.limits.countingMisses(of: author) { () async throws(ResourceError) in
-            try await accounts.account(named: user).flatMap { $0.state == .active ? $0 : nil }
-        }
+        try await accounts.person(named: user, for: author, counting: .misses).flatMap { $0.state == .active ? $0 : nil }
     }
 
     /// Checks whether the user lets the author add it to groups, and records the group in its list.
@@ -134,7 +132,7 @@ extension GroupAccess {
 
     /// The user accepts an invitation and joins the group, as if its author had added the user.
     func accept(_ group: Address, by user: UserName) async throws(ResourceError) -> Standing {
-        guard let id = group.group, let invitation = try await joined(by: user).invitation(into: id) else {
+        guard let id = group.group, let invitation = try await accounts.joined(by: user).invitation(into: id) else {
             throw .unknownRequest
         }
         // Members do not believe a removed device, so they would give the user no keys.
@@ -167,7 +165,7 @@ extension GroupAccess {
 
     /// The user declines an invitation. Its author cannot invite the user again for a while.
     func decline(_ group: Address, by user: UserName) async throws(ResourceError) {
-        guard let id = group.group, let invitation = try await joined(by: user).invitation(into: id) else {
+        guard let id = group.group, let invitation = try await accounts.joined(by: user).invitation(into: id) else {
             throw .unknownRequest
         }
         try await change(user, .decline(invitation.author, until: now + Limits.declineDuration))
@@ -202,7 +200,7 @@ extension GroupAccess {
 
     private func reconcile(_ user: UserName, in address: Address) async throws(ResourceError) {
         guard let id = address.group else { return }
-        let entry = try await joined(by: user).entry(of: id)
+        let entry = try await accounts.joined(by: user).entry(of: id)
         let isMember = try await group(address)?.contains(Address(user)) ?? false
         switch (entry, isMember) {
         case (nil, true): try await note(address, for: user, isByOthers: true)
@@ -215,18 +213,13 @@ extension GroupAccess {
         }
     }
 
-    /// The groups that a user may be in, and its invitations.
-    func joined(by user: UserName) async throws(ResourceError) -> JoinedGroups {
-        try joined(in: await registers.perform(.read(Address(user).part(JoinedGroups.part))), by: user)
-    }
-
     @discardableResult
     func change(_ user: UserName, _ change: JoinedGroupsChange) async throws(ResourceError) -> JoinedGroups {
-        try joined(
+        try GroupAccess.joined(
             in: await registers.perform(.change(Address(user).part(JoinedGroups.part), .joined(change))), by: user)
     }
 
-    private func joined(in answer: RegisterAnswer, by user: UserName) throws(ResourceError) -> JoinedGroups {
+    static func joined(in answer: RegisterAnswer, by user: UserName) throws(ResourceError) -> JoinedGroups {
         let value = try answer.value { reason in
             switch JoinedGroupsChange.Refusal(rawValue: reason) {
             case .full: .tooManyGroups

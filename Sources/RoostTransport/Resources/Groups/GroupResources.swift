@@ -46,7 +46,7 @@ struct GroupResources: Sendable {
         // Each group costs a request to its owners.
         try limits.take(.mailbox, .account(caller.name))
         var entries: [GroupListAnswer.Entry] = []
-        for entry in try await access.joined(by: caller.name).entries {
+        for entry in try await access.accounts.joined(by: caller.name).entries {
             let address = Address(group: entry.group)
             if let group = try await access.group(address), let member = group.member(Address(caller.name)) {
                 entries.append(

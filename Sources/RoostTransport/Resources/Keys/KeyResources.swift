@@ -56,11 +56,8 @@ struct KeyResources: Sendable {
         let caller = try await access.caller(of: request)
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
         let from = try KeyResources.entryNumber(request.uri.queryParameters["from"].map { String($0) } ?? "0")
-        func person() async throws(ResourceError) -> Account? {
-            try await access.account(named: name).flatMap { $0.isPerson ? $0 : nil }
-        }
-        // Only guesses count: a message to a large group needs the keys of all its members.
-        let account = name == caller.name ? caller.account : try await limits.countingMisses(of: caller.name, person)
+        let account =
+            name == caller.name ? caller.account : try await access.person(named: name, for: caller.name, counting: .misses)
         guard let account else { throw ResourceError.unknownUser }
         guard let published = try await keys.keys(of: name) else { throw ResourceError.noKeys }
         let entries = try await keys.entries(of: name, published, from: from)

@@ -23,9 +23,8 @@ struct LookupResources: Sendable {
     /// `GET /v1/users/{name}`
     func byName(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        try limits.take(.lookup, .account(caller.name))
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
-        guard let account = try await access.account(named: name), account.isPerson else {
+        guard let account = try await access.person(named: name, for: caller.name, counting: .all) else {
             throw ResourceError.unknownUser
         }
         return try Person(account).response(from: request, context: context)

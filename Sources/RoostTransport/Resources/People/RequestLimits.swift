@@ -95,28 +95,11 @@ public final class RequestLimits: Sendable {
         throw .rateLimited(wait)
     }
 
-    /// Runs a lookup that counts only if it finds nothing. Beyond the limit, all lookups throw.
-    func countingMisses<Value>(
-        of user: UserName, _ find: () async throws(ResourceError) -> Value?
-    ) async throws(ResourceError) -> Value? {
-        try require(.lookup, .account(user))
-        guard let found = try await find() else {
-            try take(.lookup, .account(user))
-            return nil
-        }
-        // Many guesses can pass the first check at once. The right ones must not stand out among the refused ones.
-        try require(.lookup, .account(user))
-        return found
-    }
-
-    /// Throws when the limit is used up, without counting.
-    private func require(_ kind: Kind, _ key: LimitKey) throws(ResourceError) {
-        guard let counter = counters[kind] else { return }
+    /// How long until the limit allows another request; `nil` if it does now. Counts nothing.
+    func wait(_ kind: Kind, _ key: LimitKey) -> TimeSpan? {
         let now = Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds)
         let tableKey = key.tableKey
-        guard let wait = counter.table.withLock({ $0.wait(tableKey, now: now) }) else { return }
-        onLimited(kind)
-        throw .rateLimited(wait)
+        return counters[kind]?.table.withLock { $0.wait(tableKey, now: now) }
     }
 
     /// Counts a request, and uncounts it when the node or the cluster could not carry it out.

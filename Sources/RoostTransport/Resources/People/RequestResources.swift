@@ -57,7 +57,7 @@ struct RequestResources: Sendable {
     /// The user's invitations to groups that still exist.
     private func invitations(of user: UserName) async throws(ResourceError) -> [Invitation] {
         var invitations: [Invitation] = []
-        for invitation in try await groups.joined(by: user).invitations {
+        for invitation in try await access.joined(by: user).invitations {
             let address = Address(group: invitation.group)
             guard let group = try await groups.group(address), !group.isDissolved,
                 group.member(Address(invitation.author))?.isAdmin == true
