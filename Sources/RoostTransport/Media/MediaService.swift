@@ -60,6 +60,24 @@ extension MediaService {
     ) async -> CallResult<MediaReply> {
         await ask(request, body: ByteBuffer(), goal: goal, without: [], timeout: timeout)
     }
+
+    /// Asks the owners of a file, and again for up to `timeout` while their disks are too busy for a quorum. Many
+    /// uploads at once then become slower instead of failing. The request must be safe to repeat.
+    func askWhenFree(
+        _ request: MediaRequest, body: ByteBuffer = ByteBuffer(), goal: CallGoal, without excluded: [NodeID] = [],
+        timeout: TimeSpan = .seconds(5)
+    ) async -> CallResult<MediaReply> {
+        let end = ContinuousClock.now + .nanoseconds(timeout.nanoseconds)
+        while true {
+            let result = await ask(request, body: body, goal: goal, without: excluded, timeout: timeout)
+            guard result.refusals.contains(.busy), !result.isQuorum({ _ in true }), .now < end else { return result }
+            do {
+                try await Task.sleep(for: .milliseconds(Int.random(in: 20...200)))
+            } catch {
+                return result
+            }
+        }
+    }
 }
 
 extension CallResult where Answer == MediaReply {

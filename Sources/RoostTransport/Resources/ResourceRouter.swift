@@ -105,8 +105,9 @@ public enum ResourceRouter {
     private static func addMedia(
         _ access: AccountAccess, _ media: any MediaService, to router: Router<ResourceContext>
     ) {
-        let uploads = UploadResources(access: access, media: media)
-        let files = MediaResources(access: access, media: media)
+        let transfers = TransferShares()
+        let uploads = UploadResources(access: access, media: media, transfers: transfers)
+        let files = MediaResources(access: access, media: media, transfers: transfers)
         add(
             "/v1/media", [(.get, files.limits), (.post, uploads.create), (.options, uploads.describe)], to: router)
         add(

@@ -112,6 +112,57 @@ import Testing
         }
     }
 
+    @Test func `an upload waits for busy disks`() async throws {
+        try await TestServer.run { server in
+            let ada = try await server.register("ada")
+            server.media.with { owners in for index in owners.indices { owners[index].isBusy = true } }
+            let fields = Self.creation.merging(part(at: 0)) { $1 }
+            #expect(try await server.ask("POST", "/v1/media", Self.text, token: ada, headers: fields).status == 201)
+            #expect(server.media.with { $0.allSatisfy { $0.files[Self.file] != nil } })
+        }
+    }
+
+    @Test func `a refused request to begin an upload leaves none behind`() async throws {
+        try await TestServer.run { server in
+            let ada = try await server.register("ada")
+            let fields = Self.creation.merging(part(at: 0)) { $1 }
+            let long = try await server.ask("POST", "/v1/media", Self.text + "x", token: ada, headers: fields)
+            server.media.with { owners in for index in 1...2 { owners[index].isAway = true } }
+            let alone = try await server.ask("POST", "/v1/media", token: ada, headers: Self.creation)
+            #expect(long.status == 413 && alone.status == 503)
+            #expect(server.media.with { $0.map(\.uploads.count) } == [0, 0, 0])
+        }
+    }
+
+    @Test func `downloads that nobody reads use up only the share of their account`() async throws {
+        try await TestServer.run { server in
+            let (ada, bob) = (try await server.register("ada"), try await server.register("bob"))
+            server.media.with { $0[0].files[Self.file] = [UInt8](repeating: 7, count: 20_000_000) }
+            let path = "/v1/media/\(Self.file)"
+            func waitForStatus(_ status: Int, _ token: String) async throws {
+                for _ in 0..<100 {
+                    if try await server.ask("HEAD", path, token: token).status == status { return }
+                    try await Task.sleep(for: .milliseconds(100))
+                }
+                Issue.record("the status never became \(status)")
+            }
+            var clients: [RawClient] = []
+            // Some more than the share, because the requests that ask for the status take a place for a moment.
+            for _ in 0..<70 {
+                let client = try await server.connect()
+                try await client.setReading(false)
+                client.send("GET \(path) HTTP/1.1\r\nAuthorization: Bearer \(ada)\r\n\r\n")
+                clients.append(client)
+            }
+            try await waitForStatus(429, ada)
+            let fields = Self.creation.merging(part(at: 0)) { $1 }
+            #expect(try await server.ask("POST", "/v1/media", "0", token: ada, headers: fields).status == 429)
+            try await waitForStatus(200, bob)
+            for client in clients { client.close() }
+            try await waitForStatus(200, ada)
+        }
+    }
+
     @Test func `a file is read with a token or by a link, and not without`() async throws {
         try await TestServer.run { server in
             let ada = try await server.register("ada")

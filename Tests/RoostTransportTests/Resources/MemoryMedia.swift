@@ -20,6 +20,9 @@ final class MemoryMedia: MediaService {
         var moved: [FileID: Int] = [:]
         /// Uploads that must not begin again.
         var ended: Set<UploadToken> = []
+        /// Whether it refuses every other request, as if the queue for its disk were full.
+        var isBusy = false
+        var requests = 0
         /// Whether it does not answer.
         var isAway = false
         /// Whether the ring has changed and it is no owner any more: only claims and reads reach it.
@@ -111,6 +114,8 @@ extension MediaRequest {
 
 extension MemoryMedia.Owner {
     fileprivate mutating func answer(_ request: MediaRequest, _ body: [UInt8]) -> MediaReply {
+        requests += 1
+        if isBusy, !requests.isMultiple(of: 2) { return MediaReply(.refused(.busy)) }
         do throws(MediaRefusal) {
             return try carryOut(request, body)
         } catch {

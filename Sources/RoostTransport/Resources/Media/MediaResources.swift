@@ -10,6 +10,7 @@ import RoostRing
 struct MediaResources: Sendable {
     let access: AccountAccess
     let media: any MediaService
+    let transfers: TransferShares
 
     struct LinkRequest: Decodable {
         let type: String?
@@ -22,7 +23,7 @@ struct MediaResources: Sendable {
     /// `GET /v1/media/{id}`, with a token or by a link.
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let file = try file(in: context)
-        let type = try await type(for: request, file)
+        let (reader, type) = try await permission(for: request, file)
         let result = await media.ask(.find(file), goal: .one)
         guard case .file(let record) = result.accepted.first?.answer.answer else {
             throw result.end == .refused && result.refusals.contains(.gone) ? ResourceError.mediaGone : result.error
@@ -41,11 +42,11 @@ struct MediaResources: Sendable {
         let isWhole = request.headers[.ifRange].map { $0 != etag } ?? false
         switch ByteRange(isWhole ? nil : request.headers[.range], length: record.length) {
         case .all:
-            let body = try await body(file, 0..<record.length, request, context)
+            let body = try await body(file, 0..<record.length, for: reader, request, context)
             return Response(status: .ok, headers: fields, body: body)
         case .part(let range):
             fields[.contentRange] = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(record.length)"
-            let body = try await body(file, range, request, context)
+            let body = try await body(file, range, for: reader, request, context)
             return Response(status: .partialContent, headers: fields, body: body)
         case .outside:
             throw ResourceError(
@@ -90,12 +91,14 @@ struct MediaResources: Sendable {
         return file
     }
 
-    /// Checks that the request may read the file. Returns the content type that its link allows.
-    private func type(for request: Request, _ file: FileID) async throws(ResourceError) -> String {
+    /// Checks that the request may read the file. Returns whose share it uses, and the content type that its link
+    /// allows. Links have a share of their own: a holder of one must not be able to stop the account's transfers.
+    private func permission(
+        for request: Request, _ file: FileID
+    ) async throws(ResourceError) -> (reader: LimitKey, type: String) {
         let query = request.uri.queryParameters
         guard let signature = query["signature"] else {
-            _ = try await access.caller(of: request)
-            return ""
+            return (.account(try await access.caller(of: request).name), "")
         }
         guard let account = query["user"].flatMap({ UserName(String($0)) }),
             let device = query["device"].flatMap({ UInt64($0, radix: 16) }).map({ DeviceID($0) }),
@@ -107,7 +110,7 @@ struct MediaResources: Sendable {
             let secretHash = known.secretHash(of: device),
             link.isValid(String(signature), secretHash: secretHash, nowSeconds: WallClock.now.seconds)
         else { throw .badMediaLink }
-        return type
+        return (.device(account, device), type)
     }
 
     // MARK: Bytes
@@ -115,7 +118,7 @@ struct MediaResources: Sendable {
     /// The bytes of a file, only as fast as the client takes them. The file is opened, or its first piece read, before
     /// the status of the response: so a file that cannot be read is an error and not a broken connection.
     private func body(
-        _ file: FileID, _ range: Range<Int>, _ request: Request, _ context: ResourceContext
+        _ file: FileID, _ range: Range<Int>, for reader: LimitKey, _ request: Request, _ context: ResourceContext
     ) async throws(ResourceError) -> ResponseBody {
         let channel = context.channel
         let isForHead = request.method == .head
@@ -128,8 +131,11 @@ struct MediaResources: Sendable {
                 try await writer.finish(nil)
             }
         }
+        // A single piece is handed to the socket at once, and a screen may show a hundred small pictures.
+        let transfer = range.count > FilePieces.bytesMin ? try transfers.begin(for: reader) : nil
         let first = isForHead ? nil : try await FilePieces(file, range, media: media).next()
         return ResponseBody(contentLength: range.count) { writer in
+            defer { withExtendedLifetime(transfer) {} }
             var next = first
             while let (bytes, rest) = next {
                 async let following = rest.next()

@@ -18,6 +18,7 @@ struct UploadResources: Sendable {
 
     let access: AccountAccess
     let media: any MediaService
+    let transfers: TransferShares
 
     /// `OPTIONS /v1/media`
     func describe(_ request: Request, _ context: ResourceContext) async throws -> Response {
@@ -52,13 +53,19 @@ struct UploadResources: Sendable {
         let terms = UploadTerms(
             account: caller.name, length: length, begunAt: now,
             keptUntil: now + .days(min(kept, days)))
-        let result = await media.ask(.begin(token, terms), goal: .quorum)
-        guard result.end == .reached else { throw result.error }
+        let result = await media.askWhenFree(.begin(token, terms), goal: .quorum)
         var fields = UploadResources.fields(of: terms)
-        if Tus.hasPart(request.headers) {
-            var session = try await UploadSession.open(token, by: caller.name, media: media)
-            try await receive(request.body, into: &session)
-            fields[.uploadOffset] = String(session.offset)
+        do {
+            guard result.end == .reached else { throw result.error }
+            if Tus.hasPart(request.headers) {
+                var session = try await UploadSession.open(token, by: caller.name, media: media)
+                try await receive(request.body, into: &session)
+                fields[.uploadOffset] = String(session.offset)
+            }
+        } catch {
+            // The client never learns the path of this upload, so it could neither continue nor end it.
+            _ = await media.ask(.abandon(token, by: caller.name), goal: .quorum, timeout: .seconds(1))
+            throw error
         }
         fields[.location] = "\(UploadResources.path)\(token)"
         return Response(status: .created, headers: fields)
@@ -105,6 +112,8 @@ struct UploadResources: Sendable {
     /// Passes the bytes of a request on to the owners. At most one append is in memory, and the client's
     /// socket is read only as fast as the owners write.
     private func receive(_ body: HummingbirdCore.RequestBody, into session: inout UploadSession) async throws {
+        let transfer = try transfers.begin(for: .account(session.terms.account))
+        defer { withExtendedLifetime(transfer) {} }
         var pending = ByteBuffer()
         var passedOn = ContinuousClock.now
         do {

@@ -32,7 +32,7 @@ struct UploadSession {
         var random = SystemRandomNumberGenerator()
         for _ in 0..<claimAttemptsMax {
             let claim = UploadClaim(number: number, tieBreaker: random.next())
-            let result = await media.ask(
+            let result = await media.askWhenFree(
                 .claim(token, by: account, claim), goal: .answers(grace: .milliseconds(100)), timeout: .seconds(3))
             let newest = result.refusals.reduce(UInt64(0)) { newest, reason in
                 if case .takenOver(let number) = reason { max(newest, number) } else { newest }
@@ -54,7 +54,7 @@ struct UploadSession {
             }
             // Some owners do not know the upload, because they were away or are new: they learn of it.
             guard result.refusals.contains(.gone), !result.refusals.contains(.ended) else { throw result.error }
-            let begun = await media.ask(.begin(token, terms), goal: .quorum)
+            let begun = await media.askWhenFree(.begin(token, terms), goal: .quorum)
             guard begun.end == .reached else { throw begun.error }
         }
         throw .uploadTakenOver
@@ -112,7 +112,7 @@ struct UploadSession {
     /// Writes the next bytes on a quorum of the owners. They may not be synced yet.
     mutating func append(_ bytes: ByteBuffer) async throws(ResourceError) {
         guard bytes.readableBytes <= terms.length - offset else { throw .uploadTooLong }
-        let result = await media.ask(
+        let result = await media.askWhenFree(
             .append(token, claim, offset: offset), body: bytes, goal: .all(grace: UploadSession.grace),
             without: lagging, timeout: UploadSession.timeout)
         guard result.end == .reached else { throw result.error }
@@ -122,8 +122,8 @@ struct UploadSession {
 
     /// Syncs everything on a quorum of the owners. If the upload is complete, they verify and store the file.
     mutating func finish() async throws(ResourceError) {
-        let result = await media.ask(
-            .sync(token, claim), body: ByteBuffer(), goal: .quorum, without: lagging, timeout: UploadSession.timeout)
+        let result = await media.askWhenFree(
+            .sync(token, claim), goal: .quorum, without: lagging, timeout: UploadSession.timeout)
         guard result.end == .reached else { throw result.error }
         // An owner that was restarted may have lost bytes that were not synced yet.
         let isSynced = result.isQuorum { reply in
