@@ -168,13 +168,11 @@ http_status() {
     say "${BASH_REMATCH[1]}"
 }
 
-# init_single_node PORT: makes a cluster of the node that is starting on this port, and waits until it is ready. That
-# is a moment after `roost init` has returned.
+# init_single_node PORT: makes a cluster of the node that is starting on this port, as soon as the node answers.
 init_single_node() {
-    local created=false output
+    local output
     for _ in {1..100}; do
-        if ! $created && output=$("$roost" init --node "http://127.0.0.1:$1" 2>&1); then created=true; fi
-        if [[ $(http_status 127.0.0.1 "$1" /readyz) == 200 ]]; then return; fi
+        if output=$("$roost" init --node "http://127.0.0.1:$1" 2>&1); then return; fi
         sleep 0.2
     done
     say "The node on port $1 did not become ready. roost init said: $output" >&2

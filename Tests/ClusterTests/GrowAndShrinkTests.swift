@@ -3,6 +3,7 @@ import RoostConnection
 import RoostDevice
 import RoostNemesis
 import RoostSession
+import RoostCore
 import Testing
 
 extension ClusterProcessTests {
@@ -42,6 +43,17 @@ extension ClusterProcessTests {
                     try await alice.all(.delivered, seconds: 30)
                     let count = await alice.ticks.count
                     try #require(await bob.received == (1...count).map(String.init))
+                }
+            }
+        }
+
+        @Test(.timeLimit(.minutes(2)))
+        func `a command that can ask only the leaving node sees the end of the move`() async throws {
+            try await TestCluster.run(1, slots: SlotCount.least.value) { cluster in
+                try await cluster.withJoiningNode("n2") { _ in
+                    let replace = try await cluster.roost(["replace", "n1", "n2", "--yes"])
+                    try #require(replace.code == 0, "\(replace.printed)")
+                    try #require(try await cluster[1].end() == 0)
                 }
             }
         }

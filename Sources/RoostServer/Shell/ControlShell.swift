@@ -275,7 +275,9 @@ final class ControlShell: @unchecked Sendable {
         }
         fileHandoff = Task { [self] in
             guard await media.handOffFiles() else { return }
-            loop.execute { [self] in finishLeaving(record) }
+            // The command that removes this node may run on its host, with no other node to ask. It needs a moment to
+            // see that the move has ended.
+            loop.scheduleTask(in: .seconds(2)) { [self] in finishLeaving(record) }
         }
     }
 

@@ -12,7 +12,7 @@ struct InitCommand: AsyncParsableCommand {
         abstract: "Create a cluster from the waiting nodes.",
         discussion: """
             First start all nodes with the same seed list. Then run this command once, on any of them. It creates the \
-            cluster and its first ring from the nodes that have found each other.
+            cluster and its first ring from the nodes that have found each other, and returns when they serve clients.
 
             The number of slots cannot change later. \(SlotCount.standard) slots keep the load of the fullest node \
             within 1 % of the mean for up to 100 nodes. For four times the nodes, use four times the slots.
@@ -36,6 +36,7 @@ struct InitCommand: AsyncParsableCommand {
 
     func run() async throws {
         let ring = try await make()
+        try await waitUntilServing(ring.members)
         if json { return try printJSON(ring) }
         print(
             "Created cluster \(ring.cluster) at epoch \(ring.epoch) with \(ring.members.count) nodes: \(NameList.text(ring.members))"
@@ -62,5 +63,24 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
+    /// Waits until all members have the ring and reach each other, so that a script can use them at once.
+    private func waitUntilServing(_ members: [String]) async throws {
+        let end = ContinuousClock.now + InitCommand.servingTimeout
+        while true {
+            let nodes = try await node.get("/admin/v1/status", as: [NodeStatusAnswer].self)
+            let late = members.filter { name in !nodes.contains { $0.name == name && $0.state == "serving" } }
+            if late.isEmpty { return }
+            guard .now < end else {
+                throw Refused(
+                    """
+                    The cluster was created, but these nodes do not serve yet: \(NameList.text(late)). \
+                    See why: roost status\(node.suffix)
+                    """)
+            }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
     private static let questionSeconds = 2
+    private static let servingTimeout = Duration.seconds(30)
 }

@@ -4,6 +4,7 @@ import RoostCore
 import RoostNemesis
 import RoostStorage
 import RoostWire
+import Testing
 
 /// Real node processes on loopback or on virtual hosts, each with its own directory. They are removed at the end of the
 /// test in any case.
@@ -94,11 +95,11 @@ struct TestCluster {
         try await forAll { try await $0.start() }
     }
 
-    /// Runs `roost init`, and waits until every node knows the ring.
+    /// Runs `roost init`, which promises that every node is ready afterwards.
     func join(slots: Int? = nil) async throws {
         let slotOption = slots.map { ["--slots", "\($0)"] } ?? []
         _ = try await nodes[0].operate(["init", "--expect", "\(nodes.count)"] + slotOption)
-        try await ready(nodes)
+        for node in nodes { try #require(await node.isReady(), "\(node.name) is not ready after init") }
     }
 
     /// Waits until these nodes are ready.
