@@ -23,6 +23,21 @@ extension ClusterProcessTests {
             }
         }
 
+        @Test(.timeLimit(.minutes(1)), .enabled(if: TestHosts.haveClocks, "a wrong clock needs libfaketime"))
+        func `a host whose clock is two hours ahead serves, and the status names it`() async throws {
+            try await TestCluster.run(3, on: .ipv4, firstClockAhead: 7200) { cluster in
+                let alice = try await cluster.user("alice")
+                let bob = try await cluster.user("bob")
+                try await alice.connect(to: cluster[1])
+                try await bob.connect(to: cluster[3])
+                await alice.say("what time is it?", to: bob)
+                try await alice.all(.delivered)
+                try await wait(for: "the warning") {
+                    try await cluster[2].operate(["status"]).contains("The clock of n1 is 7")
+                }
+            }
+        }
+
         @Test(.timeLimit(.minutes(1)))
         func `a host that is cut off sends its clients to the others, and accepts them again afterwards`()
             async throws

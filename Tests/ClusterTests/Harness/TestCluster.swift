@@ -24,14 +24,15 @@ struct TestCluster {
         try await TestCluster(count, seeds: seeds, settings: settings).run(slots: slots, body)
     }
 
-    /// The same with each node on a separate virtual host.
+    /// The same with each node on a separate virtual host. The clock of the first can be some seconds ahead.
     static func run(
-        _ count: Int, on addressing: TestHosts.Addressing, isolation: isolated (any Actor)? = #isolation,
+        _ count: Int, on addressing: TestHosts.Addressing, firstClockAhead: Int = 0,
+        isolation: isolated (any Actor)? = #isolation,
         _ body: (TestCluster) async throws -> Void
     ) async throws {
         let hosts = try await TestHosts.open(count, addressing: addressing)
         do {
-            try await TestCluster(count, hosts: hosts).run(body)
+            try await TestCluster(count, hosts: hosts, firstClockAhead: firstClockAhead).run(body)
         } catch {
             await hosts.network.close()
             throw error
@@ -68,10 +69,10 @@ struct TestCluster {
         }
     }
 
-    private init(_ count: Int, hosts: TestHosts) throws {
+    private init(_ count: Int, hosts: TestHosts, firstClockAhead: Int) throws {
         directory = try TestCluster.makeDirectory()
         self.hosts = hosts
-        let places = (1...count).map { hosts.place($0) }
+        let places = (1...count).map { hosts.place($0, clockAhead: $0 == 1 ? firstClockAhead : 0) }
         let seeds = places.map(\.peerAddress).joined(separator: ",")
         nodes = places.enumerated().map { [directory] index, place in
             TestNode(name: "n\(index + 1)", place: place, seeds: seeds, directory: directory)

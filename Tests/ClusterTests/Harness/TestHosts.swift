@@ -21,6 +21,11 @@ struct TestHosts: Sendable {
             }
     }
 
+    /// Whether a host can have a wrong clock.
+    static var haveClocks: Bool {
+        ["x86_64", "aarch64"].contains { FileManager.default.fileExists(atPath: "/usr/lib/\($0)-linux-gnu/faketime") }
+    }
+
     let network: Network
     let addressing: Addressing
 

@@ -1,3 +1,4 @@
+import Dispatch
 import NIOCore
 import NIOPosix
 import RoostCore
@@ -49,6 +50,18 @@ import Testing
         #expect(try await endpoints(of: "[2001:db8::1]:7401") == ["[2001:db8::1]:7401"])
         #expect(try await endpoints(of: "no address") == [])
         #expect(server.questions == 0)
+    }
+
+    @Test func `a silent name server does not block the event loop`() async throws {
+        let loopHasRun = DispatchSemaphore(value: 0)
+        let endpoint = try #require(IPEndpoint("192.0.2.1:7401"))
+        let names = PeerNames { _, _ in loopHasRun.wait(timeout: .now() + 10) == .success ? [endpoint] : [] }
+        let loop = MultiThreadedEventLoopGroup.singleton.next()
+        let found = loop.flatSubmit {
+            loop.scheduleTask(in: .milliseconds(20)) { loopHasRun.signal() }
+            return names.endpoints(of: "silent.example:7401", refreshedAfter: .zero, on: loop)
+        }
+        #expect(try await found.get() == [endpoint])
     }
 
     @Test func `a name is looked up once while the answer is fresh`() async throws {

@@ -66,13 +66,17 @@ import Testing
     /// 400 such names held the lock of all rate limits for 6.7 s, a time that doubled whenever its table grew.
     @Test func `impossible names cost no more time than others`() async throws {
         try await TestServer.run { server in
-            // In turns, so that both take longer on a busy machine.
-            var (plain, impossible) = (Duration.zero, Duration.zero)
-            for number in 0..<60 {
-                plain += try await Self.login("\(String(repeating: "n", count: 10_400))\(number)", at: server)
-                impossible += try await Self.login("\(Self.marks(5200))\(number)", at: server)
+            // A busy machine only adds time, so the shortest times count.
+            var (plain, impossible, hashing) = (Duration.seconds(60), Duration.seconds(60), Duration.seconds(60))
+            var keys: Set<Int> = []
+            for number in 0..<12 {
+                let name = "\(Self.marks(7600))\(number)"
+                plain = min(plain, try await Self.login(String(repeating: "ж", count: 7600), at: server))
+                impossible = min(impossible, try await Self.login(name, at: server))
+                hashing = min(hashing, ContinuousClock().measure { keys.insert(name.hashValue) })
             }
-            #expect(impossible < plain * 10)
+            #expect(keys.count == 12)
+            #expect(impossible - plain < hashing / 2, "the node must not hash the name even once")
         }
     }
 }
