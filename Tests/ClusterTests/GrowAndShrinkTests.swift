@@ -1,9 +1,9 @@
 import Foundation
 import RoostConnection
+import RoostCore
 import RoostDevice
 import RoostNemesis
 import RoostSession
-import RoostCore
 import Testing
 
 extension ClusterProcessTests {

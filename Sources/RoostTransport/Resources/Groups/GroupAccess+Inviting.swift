@@ -53,7 +53,9 @@ extension GroupAccess {
     /// The account of somebody who can be invited; `nil` when there is none, which counts as a lookup. An author with
     /// too many lookups of unknown users does not learn whether this one exists.
     private func account(of user: UserName, for author: UserName) async throws(ResourceError) -> Account? {
-        try await accounts.person(named: user, for: author, counting: .misses).flatMap { $0.state == .active ? $0 : nil }
+        try await accounts.person(named: user, for: author, counting: .misses).flatMap {
+            $0.state == .active ? $0 : nil
+        }
     }
 
     /// Checks whether the user lets the author add it to groups, and records the group in its list.

@@ -57,7 +57,8 @@ struct KeyResources: Sendable {
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
         let from = try KeyResources.entryNumber(request.uri.queryParameters["from"].map { String($0) } ?? "0")
         let account =
-            name == caller.name ? caller.account : try await access.person(named: name, for: caller.name, counting: .misses)
+            name == caller.name
+            ? caller.account : try await access.person(named: name, for: caller.name, counting: .misses)
         guard let account else { throw ResourceError.unknownUser }
         guard let published = try await keys.keys(of: name) else { throw ResourceError.noKeys }
         let entries = try await keys.entries(of: name, published, from: from)

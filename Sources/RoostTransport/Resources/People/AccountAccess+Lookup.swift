@@ -31,7 +31,7 @@ extension AccountAccess {
     private func isKnown(_ name: UserName, to caller: UserName) async throws(ResourceError) -> Bool {
         if name == caller { return true }
         if try await people(of: caller).has(name, on: .contacts) { return true }
-        if try await people(of: name).accepted.milliseconds(of: caller) != nil { return true }
+        if try await people(of: name).accepted.time(of: caller) != nil { return true }
         let groups = Set(try await joined(by: caller).entries.map(\.group))
         return try await joined(by: name).entries.contains { groups.contains($0.group) }
     }
