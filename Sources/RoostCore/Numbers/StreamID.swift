@@ -7,6 +7,6 @@ public struct StreamID: OpaqueID {
     /// Wraps a number that needs no check.
     @inlinable public init(unchecked rawValue: UInt64) { self.rawValue = rawValue }
 
-    /// The stream of a group to a member who joined with this version. Whoever joins again gets a new stream.
+    /// The stream of a group to a member who joined with this version. Joining again starts a new stream.
     @inlinable public init(memberSince version: GroupVersion) { rawValue = version.rawValue }
 }

@@ -62,7 +62,7 @@ extension SessionMachine {
         // On an open stream the next number follows the last one; a lower number is a retry after an error.
         if taken > 0, number > taken.next {
             let gap = error(
-                .sequenceGap, "earlier messages are missing: send from \taken.next on", expected: taken.next)
+                .sequenceGap, "earlier messages are missing: send from \(taken.next) on", expected: taken.next)
             return refuse(send, to: to, gap, into: &actions)
         }
         let message = OutboundMessage(
@@ -211,7 +211,7 @@ extension SessionMachine {
         guard first.number <= top.next else {
             return giveUp(
                 key, at: nil,
-                .init(.sequenceGap, "earlier messages are missing: send from \top.next on", expected: top.next),
+                .init(.sequenceGap, "earlier messages are missing: send from \(top.next) on", expected: top.next),
                 into: &actions)
         }
         startBatch(key, into: &actions)
