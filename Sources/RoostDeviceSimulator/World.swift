@@ -36,7 +36,7 @@ package struct World {
     }
 
     func log(_ text: @autoclosure () -> String) {
-        if isPrinting { print("\(nodes.now.since(.zero)) ms  \(text().withoutBytes)") }
+        if isPrinting { print("\(nodes.now.nanoseconds / 1_000_000) ms  \(text().withoutBytes)") }
     }
 
     func name(_ device: Int) -> String { "\(devices[device].user)/\(devices[device].id)" }

@@ -51,7 +51,8 @@ import Testing
 
     @Test func `a distance has a sign, and a count stops at 0`() {
         let (three, five): (StreamNumber, StreamNumber) = (3, 5)
-        #expect([three.distance(to: five), five.distance(to: three)] == [2, -2])
+        #expect(three.distance(to: five) == 2)
+        #expect(five.distance(to: three) == -2)
         #expect([five.count(after: three), five.count(after: five), three.count(after: five)] == [2, 0, 0])
     }
 
