@@ -15,8 +15,8 @@ final class Attacker {
     private(set) var tally = HostileReport.Tally(attackers: 1)
     private let loop: any EventLoop
 
-    /// More actions would show nothing new.
-    static let actionsMax = 200_000
+    /// A safety limit: more than any attack reaches in ten minutes.
+    static let actionsMax = 100_000_000
     /// In milliseconds.
     private static let pauseAfterFailure = 200
 

@@ -44,6 +44,9 @@ enum Frames {
 
     /// A body of `bytes` bytes, in base64.
     static func body(_ bytes: Int) -> String {
-        Data(repeating: 0x7A, count: bytes).base64EncodedString()
+        noise.prefix(bytes).base64EncodedString()
     }
+
+    /// Bytes that the log cannot compress.
+    private static let noise = Data((0..<128 * 1024).map { _ in UInt8.random(in: 0...255) })
 }

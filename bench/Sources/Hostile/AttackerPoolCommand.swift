@@ -16,7 +16,22 @@ struct AttackerPoolCommand: AsyncParsableCommand {
         let plan = try JSONDecoder().decode(HostilePlan.self, from: Data(contentsOf: url))
         // Some attacks open several sockets at once.
         try OpenFiles.require((plan.accounts.count + plan.strangers) * 4)
+        try leaveSchedulingGroup()
         try JSONEncoder().encode(await AttackerPool.run(plan)).write(to: url)
+    }
+
+    /// Linux may divide the processors among sessions first, so that a priority only counts within one. The attackers
+    /// have their own session, which Ctrl-C does not reach: they end with their parent instead.
+    private func leaveSchedulingGroup() throws {
+        let parent = getppid()
+        Thread.detachNewThread {
+            while getppid() == parent { sleep(1) }
+            Foundation.exit(1)
+        }
+        // The leader of a process group cannot start a session.
+        setpgid(0, getpgid(parent))
+        guard setsid() > 0, let group = FileHandle(forWritingAtPath: "/proc/self/autogroup") else { return }
+        try group.write(contentsOf: Data("19".utf8))
     }
 
     /// Runs this program with `plan` and waits for its end.

@@ -41,8 +41,9 @@ actor BackgroundRequests {
     var result: Result { Result(requests: requests, latency: LatencyResult([histogram]), failures: failures) }
 
     private func run(_ number: Int) async {
-        let person = people[number % people.count]
-        let other = people[(number + 1) % people.count]
+        // Each person makes all five kinds of request.
+        let person = people[number / 5 % people.count]
+        let other = people[(number / 5 + 1) % people.count]
         let node = NodeResources(nodes[number % nodes.count])
         let token = person.devices.first?.token
         let start = ContinuousClock.now

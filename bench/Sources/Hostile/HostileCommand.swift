@@ -9,7 +9,7 @@ struct HostileCommand: AsyncParsableCommand {
             Runs the same workload three times: alone, with attackers, and alone again. Each attacker misuses the \
             nodes in one way: it fills mailboxes, forges receipts, never reads, tries passwords, holds connections, \
             and so on. The run fails if honest people get errors, miss a message, or wait longer than --ratio-max \
-            allows.
+            allows, and if a node grows by more than --growth-max.
 
             The attackers run in a separate process with the lowest priority, so that the result shows their cost \
             for the nodes and not the shared machine. They connect from their own addresses in 127.0.0.0/8.
@@ -22,6 +22,9 @@ struct HostileCommand: AsyncParsableCommand {
     @OptionGroup var hostile: HostileOptions
     @OptionGroup var output: OutputOptions
 
+    /// Effects that outlast the attackers show at once.
+    private static let secondsAfterMax = 60
+
     func run() async throws {
         if hostile.attacks { return print(AttackerPool.attacks.joined(separator: "\n")) }
         let nodes = try cluster.addresses()
@@ -32,12 +35,13 @@ struct HostileCommand: AsyncParsableCommand {
         let people = try await AccountPool(nodes: nodes, path: cluster.credentials).accounts(mixed.people)
         let attackers = try await AccountPool(nodes: nodes, path: cluster.credentialsOfAttackers)
             .accounts(hostile.accounts + HostileOptions.accomplices)
-        let run = HostileRun(mixed: mixed, nodes: nodes, servers: servers, people: people)
+        var run = HostileRun(mixed: mixed, nodes: nodes, servers: servers, people: people)
         try await run.befriend()
         var report = HostileComparison(
             facts: try RunFacts("hostile", nodes: nodes), options: hostile, alone: try await run.run("alone"))
         let plan = plan(nodes: nodes, attackers: attackers, victims: people)
         report.beside = try await run.run("beside attackers", plan)
+        run.mixed.seconds = min(mixed.seconds, HostileCommand.secondsAfterMax)
         report.after = try await run.run("after them")
         report.facts.finish()
         try output.show(report)

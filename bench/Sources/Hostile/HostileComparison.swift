@@ -6,6 +6,7 @@ struct HostileComparison: KeptReport {
     var accounts: Int
     var strangers: Int
     var ratioMax: Double
+    var growthMaxMebibytes: Int
     var alone: HostileRun.Day
     var beside: HostileRun.Day?
     /// Shows the effects that remain after the attackers have left.
@@ -16,6 +17,7 @@ struct HostileComparison: KeptReport {
         accounts = options.accounts
         strangers = options.strangers
         ratioMax = options.ratioMax
+        growthMaxMebibytes = options.growthMax
         self.alone = alone
     }
 
@@ -28,12 +30,20 @@ struct HostileComparison: KeptReport {
         ("requests", { $0.errands.latency }),
     ]
 
+    private static let gauges = ["MiB resident", "MiB on disk"]
+
     /// The effects of the attackers on honest people; empty if there are none.
     var complaints: [String] {
         var complaints: [String] = []
         for day in days.dropFirst() {
             for (error, count) in day.errors.sorted(by: { $0.key < $1.key }) where count > alone.errors[error] ?? 0 {
                 complaints.append("\(day.name): \(error) \(count), alone \(alone.errors[error] ?? 0)")
+            }
+            for unit in HostileComparison.gauges {
+                guard let with = Self.highest(unit, day), let without = Self.highest(unit, alone),
+                    with - without > Double(growthMaxMebibytes)
+                else { continue }
+                complaints.append("\(day.name): \(decimal(with - without, 0)) more \(unit) than alone")
             }
             for measure in HostileComparison.latencies {
                 guard let with = measure.of(day)?.percentiles, let without = measure.of(alone)?.percentiles else {
@@ -49,9 +59,8 @@ struct HostileComparison: KeptReport {
     }
 
     /// The highest value of a gauge on any node in this run.
-    private static func highest(_ unit: String, _ day: HostileRun.Day) -> String {
-        let values = day.talk.timeline.series.filter { $0.unit == unit }.flatMap { $0.values.compactMap { $0 } }
-        return values.max().map { decimal($0, 0) } ?? "–"
+    private static func highest(_ unit: String, _ day: HostileRun.Day) -> Double? {
+        day.talk.timeline.series.filter { $0.unit == unit }.flatMap { $0.values.compactMap { $0 } }.max()
     }
 
     private var table: [String] {
@@ -64,8 +73,8 @@ struct HostileComparison: KeptReport {
             }
             return [row("p50") { $0.p50Microseconds }, row("p99") { $0.p99Microseconds }]
         }
-        let gauges = ["MiB resident", "MiB on disk"].map { unit in
-            days.map { HostileComparison.highest(unit, $0) } + ["\(unit), the fullest node"]
+        let gauges = HostileComparison.gauges.map { unit in
+            days.map { Self.highest(unit, $0).map { decimal($0, 0) } ?? "–" } + ["\(unit), the fullest node"]
         }
         let work = [
             days.map { decimal($0.talk.servers.reduce(0) { $0 + $1.cpuSeconds }, 1) } + ["s of CPU, all nodes"],

@@ -20,6 +20,9 @@ struct HostileOptions: ParsableArguments {
     @Option(help: "Highest p99 with attackers, as a multiple of that without.")
     var ratioMax = 2.0
 
+    @Option(help: "MiB by which attackers may raise a node's memory, and the size of its log.")
+    var growthMax = 256
+
     /// Accounts that the attackers use besides their own.
     static let accomplices = 10
 

@@ -4,7 +4,7 @@ import RoostHostile
 
 /// One of the compared runs.
 struct HostileRun {
-    let mixed: MixedOptions
+    var mixed: MixedOptions
     let nodes: [NodeAddress]
     let servers: [ServerProcess]
     let people: [AccountFile.Account]
