@@ -108,18 +108,26 @@ public enum Limits {
     public static let rateKeysMax = 100_000
     /// Rows in a rate table, as a power of two, with 8 accounts or addresses each: 512 KiB per kind of limit.
     public static let rateRowsLog2 = 12
-    /// The work that a node always does for each account and each address, per event loop, see ``WorkShares``: more
-    /// than a person causes. A small frame is one unit; this is enough for two messages a second and 33 at once.
-    public static let clientWorkRate = Rate(burst: 1000, interval: .milliseconds(15))
-    /// Work of a message to a person, and of a `query`: requests to all owners of the recipient's mailbox.
+    /// The work that a node always does for each account and each address, per event loop, see `WorkShares`: more
+    /// than a person causes. A small frame is one unit; this is enough for eight messages a second and 32 at once.
+    public static let clientWorkRate = Rate(burst: 1000, interval: .milliseconds(4))
+    /// Work of a message to a person, a `query` and a `hello`: requests to all owners of a mailbox.
     public static let sendWork = 30
     /// Work of a message to a group.
     public static let groupSendWork = 60
-    /// Work of an HTTP request, and of a new connection.
+    /// Work of an HTTP request that reads a resource, and of a new connection.
     public static let requestWork = 10
+    /// Work of an HTTP request that can change something.
+    public static let changeRequestWork = 40
+    /// Work of a health check, and of a file of the browser client: about a hundred files make one page.
+    public static let fileRequestWork = 4
+    /// New connections that an address may close while they wait for its share of work.
+    public static let abandonedConnectionRate = Rate(burst: 100, interval: .milliseconds(500))
+    /// How long an address beyond that rate cannot connect: TCP repeats its attempts for longer.
+    public static let addressBlockDuration = TimeSpan.seconds(4)
     /// Rows in the table of work per client, as a power of two, with 8 clients each: 128 KiB per event loop.
     public static let workRowsLog2 = 10
-    /// Work of a frame that the node refuses through the client's own fault: an honest client causes few errors.
+    /// Work of a frame or request that is refused through the client's own fault: an honest client causes few errors.
     public static let refusedFrameWork = 60
     /// Bytes that cost as much as a small frame.
     public static let bytesPerWork = 1024

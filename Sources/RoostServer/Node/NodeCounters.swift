@@ -1,12 +1,16 @@
 import Metrics
 import RoostSession
 import RoostTransport
+import Synchronization
 
 /// The node's counters. Counting is an atomic addition and safe on any thread.
 final class NodeCounters: Sendable {
     private let connections = Counter(label: "roost_client_connections_total")
     private let connectionsOpen = Meter(label: "roost_client_connections_open")
     private let connectionsCrowdedOut = Counter(label: "roost_client_connections_crowded_out_total")
+    private let clientsDelayed = Counter(label: "roost_client_delays_total")
+    private let addressesBlocked = Counter(label: "roost_client_addresses_blocked_total")
+    private let messages = Atomic<Int>(0)
     private let clientsStalled = Counter(label: "roost_client_connections_stalled_total")
     private let framesReceived: [Counter]
     private let framesSent: [Counter]
@@ -38,10 +42,16 @@ final class NodeCounters: Sendable {
         connectionsOpen.decrement()
     }
 
-    /// Connections without a login were closed to make room for others.
-    func connectionsCrowdedOut(_ count: Int) {
-        connectionsCrowdedOut.increment(by: Int64(count))
+    func count(_ event: ClientPortEvent) {
+        switch event {
+        case .crowdedOut(let count): connectionsCrowdedOut.increment(by: Int64(count))
+        case .delayed: clientsDelayed.increment()
+        case .addressBlocked: addressesBlocked.increment()
+        }
     }
+
+    /// The messages that clients have sent since the start.
+    var messagesReceived: Int { messages.load(ordering: .relaxed) }
 
     /// A client was disconnected because it did not read what it was sent.
     func clientStalled() {
@@ -50,6 +60,7 @@ final class NodeCounters: Sendable {
 
     func received(_ frame: ClientFrame) {
         framesReceived[frame.kind].increment()
+        if case .send = frame { messages.wrappingAdd(1, ordering: .relaxed) }
     }
 
     func sent(_ frame: ServerFrame) {

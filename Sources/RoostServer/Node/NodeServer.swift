@@ -194,7 +194,7 @@ public struct NodeServer: Sendable {
 
         let peerListener = try await bindPeers(group: group, peers: peers, media: media)
         let gossip = try await openGossip(controlLoop, control: control)
-        let passwords = PasswordHasher(cost: settings.passwordCost)
+        let passwords = PasswordHasher(cost: settings.passwordCost, messages: { counters.messagesReceived })
         media.registers = registers
         let limits = RequestLimits(settings.rates.requests) { counters.requestLimited($0) }
         let departures = [GroupDeparture(registers: registers, passwords: passwords)]
@@ -221,7 +221,7 @@ public struct NodeServer: Sendable {
         clients.work = settings.rates.sendsPerSecond > 0 ? Limits.clientWorkRate : nil
         let port = ClientPort(
             group: group, configuration: clients, health: health,
-            onCrowded: { counters.connectionsCrowdedOut($0) }
+            onEvent: { counters.count($0) }
         ) { loop in
             guard let shard = byLoop[ObjectIdentifier(loop)] else {
                 preconditionFailure("an event loop of the group has no shard")

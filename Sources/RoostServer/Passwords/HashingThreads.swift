@@ -12,12 +12,17 @@ final class HashingThreads: Sendable {
         case low
         /// Only the time that nobody else needs. Even with the lowest priority of the normal class, a hash keeps a
         /// processor for milliseconds from an event loop that has something to do.
-        case idle
+        ///
+        /// Priorities do not reach other sessions and containers. So a thread also rests after a hash that competed
+        /// for its processor while the number of `messages` rose.
+        case idle(messages: @Sendable () -> Int)
     }
 
     private struct Job: Sendable {
         let hash: @Sendable () -> [UInt8]?
+        let isExcused: @Sendable ([UInt8]) -> Bool
         let waiter: CheckedContinuation<Result<[UInt8], PasswordServiceError>, Never>
+        let deadline = Clock.now + HashingThreads.waitMax
     }
 
     private struct State {
@@ -33,6 +38,11 @@ final class HashingThreads: Sendable {
     private let state: Mutex<State>
 
     private static let lowNiceness: Int32 = 10
+    /// After this long, the client has probably given up.
+    private static let waitMax = TimeSpan.seconds(20)
+    /// An idle thread rests this many times as long as its hash waited for a processor.
+    private static let restFactor: UInt64 = 40
+    private static let restMax = TimeSpan.seconds(8)
     /// `SCHED_IDLE` in `sched.h`.
     private static let idleClass: Int32 = 5
 
@@ -52,12 +62,13 @@ final class HashingThreads: Sendable {
         try await pool.shutdownGracefully()
     }
 
-    /// Runs `hash` on one of the threads. It returns `nil` if it fails.
+    /// Runs `hash` on one of the threads. It returns `nil` if it fails. No rest follows a result that `isExcused`.
     func run(
-        for client: LimitKey, _ hash: @escaping @Sendable () -> [UInt8]?
+        for client: LimitKey, isExcused: @escaping @Sendable ([UInt8]) -> Bool,
+        _ hash: @escaping @Sendable () -> [UInt8]?
     ) async throws(PasswordServiceError) -> [UInt8] {
         let result = await withCheckedContinuation { waiter in
-            submit(Job(hash: hash, waiter: waiter), for: client)
+            submit(Job(hash: hash, isExcused: isExcused, waiter: waiter), for: client)
         }
         return try result.get()
     }
@@ -82,16 +93,44 @@ final class HashingThreads: Sendable {
             lowerPriority()
             while let job = next {
                 var result = Result<[UInt8], PasswordServiceError>.failure(overload)
-                if poolState == .active { result = job.hash().map { .success($0) } ?? .failure(.failed) }
-                // Before the caller continues: its next request must find this thread free.
-                next = state.withLock { state in
-                    let waiting = state.waiting.next()
-                    if waiting == nil { state.running -= 1 }
-                    return waiting
+                var restEnd: Instant?
+                if poolState == .active, Clock.now < job.deadline {
+                    restEnd = endOfRest { result = job.hash().map { .success($0) } ?? .failure(.failed) }
                 }
-                job.waiter.resume(returning: result)
+                if let restEnd, case .success(let hash) = result, !job.isExcused(hash) {
+                    job.waiter.resume(returning: result)
+                    while Clock.now < restEnd, !state.withLock({ $0.isStopped }) { usleep(50_000) }
+                    next = nextJob()
+                } else {
+                    // Before the caller continues: its next request must find this thread free.
+                    next = nextJob()
+                    job.waiter.resume(returning: result)
+                }
             }
         }
+    }
+
+    /// Takes a waiting job, or frees the thread.
+    private func nextJob() -> Job? {
+        state.withLock { state in
+            let waiting = state.waiting.next()
+            if waiting == nil { state.running -= 1 }
+            return waiting
+        }
+    }
+
+    /// Runs `hash` and returns until when the thread rests afterwards; `nil` if it does not.
+    private func endOfRest(after hash: () -> Void) -> Instant? {
+        guard case .idle(let messages) = priority else {
+            hash()
+            return nil
+        }
+        let before = (time: Clock.now, processor: ThreadClock.now, messages: messages())
+        hash()
+        guard messages() != before.messages else { return nil }
+        let processorTime = ThreadClock.now.since(before.processor)
+        let waited = min(Clock.now.since(before.time + processorTime), processorTime)
+        return Clock.now + min(waited * HashingThreads.restFactor, HashingThreads.restMax)
     }
 
     /// Linux applies both calls to the calling thread only.

@@ -1,38 +1,42 @@
 import COpenSSL
+import NIOCore
 import RoostCore
 import RoostTransport
 import Synchronization
 
 /// Hashes passwords with OpenSSL's scrypt on its own threads, a few at a time.
 ///
-/// A client that has sent several wrong passwords waits for time that nobody else needs. So people can log in while
-/// others guess passwords, and guessing does not slow down messages.
+/// A client that keeps sending wrong or new passwords, and an account that keeps logging in, wait for time that nobody
+/// else needs. So people can log in while others guess passwords, and guessing does not slow down messages.
 public final class PasswordHasher: PasswordService {
     private let threads: HashingThreads
-    /// For clients that have sent wrong passwords.
+    /// For clients and accounts beyond their rates.
     private let idleThreads: HashingThreads
-    private let wrongPasswords: Mutex<RateTable>
+    /// Each client's passwords that are new, wrong, or not checked yet.
+    private let attempts = Mutex(RateTable(Rate(burst: 2, interval: .seconds(60))))
+    /// The right passwords for each record. Strangers cannot add to them.
+    private let logins = Mutex(RateTable(Rate(burst: 2, interval: .seconds(60))))
     private let parameters: ScryptParameters
     /// Used in place of a record when the user does not exist.
     private let dummy: PasswordRecord
 
-    /// Wrong passwords of a client that have no effect.
-    private static let wrongPasswordRate = Rate(burst: 3, interval: .seconds(60))
+    /// Hashes leave half of a small machine's processors to the event loops.
+    public static let defaultAtOnce = max(1, min(Limits.passwordHashesAtOnce, System.coreCount / 2))
 
     /// Starts the threads.
     ///
     /// - Parameters:
-    ///   - atOnce: The number of parallel hashes, and of those for clients with wrong passwords; each takes 32 MiB, or
+    ///   - atOnce: The number of parallel hashes, besides one in idle time; each takes 32 MiB, or
     ///     64 MiB at the highest cost.
     ///   - waitingMax: The number of requests that can wait besides those.
     ///   - cost: The cost of new hashes, as a power of two.
+    ///   - messages: The number of messages that the node has received, which shows whether people talk.
     public init(
-        atOnce: Int = Limits.passwordHashesAtOnce, waitingMax: Int = Limits.passwordQueueMax,
-        cost: Int = NodeSettings.defaults.passwordCost
+        atOnce: Int = PasswordHasher.defaultAtOnce, waitingMax: Int = Limits.passwordQueueMax,
+        cost: Int = NodeSettings.defaults.passwordCost, messages: @escaping @Sendable () -> Int = { 0 }
     ) {
         threads = HashingThreads(atOnce, .low, waitingMax: waitingMax)
-        idleThreads = HashingThreads(atOnce, .idle, waitingMax: waitingMax)
-        wrongPasswords = Mutex(RateTable(PasswordHasher.wrongPasswordRate))
+        idleThreads = HashingThreads(1, .idle(messages: messages), waitingMax: waitingMax)
         let standard = ScryptParameters.standard
         parameters = ScryptParameters(
             costLog2: UInt8(cost), blockSize: standard.blockSize, parallelism: standard.parallelism)
@@ -63,10 +67,13 @@ public final class PasswordHasher: PasswordService {
         _ password: Password, _ record: PasswordRecord?, for client: LimitKey
     ) async throws(PasswordServiceError) -> Bool {
         let expected = record ?? dummy
-        let hash = try await hash(password, salt: expected.salt, ScryptParameters(of: expected), for: client)
+        let hash = try await hash(
+            password, salt: expected.salt, ScryptParameters(of: expected), expecting: expected.hash, for: client)
         let isRight = constantTimeEqual(hash, expected.hash) && record != nil
-        if !isRight { _ = wrongPasswords.withLock { $0.take(client.tableKey, now: Clock.now) } }
-        return isRight
+        guard isRight else { return false }
+        attempts.withLock { $0.giveBack(client.tableKey) }
+        _ = logins.withLock { $0.charge(PasswordHasher.key(of: expected.salt), 1, now: Clock.now) }
+        return true
     }
 
     /// Random bytes from OpenSSL.
@@ -77,11 +84,17 @@ public final class PasswordHasher: PasswordService {
         }
     }
 
+    private static func key(of salt: [UInt8]) -> UInt64 { UInt64(truncatingIfNeeded: salt.hashValue) }
+
     private func hash(
-        _ password: Password, salt: [UInt8], _ parameters: ScryptParameters, for client: LimitKey
+        _ password: Password, salt: [UInt8], _ parameters: ScryptParameters, expecting expected: [UInt8] = [],
+        for client: LimitKey
     ) async throws(PasswordServiceError) -> [UInt8] {
-        let hasGuessed = wrongPasswords.withLock { $0.wait(client.tableKey, now: Clock.now) != nil }
-        return try await (hasGuessed ? idleThreads : threads).run(for: client) {
+        let triesOften = attempts.withLock { $0.charge(client.tableKey, 1, now: Clock.now) != nil }
+        let logsInOften = logins.withLock { $0.wait(PasswordHasher.key(of: salt), now: Clock.now) != nil }
+        // Many people behind one address may log in at once.
+        let isExcused: @Sendable ([UInt8]) -> Bool = { !logsInOften && constantTimeEqual($0, expected) }
+        return try await (triesOften || logsInOften ? idleThreads : threads).run(for: client, isExcused: isExcused) {
             parameters.hash(password.bytes, salt: salt)
         }
     }

@@ -8,9 +8,16 @@ extension ClientFrame {
         switch self {
         case .watch(let names): names.count
         case .send(let send): send.to.hasPrefix("~") ? Limits.groupSendWork : Limits.sendWork
-        case .query: Limits.sendWork
+        case .query, .hello: Limits.sendWork
         case .typing: 4
-        case .hello, .ack, .read, .receiptsKnown, .ping: 0
+        case .ack, .read, .receiptsKnown, .ping: 0
+        }
+    }
+
+    var isReceipt: Bool {
+        switch self {
+        case .ack, .read: true
+        case .hello, .send, .query, .receiptsKnown, .ping, .watch, .typing: false
         }
     }
 }

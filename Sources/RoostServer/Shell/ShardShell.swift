@@ -381,6 +381,8 @@ final class ShardShell: @unchecked Sendable {
         switch frame {
         case .welcome(let welcome):
             if let user = welcome.user.user { client.connection.loggedIn(as: user) }
+        case .message:
+            client.connection.expectReceipts()
         case .error(let error) where error.code.isClientsFault:
             client.connection.causedWork(Limits.refusedFrameWork)
         default: break
@@ -462,6 +464,7 @@ extension ShardShell: ClientPortDelegate {
             let frame = try ClientFrameCodec.decodeClientFrame(message.readableBytesSpan, encoding)
             counters.received(frame)
             connection.causedWork(frame.extraWork)
+            if frame.isReceipt { connection.receivedReceipt() }
             enqueue(token) { $0.frames.append(frame) }
         } catch {
             counters.frameRefused()

@@ -52,16 +52,24 @@ public final class AcceptPause: ChannelInboundHandler, Sendable {
     }
 }
 
-/// Adds an ``AcceptPause`` before the handlers of a listener as soon as hummingbird exposes it: when it opens, or with
-/// its first connection.
+/// Adds an ``AcceptPause`` and a ``ConnectionFloodGuard`` before the handlers of a listener as soon as hummingbird
+/// exposes it: when it opens, or with its first connection.
 final class ListenerGuard: Sendable {
     private let isPlaced = Atomic<Bool>(false)
+    private let onEvent: @Sendable (ClientPortEvent) -> Void
+
+    init(onEvent: @escaping @Sendable (ClientPortEvent) -> Void) {
+        self.onEvent = onEvent
+    }
 
     /// Safe to call on any loop.
     func place(on listener: (any Channel)?, spare: ReservedDescriptors? = nil, logger: Logger) {
         guard let listener, !isPlaced.exchange(true, ordering: .relaxed) else { return }
         let pause = AcceptPause(spare: spare, logger: logger)
-        listener.pipeline.addHandler(pause, position: .first).whenFailure { error in
+        listener.pipeline.addHandler(pause, position: .first).flatMapThrowing { [onEvent] in
+            let floods = ConnectionFloodGuard(logger: logger, onEvent: onEvent)
+            try listener.pipeline.syncOperations.addHandler(floods, position: .first)
+        }.whenFailure { error in
             logger.debug("the listener closed with its first connection", metadata: ["error": "\(error)"])
         }
     }

@@ -37,6 +37,8 @@ public final class ClientConnection {
     private(set) var shareWaitMax = Limits.addressShareWaitMax
     /// Work that the client has caused and that has not been counted against its share yet.
     private(set) var uncountedWork = 0
+    /// Receipts that the client can send without using its share.
+    private var receiptsDue = 0
     private var isReported = false
 
     /// Above this size, unflushed frames are written at once.
@@ -115,6 +117,18 @@ public final class ClientConnection {
     /// Adds to the work that the client has caused besides its frames, in units of `WorkShares`.
     public func causedWork(_ units: Int) {
         uncountedWork += units
+    }
+
+    /// The client was sent a message. Its two receipts cost no work, or a flood would use up its victim's share.
+    public func expectReceipts() {
+        receiptsDue = min(receiptsDue + 2, 2 * Limits.windowMax)
+    }
+
+    /// The frame that the delegate has just received is a receipt.
+    public func receivedReceipt() {
+        guard receiptsDue > 0 else { return }
+        receiptsDue -= 1
+        uncountedWork -= 1
     }
 
     /// Flushes, sends a close frame and closes the connection. The client gets two seconds to read it.

@@ -20,7 +20,7 @@ public struct ClientPort: Sendable {
     private let gate: ConnectionGate?
     /// Empty for a port without WebSockets.
     private let loops: [ObjectIdentifier: ClientPortLoop]
-    private let listenerGuard = ListenerGuard()
+    private let listenerGuard: ListenerGuard
 
     /// Creates a port for HTTP only.
     ///
@@ -32,6 +32,7 @@ public struct ClientPort: Sendable {
         self.health = health
         gate = configuration.connections.map { ConnectionGate($0) { _ in } }
         loops = [:]
+        listenerGuard = ListenerGuard { _ in }
     }
 
     /// Creates a port whose connections live on `group`.
@@ -40,20 +41,22 @@ public struct ClientPort: Sendable {
     ///   - group: The event loops; give the server the same group.
     ///   - configuration: Deadlines and limits.
     ///   - health: Answers health checks.
-    ///   - onCrowded: Receives the number of connections closed to make room for others, on any thread.
+    ///   - onEvent: Learns what the port does against busy clients, on any thread.
     ///   - delegate: Called once for each loop of the group, from the caller's thread.
     public init(
         group: any EventLoopGroup, configuration: ClientPortConfiguration = ClientPortConfiguration(),
-        health: any HealthService, onCrowded: @escaping @Sendable (Int) -> Void = { _ in },
+        health: any HealthService, onEvent: @escaping @Sendable (ClientPortEvent) -> Void = { _ in },
         delegate: (any EventLoop) -> any ClientPortDelegate
     ) {
         self.configuration = configuration
         self.health = health
-        gate = configuration.connections.map { ConnectionGate($0, onClosed: onCrowded) }
+        gate = configuration.connections.map { bounds in ConnectionGate(bounds) { onEvent(.crowdedOut($0)) } }
+        listenerGuard = ListenerGuard(onEvent: onEvent)
         var loops: [ObjectIdentifier: ClientPortLoop] = [:]
         for loop in group.makeIterator() {
             loops[ObjectIdentifier(loop)] = ClientPortLoop(
-                eventLoop: loop, delegate: delegate(loop), work: configuration.work)
+                eventLoop: loop, delegate: delegate(loop),
+                scheduler: configuration.work.map { WorkScheduler(guaranteed: $0, on: loop, onEvent: onEvent) })
         }
         self.loops = loops
     }

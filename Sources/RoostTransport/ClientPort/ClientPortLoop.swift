@@ -14,35 +14,17 @@ final class ClientPortLoop: @unchecked Sendable {
     private var unwritten: [ClientConnection] = []
     private var spareBuffers: [ByteBuffer] = []
     /// Divides the loop's work among its clients; `nil` for no limits.
-    private var shares: WorkShares?
+    let scheduler: WorkScheduler?
 
     /// A spare buffer keeps its capacity up to this size; larger ones are freed.
     private static let spareBytesMax = 16 * 1024
     /// With the size above, spare buffers take at most 1 MiB per loop.
     private static let sparesMax = 64
 
-    init(eventLoop: any EventLoop, delegate: any ClientPortDelegate, work: Rate?) {
+    init(eventLoop: any EventLoop, delegate: any ClientPortDelegate, scheduler: WorkScheduler?) {
         self.eventLoop = eventLoop
         self.delegate = delegate
-        shares = work.map { WorkShares(guaranteed: $0) }
-    }
-
-    private static var now: Instant { Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds) }
-
-    /// Counts work that a client has caused, given by its ``LimitKey/tableKey``. If it must wait before it may cause
-    /// more, returns true and calls `resume` later.
-    func charge(
-        _ work: Int, to client: UInt64, waitMax: TimeSpan, resume: @escaping () -> Void
-    ) -> Bool {
-        let now = ClientPortLoop.now
-        guard let wait = shares?.charge(client, UInt64(clamping: work), now: now) else { return false }
-        let due = now + min(wait, waitMax)
-        eventLoop.assumeIsolated().scheduleTask(in: .roost(due.since(now))) { [self] in
-            let now = ClientPortLoop.now
-            shares?.resumed(lateness: now.since(due), now: now)
-            resume()
-        }
-        return true
+        self.scheduler = scheduler
     }
 
     /// Writes the connection's frames once everything that is ready on the loop has been handled, so that all of them

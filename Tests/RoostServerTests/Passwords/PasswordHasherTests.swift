@@ -1,6 +1,8 @@
+import Glibc
 import RoostCore
 import RoostServer
 import RoostTransport
+import Synchronization
 import Testing
 
 @Suite("Password hashes", .serialized)
@@ -127,6 +129,26 @@ struct PasswordHasherTests {
         }
         #expect(Set(order) == [0, 1, 2, 3], "no other client was refused")
         #expect(order.last == 0, "the client with the most requests waited longest: \(order)")
+        try await hasher.stop()
+    }
+
+    @Test func `while people talk on a busy machine, a guesser waits and a person does not`() async throws {
+        let messages = Atomic(0)
+        let hasher = PasswordHasher(cost: 14) {
+            // The hasher counts this pause as time in which the hash had no processor.
+            usleep(50_000)
+            return messages.add(1, ordering: .relaxed).newValue
+        }
+        let person = LimitKey.address(IPAddress(ipv4: 99))
+        let record = try await hasher.record(of: Self.short, for: person)
+        for _ in 0..<3 { _ = try await hasher.matches(Self.short, nil, for: Self.client) }
+        // Only the third guess ran in idle time, and the fourth does not begin during the rest.
+        async let guess = hasher.matches(Self.short, nil, for: Self.client)
+        try await Task.sleep(for: .milliseconds(150))
+        #expect(messages.load(ordering: .relaxed) == 2)
+        #expect(try await hasher.matches(Self.short, record, for: person))
+        #expect(try await guess == false)
+        #expect(messages.load(ordering: .relaxed) == 4)
         try await hasher.stop()
     }
 

@@ -171,8 +171,8 @@ struct HostileRequestsTests {
         configuration.work = Rate(burst: 1, interval: .seconds(1))
         try await TestServer.run(configuration) { server in
             let client = try await server.connect()
-            // The spare capacity is enough for about 60 of them.
-            client.send(String(repeating: "GET /livez HTTP/1.1\r\n\r\n", count: 500))
+            // The spare capacity is enough for about 150 of them.
+            client.send(String(repeating: "GET /livez HTTP/1.1\r\n\r\n", count: 5000))
             #expect(await client.waits { $0.text.contains("HTTP/1.1 429 ") })
             #expect(await client.waits { $0.isClosed })
         }

@@ -53,11 +53,11 @@ final class RawClient: Sendable {
         self.collector = collector
     }
 
-    static func connect(port: Int, group: any EventLoopGroup) async throws -> RawClient {
+    static func connect(host: String = "127.0.0.1", port: Int, group: any EventLoopGroup) async throws -> RawClient {
         let collector = Collector()
         let channel = try await ClientBootstrap(group: group)
             .channelInitializer { channel in channel.pipeline.addHandler(collector) }
-            .connect(host: "127.0.0.1", port: port).get()
+            .connect(host: host, port: port).get()
         return RawClient(channel, collector)
     }
 

@@ -10,7 +10,7 @@ import Synchronization
 
 /// A client port with its resources, on an ephemeral port of the loopback interface.
 final class TestServer: Sendable {
-    let group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
+    let group: any EventLoopGroup
     let listener: any Channel
     let log: EchoLog
     let registers: MemoryRegisters
@@ -25,12 +25,12 @@ final class TestServer: Sendable {
     static func run(
         _ configuration: ClientPortConfiguration = ClientPortConfiguration(), rates: RequestRates = .standard,
         groupMembersMax: Int = Limits.groupMembersMax, departures: [any AccountDeparture] = [],
-        allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true,
+        allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true, host: String = "127.0.0.1",
         _ body: (TestServer) async throws -> Void
     ) async throws {
         let server = try await TestServer(
             configuration, rates: rates, groupMembersMax: groupMembersMax, departures: departures,
-            allowedOrigins: allowedOrigins, servesWeb: servesWeb)
+            allowedOrigins: allowedOrigins, servesWeb: servesWeb, host: host)
         do {
             try await body(server)
         } catch {
@@ -43,8 +43,11 @@ final class TestServer: Sendable {
     init(
         _ configuration: ClientPortConfiguration, rates: RequestRates = .standard,
         groupMembersMax: Int = Limits.groupMembersMax, departures: [any AccountDeparture] = [],
-        allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true
+        allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true, host: String = "127.0.0.1"
     ) async throws {
+        // Each loop has its own shares of work, so tests of them use one loop.
+        let loops = MultiThreadedEventLoopGroup.singleton
+        group = configuration.work == nil ? loops : loops.next()
         let log = EchoLog()
         let registers = MemoryRegisters()
         let mailboxes = FixedMailboxes()
@@ -52,9 +55,9 @@ final class TestServer: Sendable {
         let health = SetHealth()
         (self.log, self.registers, self.passwords, self.health) = (log, registers, passwords, health)
         self.mailboxes = mailboxes
-        let clients = ClientPort(group: group, configuration: configuration, health: health) { _ in
-            EchoDelegate(log: log)
-        }
+        let clients = ClientPort(
+            group: group, configuration: configuration, health: health,
+            onEvent: { event in log.note { $0.events.append(event) } }, delegate: { _ in EchoDelegate(log: log) })
         let (listeners, announce) = AsyncStream.makeStream(of: (any Channel).self)
         var logger = Logger(label: "test")
         logger.logLevel = .critical
@@ -64,7 +67,7 @@ final class TestServer: Sendable {
                 limits: RequestLimits(rates), groupMembersMax: groupMembersMax, media: media,
                 departures: departures + [GroupDeparture(registers: registers, passwords: passwords)],
                 allowedOrigins: allowedOrigins, servesWeb: servesWeb),
-            server: clients.server(), configuration: .init(address: .hostname("127.0.0.1", port: 0)),
+            server: clients.server(), configuration: .init(address: .hostname(host, port: 0)),
             onServerRunning: { channel in
                 announce.yield(channel)
                 announce.finish()
@@ -103,6 +106,7 @@ final class EchoLog: Sendable {
         var clients: [IPAddress] = []
         var closed: [(id: UInt64, reason: ClientCloseReason)] = []
         var bytes = 0
+        var events: [ClientPortEvent] = []
         var writability: [Bool] = []
     }
 
@@ -154,6 +158,10 @@ final class EchoDelegate: ClientPortDelegate {
         case let text where text.hasPrefix("to a group"):
             connection.causedWork(Limits.groupSendWork)
             connection.send(message)
+        case "due receipt":
+            connection.expectReceipts()
+            connection.receivedReceipt()
+        case "receipt": connection.receivedReceipt()
         case "work": overwork(connection, message)
         case "work and end":
             overwork(connection, message)

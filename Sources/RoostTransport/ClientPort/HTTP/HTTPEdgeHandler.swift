@@ -57,9 +57,17 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     private var hasBegunAnswer = false
     private(set) var closesAfterAnswer = false
     private var deadline: Scheduled<Void>?
-    /// Whether the client has used up its share of work, and whether a read waits for the end of that.
-    private var isWaitingForShare = false
+    private let isFromProxy: Bool
+    /// Set while the client waits for its share of work.
+    private var ticket: WorkShares.Ticket?
+    /// Whether the connection has waited since it was accepted.
+    private var awaitsFirstTurn = false
     private var hasHeldRead = false
+    /// The work of refused requests. It is counted with the next request, whose read may have begun already.
+    private var refusalWork = 0
+    /// A request that waits for its client's share. A proxy may open a connection for each request, so it is not
+    /// enough to delay the next one.
+    private var heldRequest: [HTTPServerRequestPart]?
 
     init(
         configuration: ClientPortConfiguration, loop: ClientPortLoop?, health: any HealthService, peer: IPAddress,
@@ -69,6 +77,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         self.loop = loop
         self.health = health
         self.peer = peer
+        isFromProxy = configuration.proxies.contains(peer)
         self.place = place
         self.meter = meter
         self.outcome = outcome
@@ -76,11 +85,18 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
     func handlerAdded(context: ChannelHandlerContext) {
         setDeadline(.roost(configuration.handshakeDeadline), context)
-        countWork(of: peer, context)
+        countWork(Limits.requestWork, of: peer, context)
+        awaitsFirstTurn = ticket != nil
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
         deadline?.cancel()
+        if awaitsFirstTurn {
+            context.channel.parent?.pipeline.fireUserInboundEventTriggered(
+                ConnectionFloodGuard.Abandoned(address: peer))
+        }
+        loop?.scheduler?.cancel(ticket)
+        heldRequest = nil
         readAgain(context)
         outcome.succeed(.taken)
     }
@@ -107,25 +123,30 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
     // MARK: Work
 
-    /// Counts a connection or a request against the client's share of work. If that is used up, reading waits.
-    private func countWork(of client: IPAddress, _ context: ChannelHandlerContext) {
-        guard let loop, !configuration.proxies.contains(client) else { return }
-        let key = LimitKey.address(client.limitKey).tableKey
-        isWaitingForShare = loop.charge(
-            Limits.requestWork, to: key, waitMax: Limits.addressShareWaitMax,
+    /// Counts work against the client's share. If that is used up, reading waits.
+    private func countWork(_ work: Int, of client: IPAddress, _ context: ChannelHandlerContext) {
+        guard !configuration.proxies.contains(client) else { return }
+        ticket = loop?.scheduler?.charge(
+            work, to: LimitKey.address(client.limitKey).tableKey, waitMax: Limits.addressShareWaitMax,
             resume: { [self] in readAgain(context) })
     }
 
     func read(context: ChannelHandlerContext) {
-        if isWaitingForShare { hasHeldRead = true } else { context.read() }
+        if ticket != nil { hasHeldRead = true } else { context.read() }
     }
 
     private func readAgain(_ context: ChannelHandlerContext) {
-        isWaitingForShare = false
+        ticket = nil
+        awaitsFirstTurn = false
+        let channel = context.channel
+        if let parts = heldRequest.take() {
+            for part in parts { handle(part, context) }
+            channel.pipeline.fireChannelReadComplete()
+        }
         guard hasHeldRead else { return }
         hasHeldRead = false
         // Through the whole pipeline: this handler may have been removed.
-        context.channel.read()
+        channel.read()
     }
 
     // MARK: Requests
@@ -134,12 +155,17 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         meter.progressed()
         var part = unwrapInboundIn(data)
         if case .head(var head) = part {
-            guard !isWaitingForShare else { return refuse(.tooManyRequests, context) }
+            guard ticket == nil else { return refuse(.tooManyRequests, context) }
             guard head.keepASCII() else { return refuse(.pathNotASCII, context) }
-            countWork(of: client(of: head), context)
             head.useOriginForm()
             part = .head(head)
+            countWork(head.work + exchange(&refusalWork, with: 0), of: client(of: head), context)
+            if ticket != nil, isFromProxy { heldRequest = [] }
         }
+        if heldRequest?.append(part) == nil { handle(part, context) }
+    }
+
+    private func handle(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
         switch (state, part) {
         case (.refused, _), (.ended, _):
             break
@@ -163,10 +189,10 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             guard bodyBytes <= configuration.bodyBytesMax else {
                 return refuse(.bodyTooLarge(limit: configuration.bodyBytesMax), context)
             }
-            context.fireChannelRead(data)
+            context.fireChannelRead(wrapInboundOut(part))
         case (.serving, .end):
             isReadingBody = false
-            context.fireChannelRead(data)
+            context.fireChannelRead(wrapInboundOut(part))
             requestOrAnswerEnded(context)
         case (.awaitingFirstHead, .body), (.awaitingFirstHead, .end), (.checkingHealth, _), (.upgrading, _):
             break
@@ -263,6 +289,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         switch unwrapOutboundIn(data) {
         case .head(var head):
             hasBegunAnswer = true
+            if (400..<500).contains(head.status.code) { refusalWork += Limits.refusedFrameWork }
             // The rest of a refused file is not worth reading.
             if transfer != nil, isReadingBody { closesAfterAnswer = true }
             if closesAfterAnswer { head.headers.replaceOrAdd(name: "Connection", value: "close") }
@@ -369,6 +396,14 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             // Only a closed channel refuses the option.
             return false
         }
+    }
+}
+
+extension HTTPRequestHead {
+    /// The work of the request, in units of `WorkShares`.
+    fileprivate var work: Int {
+        guard method == .GET || method == .HEAD else { return Limits.changeRequestWork }
+        return uri.utf8.starts(with: "/v1/".utf8) ? Limits.requestWork : Limits.fileRequestWork
     }
 }
 

@@ -18,6 +18,7 @@ final class WebSocketHandler: ChannelInboundHandler {
     /// Bytes that wait, undecoded, because the client has used up its share of work; `nil` while it may go on. Holds at
     /// most the reads that the channel makes in one event-loop tick.
     private var waiting: ByteBuffer?
+    private var ticket: WorkShares.Ticket?
 
     /// Work after which a read is interrupted to count it: a single read can hold hundreds of frames.
     private static let workAtOnce = 32
@@ -95,9 +96,9 @@ final class WebSocketHandler: ChannelInboundHandler {
     /// Counts the client's work. Returns true if the client has used up its share: the rest of its bytes waits.
     private func mustWait(_ connection: ClientConnection) -> Bool {
         let work = connection.takeWork()
-        let wait = connection.shareWaitMax
-        guard work > 0, loop.charge(work, to: connection.workKey, waitMax: wait, resume: { [self] in goOn() })
-        else { return false }
+        guard work > 0 else { return false }
+        ticket = loop.scheduler?.charge(work, to: connection.workKey, waitMax: connection.shareWaitMax, resume: goOn)
+        guard ticket != nil else { return false }
         connection.pauseForShare(true)
         return true
     }
@@ -127,7 +128,7 @@ final class WebSocketHandler: ChannelInboundHandler {
     }
 
     private func socketClosed() {
-        // The timer that ends the wait keeps this handler for up to a minute.
+        loop.scheduler?.cancel(ticket.take())
         waiting = nil
         connection.take()?.socketClosed()
     }

@@ -1,5 +1,4 @@
 import HTTPTypes
-import NIOCore
 import RoostCore
 import Synchronization
 
@@ -88,7 +87,7 @@ public final class RequestLimits: Sendable {
     /// Counts one or more requests under `key`. Throws when there were too many.
     func take(_ kind: Kind, _ key: LimitKey, count: Int = 1) throws(ResourceError) {
         guard count > 0, let counter = counters[kind] else { return }
-        let now = Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds)
+        let now = Instant.now
         let tableKey = key.tableKey
         guard let wait = counter.table.withLock({ $0.take(tableKey, UInt64(count), now: now) }) else { return }
         onLimited(kind)
@@ -97,7 +96,7 @@ public final class RequestLimits: Sendable {
 
     /// How long until the limit allows another request; `nil` if it does now. Counts nothing.
     func wait(_ kind: Kind, _ key: LimitKey) -> TimeSpan? {
-        let now = Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds)
+        let now = Instant.now
         let tableKey = key.tableKey
         return counters[kind]?.table.withLock { $0.wait(tableKey, now: now) }
     }

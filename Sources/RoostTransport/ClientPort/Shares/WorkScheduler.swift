@@ -1,0 +1,61 @@
+import NIOCore
+import RoostCore
+
+/// Runs the `WorkShares` of one event loop: it keeps the timers, and resumes connections in their turn.
+final class WorkScheduler {
+    private struct Waiter {
+        let resume: () -> Void
+        let timeout: Scheduled<Void>
+    }
+
+    private let eventLoop: any EventLoop
+    private let onEvent: @Sendable (ClientPortEvent) -> Void
+    private var shares: WorkShares
+    /// At most one for each connection.
+    private var waiters: [WorkShares.Ticket: Waiter] = [:]
+    private var isTicking = false
+
+    init(guaranteed: Rate, on eventLoop: any EventLoop, onEvent: @escaping @Sendable (ClientPortEvent) -> Void) {
+        self.eventLoop = eventLoop
+        self.onEvent = onEvent
+        shares = WorkShares(guaranteed: guaranteed)
+    }
+
+    /// Counts work that a client has caused, given by its ``LimitKey/tableKey``. If the connection must wait before it
+    /// may cause more, returns a ticket and calls `resume` later.
+    func charge(_ work: Int, to client: UInt64, waitMax: TimeSpan, resume: @escaping () -> Void) -> WorkShares.Ticket? {
+        let ticket = shares.charge(client, UInt64(clamping: work), now: .now)
+        if !isTicking, shares.needsTicks { scheduleTick(processorTime: ThreadClock.now) }
+        guard let ticket else { return nil }
+        let timeout = eventLoop.assumeIsolated().scheduleTask(in: .roost(waitMax)) { [self] in
+            cancel(ticket)
+            resume()
+        }
+        waiters[ticket] = Waiter(resume: resume, timeout: timeout)
+        onEvent(.delayed)
+        return ticket
+    }
+
+    /// Ends a wait without resuming the connection.
+    func cancel(_ ticket: WorkShares.Ticket?) {
+        guard let ticket, let waiter = waiters.removeValue(forKey: ticket) else { return }
+        waiter.timeout.cancel()
+        shares.withdraw(ticket, now: .now)
+    }
+
+    private func scheduleTick(processorTime before: Instant) {
+        isTicking = true
+        let due = Instant.now + WorkShares.tickInterval
+        eventLoop.assumeIsolated().scheduleTask(in: .roost(WorkShares.tickInterval)) { [self] in
+            let (now, processorTime) = (Instant.now, ThreadClock.now)
+            shares.tick(lateness: now.since(due), processorTime: processorTime.since(before), now: now)
+            isTicking = false
+            if shares.needsTicks { scheduleTick(processorTime: processorTime) }
+            while let ticket = shares.nextTurn(now: .now) {
+                let waiter = waiters.removeValue(forKey: ticket)
+                waiter?.timeout.cancel()
+                waiter?.resume()
+            }
+        }
+    }
+}

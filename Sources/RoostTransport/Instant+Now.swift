@@ -1,0 +1,7 @@
+import NIOCore
+import RoostCore
+
+extension Instant {
+    /// The monotonic clock.
+    static var now: Instant { Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds) }
+}

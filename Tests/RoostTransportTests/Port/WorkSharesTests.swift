@@ -1,0 +1,117 @@
+import RoostCore
+import RoostTransport
+import Testing
+
+/// The division of an event loop's work among its clients.
+@Suite struct WorkSharesTests {
+    /// An event loop with a simulated clock. All work comes as messages.
+    private struct Loop {
+        var shares = WorkShares(guaranteed: Limits.clientWorkRate)
+        var now = Instant.zero + .seconds(1000)
+        /// People who each write once a second.
+        var people = 50
+        /// The percentage of the time in which the loop works.
+        var load: UInt64 = 50
+        var lateness = TimeSpan.milliseconds(0)
+        /// The client of each connection, and the messages that it still wants to send.
+        var connections: [(client: UInt64, left: Int)] = []
+        var waiting: [WorkShares.Ticket: Int] = [:]
+        var delayedPeople = 0
+        private var sent: [UInt64: Int] = [:]
+
+        mutating func connect(_ clients: ClosedRange<UInt64>, messages: Int = .max) {
+            for client in clients {
+                connections.append((client, messages))
+                send(on: connections.count - 1)
+            }
+        }
+
+        /// Returns the messages of each busy client in this time.
+        @discardableResult mutating func run(seconds: Int) -> [UInt64: Int] {
+            sent = [:]
+            for tick in 0..<seconds * 100 {
+                now = now + WorkShares.tickInterval
+                for person in stride(from: tick % 100, to: people, by: 100)
+                where shares.charge(10_000 + UInt64(person), 30, now: now) != nil {
+                    delayedPeople += 1
+                }
+                guard shares.needsTicks else { continue }
+                shares.tick(lateness: lateness, processorTime: TimeSpan(nanoseconds: load * 100_000), now: now)
+                while let ticket = shares.nextTurn(now: now), let index = waiting.removeValue(forKey: ticket) {
+                    send(on: index)
+                }
+            }
+            return sent
+        }
+
+        /// The messages a second of all busy clients, once the spare capacity has adapted.
+        mutating func rate() -> Int {
+            run(seconds: 3)
+            return run(seconds: 3).values.reduce(0, +) / 3
+        }
+
+        private mutating func send(on index: Int) {
+            while connections[index].left > 0 {
+                connections[index].left -= 1
+                sent[connections[index].client, default: 0] += 1
+                guard let ticket = shares.charge(connections[index].client, 30, now: now) else { continue }
+                waiting[ticket] = index
+                return
+            }
+        }
+    }
+
+    @Test(arguments: [1, 300] as [UInt64])
+    func `beside people, a flood gets eight messages a second however many clients take part`(clients: UInt64) {
+        var loop = Loop()
+        loop.connect(1...clients)
+        let (rate, delayed) = (loop.rate(), loop.delayedPeople)
+        #expect((7...9).contains(rate) && delayed == 0)
+    }
+
+    @Test func `beside many people, busy clients get a sixteenth of their work`() {
+        var loop = Loop()
+        loop.people = 1600
+        loop.connect(1...3)
+        let rate = loop.rate()
+        #expect((95...105).contains(rate))
+    }
+
+    @Test(arguments: [(50, 10, 0, true), (50, 10, 2, false), (0, 95, 2, true), (0, 95, 20, false)])
+    func `the spare capacity grows while the loop has room`(people: Int, load: Int, lateness: Int, grows: Bool) {
+        var loop = Loop()
+        (loop.people, loop.load, loop.lateness) = (people, UInt64(load), .milliseconds(UInt64(lateness)))
+        loop.connect(1...2)
+        let rate = loop.rate()
+        #expect(grows ? rate > 5000 : rate < 10)
+    }
+
+    @Test func `more connections give a client no more turns`() {
+        var loop = Loop()
+        loop.connect(1...4)
+        for _ in 0..<20 { loop.connect(1...1) }
+        loop.run(seconds: 15)
+        let sent = loop.run(seconds: 10)
+        #expect(sent.count == 4 && sent.values.allSatisfy { (19...22).contains($0) })
+    }
+
+    @Test func `a person's burst goes before a flood, which still moves`() {
+        var loop = Loop()
+        loop.connect(1...100)
+        loop.run(seconds: 40)
+        loop.connect(500...500, messages: 80)
+        let (sent, left) = (loop.run(seconds: 7), loop.connections[100].left)
+        #expect(left < 5 && sent.count > 10)
+    }
+
+    @Test func `a client that stops is ordinary again, and the ticks end`() {
+        var loop = Loop()
+        loop.connect(1...5)
+        loop.run(seconds: 20)
+        for ticket in loop.waiting.keys { loop.shares.withdraw(ticket, now: loop.now) }
+        loop.run(seconds: 12)
+        let ticket = loop.shares.charge(1, Limits.clientWorkRate.burst, now: loop.now)
+        let needsTicks = loop.shares.needsTicks
+        #expect(ticket == nil && !needsTicks)
+    }
+}
