@@ -58,7 +58,7 @@ extension ClusterProcessTests {
                 try #require(try await mallory.refusal(of: nobody).code == .unknownUser)
                 try #require(try await mallory.refusal(of: send(0)).code == .badNumber)
                 try #require(try await mallory.refusal(of: send(StreamNumber(unchecked: .max))).code == .badNumber)
-                try #require(try await mallory.refusal(of: send(1 << 63)).code == .badNumber)
+                try #require(try await mallory.refusal(of: send(StreamNumber(unchecked: 1 << 63))).code == .badNumber)
 
                 let early = try await mallory.refusal(of: send(4))
                 try #require(early.code == .sequenceGap)
