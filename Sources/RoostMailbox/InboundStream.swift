@@ -131,7 +131,7 @@ public struct InboundStream: Equatable, Sendable {
     /// Inserts a message at its index.
     mutating func insert(_ message: PendingMessage, at index: Int) {
         makeRoom()
-        pending.insert(message, at: index)
+        if index == pending.count { pending.append(message) } else { pending.insert(message, at: index) }
         top = max(top, message.number)
         lastSentAtSeconds = max(lastSentAtSeconds, UInt32(clamping: message.sentAt.seconds))
     }

@@ -41,7 +41,7 @@ public struct ReceiptTable: Equatable, Sendable {
     /// Merges progress into the table. Does nothing if the table is full.
     /// - Returns: what has risen.
     public mutating func merge(_ key: Key, _ progress: ReceiptProgress) -> ReceiptProgress.Rise {
-        if entries[key] == nil, entries.count >= Limits.mailboxReceiptsMax { return .init() }
+        if entries.count >= Limits.mailboxReceiptsMax, entries[key] == nil { return .init() }
         return modify(key) { $0.progress.merge(progress) }
     }
 
@@ -63,14 +63,12 @@ public struct ReceiptTable: Equatable, Sendable {
     public mutating func setSegment(
         _ segment: UInt32, key: Key, _ logged: ReceiptProgress, freed: inout FreedSpace
     ) {
-        guard let entry = entries[key], logged.covers(entry.logged) else {
+        guard let index = entries.index(forKey: key), logged.covers(entries.values[index].logged) else {
             return freed.add(segment: segment, bytes: PendingMessage.headBytesEstimate)
         }
-        freed.add(segment: entry.segment, bytes: PendingMessage.headBytesEstimate)
-        modify(key) { entry in
-            entry.logged = logged
-            entry.segment = segment
-        }
+        freed.add(segment: entries.values[index].segment, bytes: PendingMessage.headBytesEstimate)
+        entries.values[index].logged = logged
+        entries.values[index].segment = segment
     }
 
     /// Whether a record in this segment is the current one.

@@ -98,9 +98,9 @@ public struct ByteReader: Sendable {
             let byte = bytes[offset]
             offset += 1
             if shift == 63, byte > 1 { throw .varintOverflow }
-            value |= UInt64(byte & 0x7F) << shift
+            value |= UInt64(byte & 0x7F) &<< shift
             if byte < 0x80 { return value }
-            shift += 7
+            shift &+= 7
         }
     }
 

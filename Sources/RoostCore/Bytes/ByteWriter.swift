@@ -42,6 +42,12 @@ public struct ByteWriter: Sendable {
     /// Writes a varint of 1 to 10 bytes, with seven bits each.
     @inlinable
     public mutating func writeVarint(_ value: UInt64) {
+        if value < 0x80 { bytes.append(UInt8(value)) } else { writeLongVarint(value) }
+    }
+
+    /// Not inlined, so that the many numbers of one byte do not pay for the loop.
+    @usableFromInline @inline(never)
+    mutating func writeLongVarint(_ value: UInt64) {
         var rest = value
         while rest >= 0x80 {
             bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
@@ -78,9 +84,11 @@ public struct ByteWriter: Sendable {
     /// Writes the length in bytes and the UTF-8 text.
     @inlinable
     public mutating func writeText(_ value: String) {
-        let utf8 = value.utf8
-        writeVarint(UInt64(utf8.count))
-        bytes.append(contentsOf: utf8)
+        var value = value
+        value.withUTF8 { utf8 in
+            writeCount(utf8.count)
+            bytes.append(contentsOf: utf8)
+        }
     }
 
     /// Writes the bytes without a length.

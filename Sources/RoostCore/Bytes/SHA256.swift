@@ -22,7 +22,7 @@ public enum SHA256 {
         return text.withUTF8 { first64(UnsafeRawBufferPointer($0)) }
     }
 
-    private static func first64(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
+    static func first64(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: digestBytes) { digest in
             write(bytes, to: digest.baseAddress)
             return UInt64(bigEndian: UnsafeRawBufferPointer(digest).loadUnaligned(as: UInt64.self))

@@ -122,6 +122,15 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
         text.prefix { $0 != "/" }
     }
 
+    /// The hash of ``placeText``, without making that text.
+    var placeHash: UInt64 {
+        var text = text
+        return text.withUTF8 { bytes in
+            let count = bytes.firstIndex(of: UInt8(ascii: "/")) ?? bytes.count
+            return SHA256.first64(UnsafeRawBufferPointer(start: bytes.baseAddress, count: count))
+        }
+    }
+
     /// The address of a part of this user or group; `part` has 1 to 16 characters of `a-z`.
     public func part(_ part: String) -> Address {
         guard kind == .user || kind == .group, let address = Address("\(text)/\(part)") else {

@@ -36,7 +36,16 @@ public struct SlotCount: Hashable, Sendable, CustomStringConvertible {
 
     /// The slot of a key: the top bits of SHA-256 of its UTF-8 bytes.
     public func slot(of key: String) -> Slot {
-        Slot(Int(SHA256.hash64(of: key) >> (64 - UInt64(bits))))
+        slot(ofHash: SHA256.hash64(of: key))
+    }
+
+    /// The slot of an address: that of its ``Address/placeText``.
+    public func slot(of address: Address) -> Slot {
+        slot(ofHash: address.placeHash)
+    }
+
+    private func slot(ofHash hash: UInt64) -> Slot {
+        Slot(Int(hash >> (64 - UInt64(bits))))
     }
 
     /// The count in decimal.

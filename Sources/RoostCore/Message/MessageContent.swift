@@ -8,7 +8,8 @@ public struct MessageContent: Equatable, Sendable {
     public init(_ header: MessageHeader = .plain, body: some Collection<UInt8>) {
         var writer = ByteWriter(capacity: body.count + (header == .plain ? 1 : MessageHeader.bytesMax))
         header.encode(to: &writer)
-        writer.writeRaw(body)
+        // Other modules call this unspecialized, where a buffer is much cheaper to append than a collection.
+        if body.withContiguousStorageIfAvailable({ writer.writeRaw($0) }) == nil { writer.writeRaw(body) }
         bytes = writer.bytes
     }
 
@@ -32,7 +33,7 @@ public struct MessageContent: Equatable, Sendable {
     /// The header and the body. Bytes from a newer version that cannot be decoded get the kind
     /// ``MessageHeader/Kind/unknown`` and an empty body.
     public var parts: (header: MessageHeader, body: ArraySlice<UInt8>) {
-        if bytes.first == 0 { return (.plain, bytes.dropFirst()) }
+        if bytes.first == 0 { return (MessageHeader(), bytes[1..<bytes.count]) }
         var reader = ByteReader(bytes)
         do throws(ByteReaderError) {
             let header = try MessageHeader(from: &reader)

@@ -23,6 +23,7 @@ struct RawBytes: ~Copyable {
     }
 
     /// Free space for `extra` bytes after the contents. Written bytes become part of the contents with ``commit(_:)``.
+    @inline(__always)
     mutating func room(_ extra: Int) -> UnsafeMutableRawBufferPointer {
         if count + extra > capacity { grow(to: count + extra) }
         return UnsafeMutableRawBufferPointer(start: base + count, count: extra)
@@ -66,6 +67,7 @@ struct RawBytes: ~Copyable {
         count += length + 1
     }
 
+    @inline(never)
     private mutating func grow(to needed: Int) {
         let larger = max(needed, capacity * 2)
         let moved = UnsafeMutableRawPointer.allocate(byteCount: larger, alignment: 16)

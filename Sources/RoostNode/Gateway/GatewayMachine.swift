@@ -150,27 +150,24 @@ struct GatewayMachine: Sendable {
         _ event: (inout SessionMachine, inout [SessionAction]) -> Void
     ) {
         guard let index = sessions.index(forKey: token) else { return }
-        var output = sessionActions
-        sessionActions = []
+        // Moved out and back: with a second reference, each event would allocate a new buffer.
+        var output: [SessionAction] = []
+        swap(&output, &sessionActions)
+        defer {
+            if !output.isEmpty { output.removeAll(keepingCapacity: true) }
+            swap(&output, &sessionActions)
+        }
         event(&sessions.values[index].machine, &output)
         // Field by field: a copy of the machine would retain everything it holds, for every frame.
         if sessions.values[index].machine.hasGap { sessionsWithGaps.append(token) }
         guard let user = sessions.values[index].machine.user else {
             for action in output { carryOutAnonymous(action, session: token, now: now, into: &actions) }
-            finish(output)
             return
         }
         let device = sessions.values[index].machine.device
         for action in output {
             carryOut(action, session: token, user: user, device: device, now: now, into: &actions)
         }
-        finish(output)
-    }
-
-    /// Keeps the buffer for the next event.
-    private mutating func finish(_ output: consuming [SessionAction]) {
-        output.removeAll(keepingCapacity: true)
-        sessionActions = output
     }
 
     private mutating func carryOutAnonymous(
@@ -260,7 +257,7 @@ struct GatewayMachine: Sendable {
         let acknowledge = ReplicaRequest.Acknowledge(
             user: user, by: .device(device), key: key, sender: sender, upTo: upTo)
         // The session knows its user's slot. To compute it takes a hash.
-        let known = sessions.index(forKey: session).flatMap { sessions.values[$0].subscription?.slot }
+        let known = sessions.index(forKey: session).flatMap { sessions.values[$0].slot }
         guard let slot = known ?? ring?.slot(of: user) else { return }
         sendToOwners(of: slot, .acknowledge(acknowledge), into: &actions)
         // A sender needs no delivery receipt for copies of its own messages.

@@ -22,6 +22,9 @@ struct GatewaySession: Sendable {
     /// For each group with an open stream, the version of the member list that contained the user.
     var listVersions: [Address: GroupVersion] = [:]
 
+    /// The slot of the user's mailbox, once subscribed. `mutating` avoids a copy of the session for every ack.
+    var slot: Slot? { mutating get { subscription?.slot } }
+
     /// The state of a session's subscription.
     struct Subscribed: Sendable {
         let slot: Slot

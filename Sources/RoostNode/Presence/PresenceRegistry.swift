@@ -56,7 +56,6 @@ struct PresenceRegistry: Sendable {
     /// Whether there are changes or typing notices to send soon. Asked after every event, so it copies nothing.
     var hasNews: Bool {
         if !changed.isEmpty || !typings.isEmpty { return true }
-        for node in silent.keys where !gone.contains(node) { return true }
-        return false
+        return silent.count > gone.count
     }
 }

@@ -23,6 +23,8 @@ extension ReplicaMachine {
         let finishedUpTo = isAllowed ? 0 : entries.values[entry].mailbox.streams[batch.key]?.deliveredUpTo ?? 0
         var refusal: (reason: GatewayReply.Refusal, number: StreamNumber)?
         var appended: [Int] = []
+        appended.reserveCapacity(batch.messages.count)
+        records.reserveCapacity(records.count + batch.messages.count)
         // A batch with only a floor is answered when that is durable, even if an earlier batch raised it.
         var isWaiting = batch.messages.isEmpty
         // Copied once, not for each message.
@@ -180,7 +182,7 @@ extension ReplicaMachine {
             acknowledge.key, from: acknowledge.sender, by: acknowledge.reader, upTo: acknowledge.upTo,
             freed: &freed)
         if rose { logMark(.watermark(acknowledge), slot: slot, into: &actions) }
-        if rose, !entries.values[index].isOpen { noteHidden(acknowledge, at: index) }
+        if rose, !ReplicaMachine.isOpen(&entries.values[index]) { noteHidden(acknowledge, at: index) }
         if rose, acknowledge.reader == .person { sendSeen(acknowledge, slot: slot, into: &actions) }
         entries.values[index].mailbox.dropForLaggingDevices(limit: limits.lagging)
         noteFullyAcked(at: index)
@@ -191,6 +193,9 @@ extension ReplicaMachine {
             pump(user: acknowledge.user, device: device, slot: slot, fresh: nil, into: &actions)
         }
     }
+
+    /// Takes the entry `inout`, which avoids a copy of it for every ack.
+    private static func isOpen(_ entry: inout Entry) -> Bool { entry.isOpen }
 
     mutating func answer(
         _ question: ReplicaRequest.Question, to gateway: NodeID, into actions: inout [ShardAction]

@@ -296,7 +296,7 @@ struct ReplicaMachine: Sendable {
     }
 
     mutating func flushFreed(into actions: inout [ShardAction]) {
-        takeShares()
+        if !freed.shares.isEmpty { takeShares() }
         guard !freed.segments.isEmpty else { return }
         for (segment, bytes) in freed.segments {
             actions.append(.freed(segment: segment, bytes: bytes))

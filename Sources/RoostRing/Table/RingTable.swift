@@ -28,7 +28,7 @@ public struct RingTable: Equatable, Sendable {
 
     /// The slot of an address. A part of a user's or a group's data has the slot of that user or group.
     public func slot(of address: Address) -> Slot {
-        address.kind == .part ? slotCount.slot(of: String(address.placeText)) : slotCount.slot(of: address.text)
+        slotCount.slot(of: address)
     }
 
     /// Whether the ring has this slot. A peer may name any number.

@@ -227,8 +227,8 @@ extension SessionMachine {
     }
 
     private mutating func noteLag(_ key: StreamKey) {
-        guard let delivery = deliveries[key] else { return }
-        if delivery.known > delivery.released {
+        guard let index = deliveries.index(forKey: key) else { return }
+        if deliveries.values[index].known > deliveries.values[index].released {
             lagging.append(key)
         } else if !lagging.isEmpty {
             lagging.remove(key)

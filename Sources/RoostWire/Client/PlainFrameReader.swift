@@ -110,14 +110,19 @@ struct PlainFrameReader {
 
     /// `nil` at the end, and for values above 63 bits: the library decides about those.
     private mutating func readVarint() -> UInt64? {
+        // Tags and most lengths have one byte.
+        if offset < bytes.count, bytes[offset] < 0x80 {
+            defer { offset += 1 }
+            return UInt64(bytes[offset])
+        }
         var value: UInt64 = 0
         var shift: UInt64 = 0
         while offset < bytes.count, shift < 63 {
             let byte = bytes[offset]
             offset += 1
-            value |= UInt64(byte & 0x7F) << shift
+            value |= UInt64(byte & 0x7F) &<< shift
             if byte < 0x80 { return value }
-            shift += 7
+            shift &+= 7
         }
         return nil
     }

@@ -114,11 +114,13 @@ enum PlainFrameWriter {
 
 /// Fields with a number below 16, whose tag takes one byte.
 extension ByteWriter {
+    @inline(__always)
     fileprivate mutating func begin(_ field: UInt8, _ bytes: Int) {
         write(field << 3 | 2)
         writeCount(bytes)
     }
 
+    @inline(__always)
     fileprivate mutating func write(_ field: UInt8, _ value: UInt64) {
         guard value != 0 else { return }
         write(field << 3)
