@@ -130,10 +130,10 @@ extension ReplicaMachine {
                 }
                 let gateway = entries.values[entry].subscriptions[index].gateway
                 let session = entries.values[entry].subscriptions[index].session
-                for place in appended where batch.messages[place].number > watermark {
+                // A session only keeps the highest number that it knows of.
+                if let number = appended.lazy.map({ batch.messages[$0].number }).max(), number > watermark {
                     let kind = GatewayReply.Kind.announce(
-                        slot: slot, key: batch.key, sender: batch.sender, number: batch.messages[place].number,
-                        watermark: watermark)
+                        slot: slot, key: batch.key, sender: batch.sender, number: number, watermark: watermark)
                     actions.append(.send(gateway, .reply(GatewayReply(token: session, kind: kind))))
                 }
             }
