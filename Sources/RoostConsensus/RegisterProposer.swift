@@ -70,13 +70,15 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
     /// - Parameters:
     ///   - change: the change to make.
     ///   - quorum: the nodes that must agree.
+    ///   - knownRound: a round that the register is known to have reached. Any value is safe; the right one saves a
+    ///     refused attempt.
     ///   - now: the time.
     ///   - deadline: when to give up.
     ///   - random: the generator for ballots and pauses.
     ///   - actions: receives the first messages to send.
     public init(
-        change: Change, quorum: Quorum, now: Instant, deadline: Instant, random: SeededRandom,
-        into actions: inout [Action]
+        change: Change, quorum: Quorum, above knownRound: UInt64 = 0, now: Instant, deadline: Instant,
+        random: SeededRandom, into actions: inout [Action]
     ) {
         var random = random
         self.change = change
@@ -85,6 +87,7 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
         self.deadline = deadline
         self.random = random
         ballot = .zero
+        highestSeen = knownRound
         roundEnds = now
         startRound(now: now, into: &actions)
     }
@@ -178,8 +181,7 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
         guard ballot == self.ballot else { return }
         switch phase {
         case .preparing where conflicts == 0:
-            // The first attempt does not know any ballots, so it is too low for every register that was changed before.
-            // That is not contention.
+            // The first attempt may not know the register's latest ballot. That is not contention.
             conflicts = 1
             startRound(now: now, into: &actions)
         case .preparing, .accepting:

@@ -80,6 +80,7 @@ extension GatewayMachine {
         else { return }
         switch outcome {
         case .value(let value):
+            registers.recentRounds.note(accepted, of: read.key)
             answer(read.caller, .value(value), now: now, into: &actions)
         case .needsRound:
             propose(.keep, key: read.key, for: read.caller, now: now, into: &actions)
@@ -94,7 +95,7 @@ extension GatewayMachine {
         let token = newToken()
         var output: [ProposerAction] = []
         let proposer = RegisterProposer(
-            change: change, quorum: quorum(of: key, in: ring), now: now,
+            change: change, quorum: quorum(of: key, in: ring), above: registers.recentRounds.take(of: key), now: now,
             deadline: now + GatewayMachine.registerDeadline, random: SeededRandom(seed: registers.random.next()),
             into: &output)
         registers.rounds[token] = RegisterOperations.Round(key: key, caller: caller, proposer: proposer)
@@ -124,6 +125,7 @@ extension GatewayMachine {
                 let kind = ReplicaRequest.Kind.prepareRegister(token: token, key: key, ballot: ballot)
                 actions.append(.send(node, .request(.init(slot: slot, version: version, kind: kind))))
             case .accept(let node, let ballot, let value):
+                registers.recentRounds.note(ballot, of: key)
                 let kind = ReplicaRequest.Kind.acceptRegister(token: token, key: key, ballot: ballot, value: value)
                 actions.append(.send(node, .request(.init(slot: slot, version: version, kind: kind))))
             case .finished(let outcome):

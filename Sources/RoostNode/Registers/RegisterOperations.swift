@@ -48,6 +48,7 @@ struct RegisterOperations: Sendable {
 
     var reads: OrderedDictionary<GatewayToken, Read> = [:]
     var rounds: OrderedDictionary<GatewayToken, Round> = [:]
+    var recentRounds = RecentRounds()
     /// Answers for group sequencers, to be passed on by the shard.
     var sequencerAnswers: [(group: Address, round: GatewayToken, answer: RegisterAnswer)] = []
     /// Accounts from deletion checks whose decision has ended, successfully or not. To be handled by the shard.
