@@ -92,11 +92,13 @@ public struct ShardMachine: Sendable {
 
     /// When to call ``timerFired(now:wallTime:into:)`` next.
     public var nextDeadline: Instant {
-        min(
-            min(nextTick, nextSessionTick, nextRetry), min(handoff.nextTick, handoff.nextAntiEntropy, nextGroupTick),
-            min(deletionCheck.nextTick, nextPresenceTick, replica.presence.nextUpkeep),
-            min(gateway.watchers.nextShowing, nextReceiptLogging, nextExpiry),
-            min(reach.nextDeadline, wallClocks.nextQuestion))
+        // At most three at a time: with more, `min` takes an array.
+        let sessions = min(nextTick, nextSessionTick, gateway.nextSweep)
+        let presence = min(nextPresenceTick, replica.presence.nextDeadline, gateway.watchers.nextShowing)
+        let log = min(nextRetry, nextReceiptLogging, nextExpiry)
+        let copies = min(handoff.nextTick, handoff.nextAntiEntropy, deletionCheck.nextTick)
+        let cluster = min(nextGroupTick, reach.nextDeadline, wallClocks.nextQuestion)
+        return min(min(sessions, presence, log), copies, cluster)
     }
 
     /// How many milliseconds this node's clock is ahead of the median of the members' clocks; negative when it is
@@ -120,8 +122,8 @@ public struct ShardMachine: Sendable {
         if now >= nextSessionTick {
             nextSessionTick = .distantFuture
             gateway.tickSessions(now: now, into: &actions)
-            gateway.reportLastSeen(now: now, into: &actions)
         }
+        gateway.sweepSessions(now: now, into: &actions)
         tickHandoffs(now: now, into: &actions)
         if now >= nextRetry {
             nextRetry = .distantFuture

@@ -26,12 +26,22 @@ extension GatewayMachine {
         tickMailboxes(now: now, into: &actions)
     }
 
-    /// Checks the deadlines of every session.
+    /// Starts the regular work for all sessions.
     mutating func tickSessions(now: Instant, into actions: inout [ShardAction]) {
         tickReceipts(now: now, into: &actions)
-        for token in sessions.keys.sorted() {
+        sessionSweep.begin(now: now)
+        watchers.nextSeenReport = now
+    }
+
+    /// When to call `sweepSessions` next.
+    var nextSweep: Instant { min(sessionSweep.nextDeadline, watchers.nextSeenReport) }
+
+    /// Checks the deadlines and reports the activity of the next portion of sessions, if that is due.
+    mutating func sweepSessions(now: Instant, into actions: inout [ShardAction]) {
+        for token in sessionSweep.take(from: sessions.keys, now: now) {
             step(token, now: now, into: &actions) { machine, output in machine.tick(now: now, into: &output) }
         }
+        if now >= watchers.nextSeenReport { reportLastSeen(now: now, into: &actions) }
     }
 
     private mutating func tickReplications(now: Instant, into actions: inout [ShardAction]) {

@@ -31,6 +31,8 @@ struct GatewayMachine: Sendable {
     var fetches = DenseTable<GatewayToken, FetchOperation>()
     /// Questions about mailboxes whose users need not be connected here.
     var mailboxOperations = DenseTable<GatewayToken, MailboxOperation>()
+    /// Checks the deadlines of the sessions.
+    var sessionSweep = Sweep(portion: 256)
     /// Receipts recently sent to owners.
     var sentReceipts: SentReceipts
     /// Sessions with a gap in a stream: a known message that has not been released yet.

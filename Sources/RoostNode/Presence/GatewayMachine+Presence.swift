@@ -167,12 +167,13 @@ extension GatewayMachine {
 
     /// Reports to owners when devices were last active: when a session begins, every minute, and when it ends.
     mutating func reportLastSeen(now: Instant, into actions: inout [ShardAction]) {
-        var due = watchers.fresh
-        watchers.fresh = []
-        while let next = watchers.seenNext.first, next.at <= now {
+        var due = Array(watchers.fresh.prefix(LastSeen.portion))
+        watchers.fresh.removeFirst(due.count)
+        while due.count < LastSeen.portion, let next = watchers.seenNext.first, next.at <= now {
             due.append(next.session)
             watchers.seenNext.removeFirst()
         }
+        watchers.nextSeenReport = due.count == LastSeen.portion ? now + Sweep.pause : .distantFuture
         var seen: [Slot: [PresenceMessage.Seen]] = [:]
         for token in due {
             guard let session = sessions[token], let slot = session.subscription?.slot,

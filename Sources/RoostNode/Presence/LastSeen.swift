@@ -7,6 +7,8 @@ import RoostCore
 struct LastSeen: Equatable, Sendable {
     /// The minimum time between two records of one user.
     static let logInterval = TimeSpan.seconds(60)
+    /// How many users a shard reports or logs in one step.
+    static let portion = 64
 
     /// The latest time; 0 if never.
     private(set) var time: WallTime = 0

@@ -47,11 +47,17 @@ struct PresenceRegistry: Sendable {
     /// The end of the grace period for each slot that this node has recently come to own.
     var graceEnds: [Slot: Instant] = [:]
     /// Users whose latest activity is not logged yet, because the minimum time between records has not passed.
-    var unlogged: Set<Address> = []
+    var unlogged = DenseTable<Address, Void>()
     /// Current typing notices.
     var typings = TypingTable()
     /// When to audit the sessions and log delayed activity times.
     var nextUpkeep = Instant.distantFuture
+    /// A portion fits into one message.
+    var auditSweep = Sweep(portion: Limits.presenceBatchMax)
+    var unloggedSweep = Sweep(portion: LastSeen.portion)
+
+    /// When the upkeep starts or continues.
+    var nextDeadline: Instant { min(nextUpkeep, auditSweep.nextDeadline, unloggedSweep.nextDeadline) }
 
     /// Whether there are changes or typing notices to send soon. Asked after every event, so it copies nothing.
     var hasNews: Bool {

@@ -48,4 +48,6 @@ struct PresenceWatchers: Sendable {
     /// All other sessions and when to report them again. The interval is constant, so the first entry is always the
     /// next.
     var seenNext: Deque<(session: GatewayToken, at: Instant)> = []
+    /// When to report the next portion of both.
+    var nextSeenReport = Instant.distantFuture
 }

@@ -22,20 +22,20 @@ extension ReplicaMachine {
     private mutating func logLastSeen(of user: Address, now: Instant, into actions: inout [ShardAction]) {
         guard let index = entries.index(forKey: user) else { return }
         guard entries.values[index].lastSeen.mayBeLogged(now: now) else {
-            presence.unlogged.insert(user)
+            presence.unlogged[user] = ()
             return
         }
-        presence.unlogged.remove(user)
+        presence.unlogged.removeValue(forKey: user)
         entries.values[index].lastSeen.loggedAt = now
         let time = entries.values[index].lastSeen.time
         logMark(.lastSeen(user, at: time), slot: entries.values[index].slot, into: &actions)
     }
 
-    /// Logs activity times that had to wait.
+    /// Logs the next portion of the activity times that had to wait.
     mutating func logLastSeen(now: Instant, into actions: inout [ShardAction]) {
-        for user in presence.unlogged.sorted() {
-            guard entries[user] != nil else {
-                presence.unlogged.remove(user)
+        for user in presence.unloggedSweep.take(from: presence.unlogged.keys, now: now) {
+            guard entries.index(forKey: user) != nil else {
+                presence.unlogged.removeValue(forKey: user)
                 continue
             }
             logLastSeen(of: user, now: now, into: &actions)

@@ -160,7 +160,7 @@ extension ReplicaMachine {
     }
 
     private mutating func presenceMayHaveChanged(ofSessionsOn node: NodeID) {
-        for user in sessionUsers.filter({ $0.key.node == node }).values.sorted() {
+        for user in sessionUsers.elements.compactMap({ name, user in name.node == node ? user : nil }).sorted() {
             presenceMayHaveChanged(of: user)
             if presence.gone.contains(node) { note(.disconnected, of: user) }
         }
@@ -209,22 +209,24 @@ extension ReplicaMachine {
     var needsUpkeep: Bool { !sessionUsers.isEmpty || !presence.unlogged.isEmpty }
 
     /// Runs a session audit: asks every gateway whether its sessions here still exist, because the message that ended
-    /// one may have been lost or refused. Also logs activity times that had to wait.
+    /// one may have been lost or refused. Also logs activity times that had to wait. Each call does one portion.
     mutating func keepUpPresence(now: Instant, into actions: inout [ShardAction]) {
-        presence.nextUpkeep = .distantFuture
+        if now >= presence.nextUpkeep {
+            presence.nextUpkeep = .distantFuture
+            presence.auditSweep.begin(now: now)
+            presence.unloggedSweep.begin(now: now)
+        }
         logLastSeen(now: now, into: &actions)
         var calls: [SessionName: [PresenceMessage.AuditedSession]] = [:]
-        for (name, user) in sessionUsers {
-            guard let slot = entries[user]?.slot else { continue }
+        for name in presence.auditSweep.take(from: sessionUsers.keys, now: now) {
+            guard let user = sessionUsers[name], let index = entries.index(forKey: user) else { continue }
+            let slot = entries.values[index].slot
             let shard = SessionName(node: name.node, session: .shard(name.session.shard))
             calls[shard, default: []].append(.init(slot: slot, session: name.session))
         }
         for shard in calls.keys.sorted(by: { ($0.node, $0.session) < ($1.node, $1.session) }) {
             let sessions = (calls[shard] ?? []).sorted { $0.session < $1.session }
-            for start in stride(from: 0, to: sessions.count, by: Limits.presenceBatchMax) {
-                let part = Array(sessions[start..<min(start + Limits.presenceBatchMax, sessions.count)])
-                actions.append(.send(shard.node, .presence(.sessionAudit(shard.session, part))))
-            }
+            actions.append(.send(shard.node, .presence(.sessionAudit(shard.session, sessions))))
         }
     }
 }

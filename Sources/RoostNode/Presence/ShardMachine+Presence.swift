@@ -123,7 +123,7 @@ extension ShardMachine {
             gateway.tickVisibilityRequests(now: now, into: &actions)
         }
         if now >= gateway.watchers.nextShowing { gateway.showMore(now: now, into: &actions) }
-        if now >= replica.presence.nextUpkeep { replica.keepUpPresence(now: now, into: &actions) }
+        if now >= replica.presence.nextDeadline { replica.keepUpPresence(now: now, into: &actions) }
     }
 
     mutating func schedulePresence(now: Instant) {

@@ -51,7 +51,7 @@ extension ReplicaMachine {
         }
         // A session's number is the time when it began. The gateway may die before it reports when the device was last
         // active.
-        if entry.lastSeen.merge(request.sessionNumber.startedAt) { presence.unlogged.insert(request.user) }
+        if entry.lastSeen.merge(request.sessionNumber.startedAt) { presence.unlogged[request.user] = () }
         entries[request.user] = entry
         presenceMayHaveChanged(of: request.user)
         note(.connected(request.device), of: request.user)

@@ -63,7 +63,7 @@ struct ReplicaMachine: Sendable {
     /// The number of unanswered appends of copied data, by slot.
     var copying: [Slot: Int] = [:]
     /// The mailbox that each gateway session is subscribed to.
-    var sessionUsers: [SessionName: Address] = [:]
+    var sessionUsers = DenseTable<SessionName, Address>()
     /// Moves that the log refused, to be retried after a successful append.
     var stalledRelocations: [Relocation] = []
     /// Marks that the log refused. Their current values are logged after the next successful append.
