@@ -314,19 +314,22 @@ extension ShardMachine {
         scheduleHandoffs(now: now)
     }
 
-    /// Anti-entropy: continuously compares one slot after another, to find differences that no broken link explains.
+    /// Anti-entropy: continuously compares a few slots at a time, to find differences that no broken link explains.
     private mutating func runAntiEntropy(now: Instant) {
         handoff.nextAntiEntropy = .distantFuture
         guard let ring else { return }
         let count = (ring.slotCount.value - shard + shardCount - 1) / shardCount
         guard count > 0 else { return }
-        let pause = SlotHandoff.comparisonPeriod.nanoseconds / UInt64(count)
+        let portion = (count + SlotHandoff.comparisonStepsMax - 1) / SlotHandoff.comparisonStepsMax
+        let pause = SlotHandoff.comparisonPeriod.nanoseconds / UInt64(count) * UInt64(portion)
         handoff.nextAntiEntropy = now + TimeSpan(nanoseconds: pause)
-        let slot = Slot(shard + handoff.nextCompared % count * shardCount)
-        handoff.nextCompared += 1
-        let owners = ring.owners(of: slot)
-        guard owners.isCurrent(node) else { return }
-        for peer in owners.current where peer > node { handoff.comparisons.append(.init(slot: slot, peer: peer)) }
+        for _ in 0..<portion {
+            let slot = Slot(shard + handoff.nextCompared % count * shardCount)
+            handoff.nextCompared += 1
+            let owners = ring.owners(of: slot)
+            guard owners.isCurrent(node) else { continue }
+            for peer in owners.current where peer > node { handoff.comparisons.append(.init(slot: slot, peer: peer)) }
+        }
         scheduleHandoffs(now: now)
     }
 

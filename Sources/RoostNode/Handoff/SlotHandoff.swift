@@ -16,6 +16,8 @@ struct SlotHandoff: Sendable {
     static let comparisonsAtOnce = 64
     /// How often each slot is compared with its other owners.
     static let comparisonPeriod = TimeSpan.seconds(600)
+    /// Maximum number of steps in that period. Each one wakes this node and the other owners.
+    static let comparisonStepsMax = 512
     /// How often owners are asked whether a slot may be dropped.
     static let dropRetryInterval = TimeSpan.seconds(1)
 
