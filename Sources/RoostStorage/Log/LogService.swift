@@ -150,7 +150,7 @@ public final class LogService: Sendable {
     /// Reports records of a segment as dead: pass the sum of their `LogFormat.accountedBytes(bodyBytes:)`. This is
     /// only a hint. It decides when a segment is cleaned, never what is kept.
     public func release(segment: UInt32, bytes: UInt32, isLast: Bool = true) {
-        writing.push(.release(segment: segment, bytes: Int(bytes)), .deferred, isLast: isLast)
+        writing.push(.release(segment: segment, bytes: Int(bytes)), .background, isLast: isLast)
     }
 
     /// A shard's answer to ``LogCompletion/clean(segment:records:)``: the live records of that part are durable

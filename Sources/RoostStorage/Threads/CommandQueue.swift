@@ -6,13 +6,15 @@ import RoostCore
 /// ones cost one wake-up. A series of commands also wakes the thread only once, see ``finish()``.
 ///
 /// `@unchecked`: all members are protected by the monitor.
-final class CommandQueue<Command: Sendable>: @unchecked Sendable {
+package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
     /// How soon the thread must take a command.
-    enum Urgency {
+    package enum Urgency {
         /// At once.
         case urgent
         /// Within the queue's delay.
         case deferred
+        /// At the thread's own deadline, if that is at most a second away. Otherwise like `deferred`.
+        case background
     }
 
     private let monitor = Monitor()
@@ -23,11 +25,14 @@ final class CommandQueue<Command: Sendable>: @unchecked Sendable {
     private var isUrgent = false
     /// Whether an unfinished series contains an urgent command.
     private var isUrgentWhenFinished = false
+    private var hasDeferred = false
+    /// Whether the thread's own deadline is soon enough for background commands.
+    private var isDeadlineNear = false
     private var isClosed = false
     private var isAsleep = false
     private var deferredDeadline = Instant.distantFuture
 
-    init(deferralMax: TimeSpan, bytesMax: Int) {
+    package init(deferralMax: TimeSpan, bytesMax: Int) {
         self.deferralMax = deferralMax
         self.bytesMax = bytesMax
     }
@@ -37,42 +42,55 @@ final class CommandQueue<Command: Sendable>: @unchecked Sendable {
     /// Pass `isLast: false` if more commands follow at once: the thread is not woken until ``finish()``, which must
     /// follow.
     @discardableResult
-    func push(
+    package func push(
         _ command: Command, _ urgency: Urgency, isLast: Bool = true, bytes: Int = 0, extraBytesMax: Int = 0
     ) -> Bool {
+        var isWaking = false
         monitor.lock()
-        defer { monitor.unlock() }
+        defer { unlock(isWaking: isWaking) }
         guard !isClosed, self.bytes + bytes <= bytesMax + extraBytesMax || bytes == 0 else { return false }
         commands.append(command)
         self.bytes += bytes
         if urgency == .urgent { isUrgentWhenFinished = true }
-        if isLast { wake() }
+        if urgency == .deferred { hasDeferred = true }
+        if isLast { isWaking = endSeries() }
         return true
     }
 
     /// Ends a series of commands.
     func finish() {
         monitor.lock()
-        defer { monitor.unlock() }
-        if !commands.isEmpty { wake() }
+        unlock(isWaking: endSeries())
     }
 
-    private func wake() {
+    /// Returns whether the thread must be woken.
+    private func endSeries() -> Bool {
         if isUrgentWhenFinished { isUrgent = true }
-        // For deferred commands, the thread only needs to know that there is one.
-        guard isAsleep, isUrgent || deferredDeadline == .distantFuture else { return }
+        guard isAsleep, isUrgent || needsDeferredDeadline else { return false }
         isAsleep = false
-        monitor.signal()
+        return true
+    }
+
+    /// Whether the thread has yet to learn that commands wait. It only needs to know of the first one.
+    private var needsDeferredDeadline: Bool {
+        !commands.isEmpty && deferredDeadline == .distantFuture && (hasDeferred || !isDeadlineNear)
+    }
+
+    /// Signals after the unlock: otherwise the thread would wake only to wait for the lock.
+    private func unlock(isWaking: Bool) {
+        monitor.unlock()
+        if isWaking { monitor.signal() }
     }
 
     /// Waits for an urgent command, the delay of the first deferred one, or `deadline`, and takes all commands.
     /// `output` must be empty; the queue reuses its memory. Returns false when the queue is closed and empty.
-    func take(into output: inout [Command], until deadline: Instant) -> Bool {
+    package func take(into output: inout [Command], until deadline: Instant) -> Bool {
         monitor.lock()
         defer { monitor.unlock() }
         while !isUrgent, !isClosed {
             let now = MonotonicClock.now
-            if !commands.isEmpty, deferredDeadline == .distantFuture { deferredDeadline = now + deferralMax }
+            isDeadlineNear = deadline <= now + .seconds(1)
+            if needsDeferredDeadline { deferredDeadline = now + deferralMax }
             let wake = min(deadline, deferredDeadline)
             if now >= wake { break }
             isAsleep = true
@@ -81,6 +99,7 @@ final class CommandQueue<Command: Sendable>: @unchecked Sendable {
         }
         swap(&commands, &output)
         isUrgent = false
+        hasDeferred = false
         isUrgentWhenFinished = false
         deferredDeadline = .distantFuture
         return !isClosed || !output.isEmpty

@@ -49,8 +49,8 @@ final class Monitor: @unchecked Sendable {
 }
 
 /// The machine's monotonic clock.
-enum MonotonicClock {
-    static var now: Instant {
+package enum MonotonicClock {
+    package static var now: Instant {
         var time = timespec()
         clock_gettime(CLOCK_MONOTONIC, &time)
         return Instant(nanoseconds: UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec))
