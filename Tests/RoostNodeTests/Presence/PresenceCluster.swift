@@ -31,12 +31,16 @@ struct PresenceCluster {
     var messages: [PeerMessage] = []
     /// The log records of each node.
     var logged: [Int: [ReplicaRecord]] = [:]
+    /// The appends that wait for a sync, on all nodes.
+    var syncs = 0
     /// Nodes that receive no messages.
     var cut: Set<Int> = []
     /// Nodes whose messages are delayed.
     private var slow: Set<Int> = []
     private var waiting: [(from: Int, to: Place, PeerMessage)] = []
     private var queue: [(from: Int, to: Place, PeerMessage)] = []
+    /// The bodies of all records, by the index of their location.
+    private var bodies: [[UInt8]] = []
     private(set) var ring: RingTable
     private let record: EpochRecord
 
@@ -128,9 +132,13 @@ struct PresenceCluster {
     }
 
     mutating func say(_ frame: ClientFrame, _ session: Session) {
+        say([frame], session)
+    }
+
+    mutating func say(_ frames: [ClientFrame], _ session: Session) {
         step(session.place) { machine, now, actions, _ in
             machine.clientSent(
-                [frame], session: session.token, now: now,
+                frames, session: session.token, now: now,
                 wallTime: WallTime(1_700_000_000_000) + now.since(.zero),
                 into: &actions)
         }
@@ -249,8 +257,12 @@ struct PresenceCluster {
                 }
             case .frame(let token, let frame):
                 frames[token, default: []].append(frame)
-            case .append(let records, _, let token):
+            case .append(let records, let isDurable, let token):
+                if isDurable { syncs += 1 }
                 log(records, token: token, at: place, into: &actions)
+            case .read(let locations, let token):
+                let read = locations.map { bodies[Int($0.index)] }
+                machines[place.node][place.shard].read(token, bodies: read, now: clock(place.node), into: &actions)
             default:
                 continue
             }
@@ -267,7 +279,10 @@ struct PresenceCluster {
                 Issue.record("unreadable record: \(error)")
             }
         }
-        let locations = records.indices.map { LogLocation(segment: 2, blockOffset: 0, index: UInt32($0)) }
+        let locations = records.indices.map {
+            LogLocation(segment: 2, blockOffset: 0, index: UInt32(bodies.count + $0))
+        }
+        bodies += records.map(\.body)
         machines[place.node][place.shard].appended(token, locations: locations, now: clock(place.node), into: &actions)
     }
 
