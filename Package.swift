@@ -228,10 +228,10 @@ let package = Package(
             "RoostFuzzing",
             [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession", "RoostNode",
-                "RoostWire", "RoostSimulator",
+                "RoostWire", "RoostFiles", "RoostMedia", "RoostSimulator",
             ]),
         .executableTarget(
-            name: "roost-fuzz", dependencies: ["RoostFuzzing"], swiftSettings: instrumented,
+            name: "roost-fuzz", dependencies: ["RoostCore", "RoostFuzzing"], swiftSettings: instrumented,
             linkerSettings: fuzzerRuntime.map { [.unsafeFlags(["-Xlinker", $0, "-lstdc++", "-lm"])] } ?? []),
 
         // Fault injection on real nodes
@@ -268,7 +268,7 @@ let package = Package(
             "RoostTransportTests",
             [
                 "RoostCore", "RoostConsensus", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire",
-                "RoostTransport", nioCore, nioPosix, logging, lifecycle, hummingbird,
+                "RoostTransport", "RoostFuzzing", nioCore, nioPosix, logging, lifecycle, hummingbird,
             ]),
         tests("RoostS3Tests", ["RoostCore", "RoostS3", nioCore]),
         tests("RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),
@@ -282,7 +282,7 @@ let package = Package(
                 "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostNemesis",
                 "RoostHostile", "RoostClient", "RoostDevice", "RoostStorage", grdb, nioCore, nioPosix, nioHTTP1,
             ]),
-        tests("RoostFuzzingTests", ["RoostCore", "RoostFuzzing"], exclude: ["Corpus"]),
+        tests("RoostFuzzingTests", ["RoostCore", "RoostWire", "RoostFuzzing"], exclude: ["Corpus"]),
         tests("RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
         tests("RoostSessionTests", ["RoostCore", "RoostSession"]),
         tests("RoostFilesTests", ["RoostCore", "RoostFiles"]),

@@ -2,9 +2,9 @@ import RoostSimulator
 
 /// A fuzz target: one kind of input, and the machines that process it.
 public enum FuzzTarget: String, CaseIterable, Sendable {
-    /// Frames between nodes, for the shard machine and the control machine.
+    /// Frames between nodes, for the shard machine, the control machine and the owner of a file.
     case peer
-    /// Gossip datagrams, for the membership machine inside the control machine.
+    /// Gossip datagrams, plain and sealed, for the membership machine inside the control machine.
     case gossip
     /// Client frames in both encodings, for the session machine inside the shard machine.
     case client
@@ -17,6 +17,9 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     /// Log segments with corrected checksums.
     case segment
 
+    /// Whether the inputs come from the network. Each is a ``FrameSequence`` then.
+    public var isPort: Bool { self == .peer || self == .gossip || self == .client }
+
     /// Runs one input.
     /// - Parameters:
     ///   - input: any bytes. For most targets, the first byte chooses among the moments for this kind of frame.
@@ -25,9 +28,9 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     @discardableResult
     public func run(_ input: [UInt8], on fixture: FuzzFixture) -> Bool {
         switch self {
-        case .peer: fixture.hearPeer(input)
-        case .gossip: fixture.hearGossip(input)
-        case .client: fixture.hearClient(input)
+        case .peer: FrameSequence(decoding: input).map(fixture.hearPeer) ?? false
+        case .gossip: FrameSequence(decoding: input).map(fixture.hearGossip) ?? false
+        case .client: FrameSequence(decoding: input).map(fixture.hearClient) ?? false
         case .record: fixture.replay(input)
         case .ring: fixture.adopt(input)
         case .register: fixture.change(input)
@@ -38,10 +41,10 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     /// The seed inputs: real messages from a simulated cluster.
     public func seeds(of fixture: FuzzFixture) -> [[UInt8]] {
         switch self {
-        case .peer: fixture.frames.seeds
-        case .gossip: fixture.datagrams.seeds
-        case .client: fixture.clientSeeds
-        case .record: fixture.records.seeds
+        case .peer: fixture.peerSeeds.map { $0.encode() }
+        case .gossip: fixture.gossipSeeds.map { $0.encode() }
+        case .client: fixture.clientSeeds.map { $0.encode() }
+        case .record: fixture.records.all.map { [$0.choice] + $0.sample.bytes }
         case .ring: fixture.rings
         case .register: fixture.registers
         case .segment: SegmentInput.seeds

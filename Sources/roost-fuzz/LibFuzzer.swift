@@ -1,42 +1,47 @@
 #if ROOST_FUZZER
     import Foundation
+    import RoostCore
     import RoostFuzzing
 
     /// libFuzzer, as included in the toolchain: <https://llvm.org/docs/LibFuzzer.html>.
     enum LibFuzzer {
         typealias Arguments = UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>
 
+        private static let mutator = Command.target.map { Mutator($0, seeds: $0.seeds(of: Command.fixture)) }
+
         /// Runs until libFuzzer's options end the run, or an input crashes the process.
         static func run(_ options: [String]) -> Int32 {
+            // The simulations must not count as the cost or the coverage of the first input.
+            _ = mutator
+            ResourceLimits.install()
             var count = Int32(options.count + 1)
-            var pointers = (["roost-fuzz"] + options).map { strdup($0) } + [nil]
+            // To merge or minimize, libFuzzer passes its first argument to a shell.
+            let command = CommandLine.arguments.prefix(3).map { "'\($0)'" }.joined(separator: " ")
+            var pointers = ([command] + options).map { strdup($0) } + [nil]
             return pointers.withUnsafeMutableBufferPointer { buffer in
                 guard var arguments = buffer.baseAddress else { return 64 }
                 return runDriver(&count, &arguments) { data, size in
-                    Command.run(Array(UnsafeBufferPointer(start: data, count: size)))
+                    ResourceLimits.enforce { Command.run(Array(UnsafeBufferPointer(start: data, count: size))) }
                     return 0
                 }
             }
         }
 
-        /// Puts an edge number into a field of half of the inputs, and leaves the other half to libFuzzer's own
-        /// mutations.
         static func mutate(_ data: UnsafeMutablePointer<UInt8>, _ size: Int, _ sizeMax: Int, _ seed: UInt32) -> Int {
-            guard seed.isMultiple(of: 2), size > 1 else { return mutateByLibrary(data, size, sizeMax) }
-            var random = SeededNumbers(state: UInt64(seed))
+            var random = SeededRandom(seed: UInt64(seed))
             let input = Array(UnsafeBufferPointer(start: data, count: size))
-            let variant = EdgeNumbers.randomVariant(of: input, using: &random).prefix(sizeMax)
-            _ = UnsafeMutableBufferPointer(start: data, count: variant.count).update(fromContentsOf: variant)
-            return variant.count
-        }
-
-        private struct SeededNumbers: RandomNumberGenerator {
-            var state: UInt64
-
-            mutating func next() -> UInt64 {
-                state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-                return state ^ state >> 29
+            let variant = mutator?.variant(of: input, using: &random) { bytes in
+                let capacity = 2 * bytes.count + 16
+                return Array(unsafeUninitializedCapacity: capacity) { buffer, count in
+                    _ = buffer.initialize(fromContentsOf: bytes)
+                    count = buffer.baseAddress.map { mutateByLibrary($0, bytes.count, capacity) } ?? 0
+                }
             }
+            guard let variant, (1...sizeMax).contains(variant.count) else {
+                return mutateByLibrary(data, size, sizeMax)
+            }
+            data.update(from: variant, count: variant.count)
+            return variant.count
         }
     }
 

@@ -1,7 +1,8 @@
 import Foundation
 import RoostFuzzing
 
-// roost-fuzz TARGET seeds DIRECTORY: writes the seed inputs.
+// roost-fuzz TARGET seeds DIRECTORY [PACK…]: writes the seed inputs, and the inputs in packed files.
+// roost-fuzz TARGET pack DIRECTORY: writes the inputs in a directory to standard output, packed.
 // roost-fuzz TARGET run FILE…: runs the listed inputs.
 // roost-fuzz TARGET fuzz …: runs libFuzzer with its options. Works only in a build by `Tests/fuzz`.
 
@@ -16,6 +17,10 @@ enum Command {
         _ = target?.run(input, on: fixture)
     }
 
+    static func read(_ path: String) throws -> [UInt8] {
+        Array(try Data(contentsOf: URL(fileURLWithPath: path)))
+    }
+
     static func fail(_ text: String) -> Never {
         FileHandle.standardError.write(Data((text + "\n").utf8))
         exit(64)
@@ -24,7 +29,7 @@ enum Command {
 
 guard let target = Command.target, Command.arguments.count >= 2 else {
     let names = FuzzTarget.allCases.map(\.rawValue).joined(separator: " | ")
-    Command.fail("usage: roost-fuzz (\(names)) (seeds DIRECTORY | run FILE… | fuzz OPTION…)")
+    Command.fail("usage: roost-fuzz (\(names)) (seeds DIRECTORY [PACK…] | pack DIRECTORY | run FILE… | fuzz OPTION…)")
 }
 
 let rest = Array(Command.arguments.dropFirst(2))
@@ -32,13 +37,20 @@ switch Command.arguments[1] {
 case "seeds":
     let directory = URL(fileURLWithPath: rest.first ?? ".")
     try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-    for (place, seed) in target.seeds(of: Command.fixture).enumerated() {
+    let packed = try rest.dropFirst().flatMap { try PackedCorpus.decode(Command.read($0)) }
+    for (place, seed) in (target.seeds(of: Command.fixture) + packed).enumerated() {
         try Data(seed).write(to: directory.appendingPathComponent("seed-\(place)"))
     }
+case "pack":
+    let directory = rest.first ?? "."
+    let inputs = try FileManager.default.contentsOfDirectory(atPath: directory).map {
+        try Command.read("\(directory)/\($0)")
+    }
+    FileHandle.standardOutput.write(Data(PackedCorpus.encode(inputs)))
 case "run":
     for path in rest {
         print(path)
-        Command.run(Array(try Data(contentsOf: URL(fileURLWithPath: path))))
+        Command.run(try Command.read(path))
     }
 case "fuzz":
     #if ROOST_FUZZER
@@ -47,5 +59,5 @@ case "fuzz":
         Command.fail("this build lacks coverage instrumentation: use ./Tests/fuzz")
     #endif
 case let verb:
-    Command.fail("unknown command '\(verb)': use seeds, run or fuzz")
+    Command.fail("unknown command '\(verb)': use seeds, pack, run or fuzz")
 }

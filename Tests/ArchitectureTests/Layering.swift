@@ -144,9 +144,9 @@ enum Layering {
             name: "RoostFuzzing", level: 4,
             needs: [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession", "RoostNode",
-                "RoostWire", "RoostSimulator",
+                "RoostWire", "RoostFiles", "RoostMedia", "RoostSimulator",
             ]),
-        Layer(name: "roost-fuzz", level: 5, needs: ["RoostFuzzing"], system: platform),
+        Layer(name: "roost-fuzz", level: 5, needs: ["RoostCore", "RoostFuzzing"], system: platform),
         Layer(
             name: "RoostHostile", level: 3, needs: ["RoostCore"], products: ["NIOCore", "NIOPosix"], system: platform),
         Layer(

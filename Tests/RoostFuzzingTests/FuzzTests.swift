@@ -1,6 +1,7 @@
 import Foundation
 import RoostCore
 import RoostFuzzing
+import RoostWire
 import Testing
 
 /// Runs the seed inputs, the inputs that fuzzing has found, and some thousand inputs with edge numbers. `./Tests/fuzz`
@@ -15,11 +16,15 @@ import Testing
     private static let corpus = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
         .appendingPathComponent("Corpus")
 
-    private static func kept(_ target: FuzzTarget) throws -> [[UInt8]] {
+    private static func failed(_ target: FuzzTarget) throws -> [[UInt8]] {
         let directory = corpus.appendingPathComponent(target.rawValue)
         guard FileManager.default.fileExists(atPath: directory.path) else { return [] }
         return try FileManager.default.contentsOfDirectory(at: directory, includingPropertiesForKeys: nil)
             .sorted { $0.path < $1.path }.map { Array(try Data(contentsOf: $0)) }
+    }
+
+    private static func packed(_ target: FuzzTarget) throws -> [[UInt8]] {
+        try PackedCorpus.decode(Array(Data(contentsOf: corpus.appendingPathComponent("\(target.rawValue).pack"))))
     }
 
     @Test(arguments: FuzzTarget.allCases)
@@ -35,18 +40,65 @@ import Testing
 
     @Test(arguments: FuzzTarget.allCases)
     func `inputs that once failed pass now`(target: FuzzTarget) throws {
-        for input in try FuzzTests.kept(target) { target.run(input, on: FuzzTests.fixture) }
+        for input in try FuzzTests.failed(target) { target.run(input, on: FuzzTests.fixture) }
+    }
+
+    @Test(arguments: FuzzTarget.allCases)
+    func `the kept corpus passes, and still gets past the decoders`(target: FuzzTarget) throws {
+        let inputs = try FuzzTests.packed(target)
+        let (all, decodable) = (inputs.count, inputs.count { target.run($0, on: FuzzTests.fixture) })
+        // Many inputs are kept because they reach a refusal.
+        #expect(decodable > all / 20, "the corpus is out of date: run ./Tests/fuzz \(target.rawValue) --keep")
+    }
+
+    @Test func `every kind of frame between nodes is fuzzed`() throws {
+        func read(_ bytes: [UInt8]) -> ByteReaderError? {
+            do throws(ByteReaderError) {
+                _ = try PeerFrame.read(bytes, in: bytes.indices)
+                return nil
+            } catch {
+                return error
+            }
+        }
+        let inputs = try FuzzTests.packed(.peer) + FuzzTarget.peer.seeds(of: FuzzTests.fixture)
+        let frames = inputs.compactMap(FrameSequence.init(decoding:)).flatMap(\.steps).map(\.frame).filter {
+            read($0) == nil
+        }
+        // Frames, messages, messages about presence, and messages about the ring each have a byte for their kind.
+        let kinds = ([[], [4], [4, 40], [5]] as [[UInt8]]).flatMap { start in (0...UInt8.max).map { start + [$0] } }
+        let missing = kinds.filter { kind in
+            if case .invalidValue = read(kind) { return false }
+            return !frames.contains { $0.starts(with: kind) }
+        }
+        #expect(missing.isEmpty, "add a seed to FuzzFixture.peerSeeds, or run ./Tests/fuzz peer --keep")
     }
 
     @Test(arguments: FuzzTarget.allCases)
     func `no edge number in any field crashes the process`(target: FuzzTarget) {
         var random = SeededRandom(seed: 1)
         let seeds = target.seeds(of: FuzzTests.fixture)
+        let mutator = Mutator(target, seeds: seeds)
         var taken = 0
         for _ in 0..<FuzzTests.variants {
-            guard let seed = seeds.randomElement(using: &random) else { break }
-            if target.run(EdgeNumbers.randomVariant(of: seed, using: &random), on: FuzzTests.fixture) { taken += 1 }
+            let seed = seeds[random.below(seeds.count)]
+            var variant = seed
+            while variant == seed { variant = mutator.variant(of: seed, using: &random) { $0 } }
+            if target.run(variant, on: FuzzTests.fixture) { taken += 1 }
         }
         #expect(taken > 0)
+    }
+
+    @Test func `an edge number reaches a nested field, and the lengths around it stay right`() {
+        var random = SeededRandom(seed: 1)
+        func variants(_ make: (inout SeededRandom) -> [UInt8]) -> Set<[UInt8]> {
+            Set((0..<3000).map { _ in make(&random) })
+        }
+        let largest = [UInt8](repeating: 0xFF, count: 9) + [1]
+        let protobuf = variants { EdgeNumbers.variant(ofProtobuf: [0x12, 4, 0x42, 2, 0x10, 1], using: &$0) }
+        #expect(protobuf.contains([0x12, 13, 0x42, 11, 0x10] + largest))
+        let binary = variants { EdgeNumbers.variant(of: [2, 7, 5], using: &$0) }
+        #expect(binary.contains([11, 7] + largest))
+        let json = variants { EdgeNumbers.variant(ofText: Array("[12,34]".utf8), using: &$0) }
+        #expect(json.contains(Array("[12,\(UInt64.max)]".utf8)))
     }
 }

@@ -1,3 +1,4 @@
+import Glibc
 import NIOCore
 import NIOEmbedded
 import RoostCore
@@ -26,11 +27,28 @@ import Testing
         #expect(node.complaints.count == 1 && !channel.isActive)
     }
 
-    @Test func `behind the hello a frame may have its full length, and no more`() throws {
+    private func sayHello() throws {
         var hello = ByteWriter()
         let incarnation = NodeIncarnation(boot: 3, process: 4, position: 5)
         PeerFrame.write(.hello(PeerHello(cluster: Self.node, node: Self.node, incarnation: incarnation)), to: &hello)
         try channel.writeInbound(ByteBuffer(bytes: hello.bytes))
+    }
+
+    @Test func `a long frame that arrives in small reads is not copied for each of them`() throws {
+        func cpuSeconds() -> Int {
+            var time = timespec()
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+            return time.tv_sec
+        }
+        try sayHello()
+        try announceFrame(bytes: Limits.peerFrameBytesMax)
+        let (read, end) = (ByteBuffer(repeating: 0, count: 64), cpuSeconds() + 4)
+        for _ in 1..<Limits.peerFrameBytesMax / 64 where cpuSeconds() < end { try channel.writeInbound(read) }
+        #expect(cpuSeconds() < end && channel.isActive)
+    }
+
+    @Test func `behind the hello a frame may have its full length, and no more`() throws {
+        try sayHello()
         try announceFrame(bytes: Limits.peerFrameBytesMax)
         #expect(node.complaints.isEmpty && channel.isActive)
     }

@@ -8,7 +8,8 @@ import RoostSimulator
 extension FuzzFixture {
     /// Runs a byte that chooses the moment, the kind of a log record, and the record's head.
     func replay(_ input: [UInt8]) -> Bool {
-        guard let choice = input.first, let sample = records.sample(for: input.dropFirst(), choice: choice),
+        guard let choice = input.first,
+            let sample = records.sample(of: Array(input.dropFirst().prefix(1)), choice: choice),
             case .record(var shard, let record, let location, let ring, let now) = sample.event
         else { return false }
         let head = Array(input.dropFirst(2))
@@ -22,10 +23,12 @@ extension FuzzFixture {
         }
         let table = RingTable(ring)
         var harness = MachineHarness(shard, now: now)
-        harness.step { $0.replayed(into: &$1) }
-        harness.step { $0.ringAdopted(table, now: now, into: &$1) }
+        harness.step { shard, _, actions in shard.replayed(into: &actions) }
+        harness.step { $0.ringAdopted(table, now: $1, into: &$2) }
         let stored = LogRecord(slot: record.slot, kind: record.kind, head: head, body: record.body)
-        harness.step { $0.clean(segment: location.segment, [StoredRecord(stored, at: location)], into: &$1) }
+        harness.step { shard, _, actions in
+            shard.clean(segment: location.segment, [StoredRecord(stored, at: location)], into: &actions)
+        }
         harness.advanceTime()
         return true
     }
@@ -60,7 +63,7 @@ extension FuzzFixture {
         for (choice, sample) in frames.all where choice == 0 {
             guard case .peerFrame(_, let control, let peer, _, let now) = sample.event else { continue }
             var harness = MachineHarness(control, now: now)
-            harness.step { $0.received(.ring(input), from: peer, now: now, into: &$1) }
+            harness.step { $0.received(.ring(input), from: peer, now: $1, into: &$2) }
             harness.advanceTime()
             break
         }

@@ -1,0 +1,139 @@
+import RoostConsensus
+import RoostCore
+import RoostMembership
+import RoostNode
+import RoostRing
+import RoostSimulator
+import RoostWire
+
+/// Runs inputs for the peer port.
+extension FuzzFixture {
+    private static let incarnation = NodeIncarnation(boot: 2, process: 1, position: 5)
+
+    func hearPeer(_ sequence: FrameSequence) -> Bool {
+        let first = sequence.steps[0]
+        guard !first.options.contains(.secondFormat) else { return MediaInput.run(sequence) }
+        let decoded = sequence.steps.compactMap { FuzzFixture.decoded($0.frame) }
+        guard decoded.count == sequence.steps.count,
+            let sample = frames.sample(of: FuzzFixture.kind(ofPeerFrame: first.frame), choice: sequence.moment),
+            case .peerFrame(let shard, let control, let recordedPeer, let bytes, let now) = sample.event,
+            let recorded = FuzzFixture.decoded(bytes)
+        else { return false }
+        var shards = MachineHarness(shard, now: now)
+        var controls = MachineHarness(control, now: now)
+        var identity = FuzzFixture.identityGuard(of: shard.node, now: now)
+
+        func receive(_ frame: PeerFrame, from peer: NodeID) {
+            switch frame {
+            case .message(let message): shards.step { $0.peerSent(message, from: peer, now: $1, into: &$2) }
+            case .control(let message):
+                let epoch = controls.machine.record?.number
+                controls.step { $0.received(message, from: peer, now: $1, into: &$2) }
+                guard let record = controls.machine.record, record.number != epoch,
+                    record.members.contains(where: { $0.id == shard.node })
+                else { return }
+                shards.step { $0.ringAdopted(RingTable(record), now: $1, into: &$2) }
+                shards.advanceTime(by: [.seconds(2)])
+            case .hello(let hello):
+                if case .accepted = identity.validate(hello, cluster: control.cluster) {
+                    identity.record(hello.incarnation, of: hello.node)
+                }
+                _ = identity.hello(to: hello.node, cluster: control.cluster, position: 6)
+            case .ping, .pong: break
+            }
+        }
+
+        for (frame, step) in zip(decoded, sequence.steps) {
+            let options = step.options
+            let peer = options.sender(
+                recordedPeer, or: [NodeID(high: 9, low: 9)] + control.members.map(\.description.id))
+            shards.shell.apply(options)
+            controls.shell.apply(options)
+            receive(options.contains(.addressed) ? frame.addressed(like: recorded, shard.ring) : frame, from: peer)
+            if options.contains(.thenRecorded) { receive(recorded, from: recordedPeer) }
+            if options.contains(.badConnection), peer != shard.node {
+                shards.step { $0.nodeUnreachable(peer, now: $1, into: &$2) }
+                shards.step { $0.nodeRestarted(peer, now: $1, into: &$2) }
+                shards.step { $0.nodeReachable(peer, now: $1, into: &$2) }
+            }
+            if case .message = frame { shards.advanceTime(by: options.pauses) }
+            if case .control = frame { controls.advanceTime(by: options.pauses) }
+        }
+        return true
+    }
+
+    var peerSeeds: [FrameSequence] {
+        var others: [PeerFrame] = [.ping(nonce: 1, position: 1), .pong(nonce: 1)]
+        if case .peerFrame(let shard, let control, let peer, _, let now) = frames.all.first?.sample.event {
+            var identity = FuzzFixture.identityGuard(of: peer, now: now)
+            identity.record(FuzzFixture.incarnation, of: shard.node)
+            let status = NodeStatus(
+                name: "a", id: peer, boot: 1, address: "a:1", clientAddress: "a:2", zone: "", state: .serving)
+            others.append(.control(.status(token: 1, status)))
+            others.append(.hello(identity.hello(to: shard.node, cluster: control.cluster, position: 6)))
+        }
+        var seeds = frames.all.map { FrameSequence(moment: $0.choice, [$0.sample.bytes]) }
+        for (choice, sample) in frames.all where choice.isMultiple(of: 4) {
+            for frame in FuzzFixture.decoded(sample.bytes)?.rareSuccessors ?? [] {
+                var seed = FrameSequence(moment: choice, [sample.bytes, FuzzFixture.encoded(frame)])
+                seed.steps[0].options = .addressed
+                seeds.append(seed)
+            }
+        }
+        return seeds + others.map { FrameSequence([FuzzFixture.encoded($0)]) } + MediaInput.seeds
+    }
+
+    /// The bytes at the start of a frame that identify its kind. Messages about presence have a third one.
+    static func kind(ofPeerFrame bytes: [UInt8]) -> [UInt8] {
+        Array(bytes.prefix(bytes.starts(with: [4, 40]) ? 3 : 2))
+    }
+
+    private static func identityGuard(of node: NodeID, now: Instant) -> IdentityGuard {
+        IdentityGuard(node: node, own: incarnation, isLogDamaged: false, memory: KnownIncarnations(), now: now)
+    }
+}
+
+extension PeerFrame {
+    /// Kinds that the simulations rarely send, for the same session, operation or epoch as this frame.
+    fileprivate var rareSuccessors: [PeerFrame] {
+        switch self {
+        case .control(.prepareEpoch(let token, let epoch, let ballot)):
+            return [.control(.prepareRescue(token: token, epoch: epoch, ballot: ballot, lost: [ballot.proposer]))]
+        case .control(.epochPromised(let token, let ballot, _, _)):
+            return [
+                .control(.epochConflict(token: token, ballot: ballot, promised: ballot)),
+                .control(.askStatus(token: token)),
+            ]
+        case .message(.request(let request)):
+            guard case .subscribe(let subscribe) = request.kind else { return [] }
+            let kinds: [ReplicaRequest.Kind] = [
+                .forget(session: subscribe.session), .confirm(token: subscribe.session),
+            ]
+            return kinds.map { .message(.request(.init(slot: request.slot, version: request.version, kind: $0))) }
+        case .message(.reply(let reply)):
+            let kinds: [GatewayReply.Kind] =
+                switch reply.kind {
+                case .announce(let slot, _, let sender, _, _):
+                    [
+                        .deviceRemoved, .accountDisabled, .tokenChanged, .keysChanged(length: 1),
+                        .requested(slot: slot, by: sender, group: nil),
+                    ]
+                case .collected: [.behind, .confirmed]
+                default: []
+                }
+            return kinds.map { .message(.reply(.init(token: reply.token, kind: $0))) }
+        default: return []
+        }
+    }
+
+    fileprivate func addressed(like recorded: PeerFrame, _ ring: RingTable?) -> PeerFrame {
+        switch (self, recorded) {
+        case (.message(.reply(let reply)), .message(.reply(let expected))):
+            return .message(.reply(GatewayReply(token: expected.token, kind: reply.kind)))
+        case (.message(.request(var request)), _):
+            if let ring, ring.contains(request.slot) { request.version = ring.version(of: request.slot) }
+            return .message(.request(request))
+        default: return self
+        }
+    }
+}
