@@ -22,8 +22,9 @@ struct PeerFrameDecoder {
     /// Adds the bytes of one read and passes on every complete frame.
     mutating func feed(_ buffer: ByteBuffer, _ take: (PeerFrame) -> Void) throws(Violation) {
         var bytes = rest
-        bytes.append(contentsOf: buffer.readableBytesView)
+        // With a second reference, each read would copy all of an incomplete frame.
         rest = []
+        bytes.append(contentsOf: buffer.readableBytesView)
         var offset = 0
         while bytes.count - offset >= PeerFrame.lengthBytes {
             let length =
@@ -42,6 +43,6 @@ struct PeerFrameDecoder {
             frameBytesMax = Limits.peerFrameBytesMax
             offset = start + length
         }
-        if offset < bytes.count { rest = Array(bytes[offset...]) }
+        if offset < bytes.count { rest = offset == 0 ? bytes : Array(bytes[offset...]) }
     }
 }
