@@ -134,6 +134,8 @@ public struct GroupOrder: Equatable, Sendable {
                 try reader.readBool()
                 ? .message(try reader.readStreamKey(), try reader.readStreamNumber())
                 : .change(try reader.readNumber())
+            // Number 0 would count as finished in a stream that nobody knows.
+            if case .message(_, 0) = item { throw .invalidValue(field: "message of an order") }
             window.append(
                 Assignment(number: next.advanced(by: place - count), item: item, version: version))
         }
