@@ -72,11 +72,11 @@ public enum EdgeNumbers {
         var fields: [(range: Range<Int>, value: ProtobufValue)] = []
         do throws(ByteReaderError) {
             while reader.left > 0 {
-                let wireType = try reader.readVarint() & 7
+                let wireType = try reader.readNumber(upTo: .max) & 7
                 let start = bytes.count - reader.left
                 let value: ProtobufValue
                 switch wireType {
-                case 0: (_, value) = (try reader.readVarint(), .varint)
+                case 0: (_, value) = (try reader.readNumber(upTo: .max), .varint)
                 case 1: (_, value) = (try reader.readUInt64(), .fixed)
                 case 2: value = .nested(try reader.readBytes(limit: bytes.count))
                 default: return nil
