@@ -12,7 +12,7 @@ package struct NemesisOptions: Codable, Sendable {
     package var roost: String
     /// The length of the run.
     package var form = Form.short
-    /// Determines which nemesis strikes which node, and when.
+    /// Determines the addresses and clocks of the hosts, and which nemesis strikes which node, and when.
     package var seed: UInt64 = 1
     /// The number of nodes at the beginning.
     package var nodes = 3

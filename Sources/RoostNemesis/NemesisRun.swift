@@ -33,11 +33,15 @@ package struct NemesisRun {
 
     /// Runs everything. Throws if no cluster could be created; later errors are in the report.
     package mutating func run() async throws -> NemesisReport {
-        let cluster = try await Cluster.open(roost: options.roost, isolated: options.isIsolated)
+        let cluster = try await Cluster.open(
+            roost: options.roost, isolated: options.isIsolated, hosts: HostPlan(seed: options.seed))
         report.leftOut = cluster.limitations
         do {
             progress("forming a cluster of \(options.nodes)")
             try await cluster.form(options.nodes)
+            report.hosts = try await cluster.status().map {
+                .init(address: $0.address, clockAheadSeconds: $0.clockAheadMs / 1000)
+            }
             progress("making \(options.workload.pairs) accounts")
             let users = try await register(cluster)
             try await addContacts(users, at: cluster.addresses)

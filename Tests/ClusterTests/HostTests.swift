@@ -8,9 +8,9 @@ import Testing
 extension ClusterProcessTests {
     /// Nodes on separate hosts that listen on all interfaces: this finds errors that loopback hides.
     @Suite(.serialized, .enabled(if: TestHosts.areAvailable, TestHosts.absence)) struct OnHostsOfTheirOwn {
-        @Test(.timeLimit(.minutes(2)), arguments: TestHosts.Addressing.allCases)
+        @Test(.timeLimit(.minutes(2)), arguments: Network.Addressing.allCases)
         func `three hosts find each other, serve, and log nothing when idle`(
-            addressing: TestHosts.Addressing
+            addressing: Network.Addressing
         ) async throws {
             try await TestCluster.run(3, on: addressing) { cluster in
                 let alice = try await cluster.user("alice")
@@ -23,7 +23,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)), .enabled(if: TestHosts.haveClocks, "a wrong clock needs libfaketime"))
+        @Test(.timeLimit(.minutes(1)), .enabled(if: Network.hasClocks, "a wrong clock needs libfaketime"))
         func `a host whose clock is two hours ahead serves, and the status names it`() async throws {
             try await TestCluster.run(3, on: .ipv4, firstClockAhead: 7200) { cluster in
                 let alice = try await cluster.user("alice")

@@ -17,6 +17,15 @@ extension ClusterProcessTests {
             #expect(report.totals.acknowledged > 2000, "too few messages for a result")
             #expect(report.strikes.count >= 4)
             #expect(report.filesStored > 10 && report.filesChecked == report.filesStored)
+            guard TestHosts.areAvailable else { return }
+            let start =
+                switch HostPlan(seed: options.seed).addressing {
+                case .ipv4: "10."
+                case .ipv6: "[fd00:"
+                case .names: "n"
+                }
+            #expect(report.hosts.count { $0.address.hasPrefix(start) } == options.nodes)
+            #expect(report.hosts.count { abs($0.clockAheadSeconds) > 3000 } == (Network.hasClocks ? 1 : 0))
         }
 
         @Test(.timeLimit(.minutes(4)))

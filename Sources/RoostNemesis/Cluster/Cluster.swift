@@ -2,14 +2,15 @@ import Foundation
 import RoostConnection
 import RoostCore
 
-/// Real nodes on this machine. Each has its own directory and, if the machine allows it, its own network address.
+/// Real nodes on this machine. Each has its own directory and, if the machine allows it, its own host.
 final class Cluster {
     private let roost: String
     private let directory: URL
     /// `nil` if network namespaces cannot be created.
     let network: Network?
+    private let hosts: HostPlan
     private(set) var nodes: [ClusterNode] = []
-    /// The reasons why there is no network or no small disk.
+    /// The reasons why there is no network, no wrong clock or no small disk.
     let limitations: [String]
     private let hasSmallDisks: Bool
     // The name of a removed node is not used again.
@@ -25,20 +26,22 @@ final class Cluster {
     private static let peerPort = 7401
 
     /// Finds out which faults this machine allows.
-    static func open(roost: String, isolated: Bool) async throws -> Cluster {
+    static func open(roost: String, isolated: Bool, hosts: HostPlan) async throws -> Cluster {
         let directory = FileManager.default.temporaryDirectory.appending(path: "roost-nemesis-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
         try await Program.run([roost, "key", "new", directory.appending(path: keyName).path])
         let canChange = try await hasVerb("add", roost)
         guard isolated else {
             return Cluster(
-                roost: roost, directory: directory, network: nil, hasSmallDisks: false, canChange: canChange,
+                roost: roost, directory: directory, network: nil, hosts: hosts, hasSmallDisks: false,
+                canChange: canChange,
                 limitations: ["signals only, as asked for: no partitions, no full disks"])
         }
         var limitations: [String] = []
         var network: Network?
         do {
             network = try await Network.open()
+            if !Network.hasClocks { limitations.append("no wrong clocks: they need libfaketime") }
         } catch {
             limitations.append("no partitions: network namespaces cannot be made here (\(error))")
         }
@@ -52,7 +55,8 @@ final class Cluster {
             limitations.append("no full disks: nothing can be mounted here (\(error))")
         }
         return Cluster(
-            roost: roost, directory: directory, network: network, hasSmallDisks: hasSmallDisks, canChange: canChange,
+            roost: roost, directory: directory, network: network, hosts: hosts, hasSmallDisks: hasSmallDisks,
+            canChange: canChange,
             limitations: limitations)
     }
 
@@ -62,12 +66,13 @@ final class Cluster {
     }
 
     private init(
-        roost: String, directory: URL, network: Network?, hasSmallDisks: Bool, canChange: Bool,
+        roost: String, directory: URL, network: Network?, hosts: HostPlan, hasSmallDisks: Bool, canChange: Bool,
         limitations: [String]
     ) {
         self.roost = roost
         self.directory = directory
         self.network = network
+        self.hosts = hosts
         self.hasSmallDisks = hasSmallDisks
         self.canChange = canChange
         self.limitations = limitations
@@ -87,11 +92,14 @@ final class Cluster {
         }
         try await network?.add(number)
         let ports = network == nil ? FreePorts.take(2) : [Cluster.clientPort, Cluster.peerPort]
+        let host = hosts.addressing == .ipv6 ? network?.addressIPv6(number) : network?.address(number)
+        let clockAhead = Network.hasClocks ? hosts.clockAhead(number) : 0
         let node = ClusterNode(
             number: number,
             place: .init(
-                roost: roost, host: network?.address(number) ?? "127.0.0.1", clientPort: ports[0], peerPort: ports[1],
-                prefix: network?.prefix(number) ?? [], dataDirectory: data,
+                roost: roost, host: host ?? "127.0.0.1", clientPort: ports[0],
+                peerAddress: network?.authority(number, port: ports[1], hosts.addressing) ?? "127.0.0.1:\(ports[1])",
+                prefix: network?.prefix(number, clockAhead: clockAhead) ?? [], dataDirectory: data,
                 log: directory.appending(path: "n\(number).log"), key: directory.appending(path: Cluster.keyName)),
             disk: disk)
         node.pretendedVersions = nodes.first?.pretendedVersions
@@ -146,6 +154,8 @@ final class Cluster {
     /// The fields of `roost status --json` that a run needs.
     struct Status: Decodable {
         let name: String
+        let address: String
+        let clockAheadMs: Int
         let state: String
         let slots: Int
         let pendingMessages: Int

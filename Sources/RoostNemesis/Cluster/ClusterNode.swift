@@ -8,7 +8,7 @@ final class ClusterNode {
         let roost: String
         let host: String
         let clientPort: Int
-        let peerPort: Int
+        let peerAddress: String
         /// A prefix for the command line.
         let prefix: [String]
         let dataDirectory: URL
@@ -40,7 +40,7 @@ final class ClusterNode {
     }
 
     var isRunning: Bool { process?.isRunning ?? false }
-    var peerAddress: String { "\(place.host):\(place.peerPort)" }
+    var peerAddress: String { place.peerAddress }
     var logDirectory: URL { place.dataDirectory.appending(path: "log") }
 
     /// Starts a process without waiting for it.

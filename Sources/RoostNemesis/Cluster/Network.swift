@@ -3,6 +3,18 @@ import Foundation
 /// Virtual hosts for nodes on this machine. Each has its own addresses, a name and, on request, a wrong clock. The
 /// script `cluster/hosts` creates them, as for `./cluster/up --hosts`.
 package struct Network: Sendable {
+    /// The form in which nodes get the addresses of the others.
+    package enum Addressing: String, CaseIterable, Sendable {
+        case ipv4 = "IPv4"
+        case ipv6 = "IPv6"
+        case names
+    }
+
+    /// Whether a host can have a wrong clock, which needs libfaketime.
+    package static var hasClocks: Bool {
+        ["x86_64", "aarch64"].contains { FileManager.default.fileExists(atPath: "/usr/lib/\($0)-linux-gnu/faketime") }
+    }
+
     private let name: String
     /// The first three parts of every address.
     private let subnet: String
@@ -31,6 +43,15 @@ package struct Network: Sendable {
     /// Its IPv6 address.
     package func addressIPv6(_ host: Int) -> String {
         "fd00:\(subnet.split(separator: ".").joined(separator: ":"))::\(host)"
+    }
+
+    /// A port of a host, as `host:port`. Only the hosts can look up the names.
+    package func authority(_ host: Int, port: Int, _ addressing: Addressing) -> String {
+        switch addressing {
+        case .ipv4: "\(address(host)):\(port)"
+        case .ipv6: "[\(addressIPv6(host))]:\(port)"
+        case .names: "n\(host):\(port)"
+        }
     }
 
     /// The prefix that runs a command on a host, with a wall clock that is ahead by some seconds.

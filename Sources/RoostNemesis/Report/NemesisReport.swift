@@ -2,10 +2,22 @@ import Foundation
 
 /// The result of a run, as JSON and for people.
 package struct NemesisReport: Codable, Sendable {
+    /// The host of a node, as `roost status` reports it.
+    package struct Host: Codable, Sendable {
+        /// The address at which other nodes reach it.
+        package let address: String
+        /// How far its clock is ahead of the others; 0 if the difference is harmless.
+        package let clockAheadSeconds: Int
+
+        var text: String { clockAheadSeconds == 0 ? address : "\(address) (clock off by \(clockAheadSeconds) s)" }
+    }
+
     /// The settings of the run.
     package var options: NemesisOptions
     /// Nemeses that could not run on this machine, with the reasons.
     package var leftOut: [String]
+    /// The hosts at the beginning.
+    package var hosts: [Host] = []
     /// The duration of the run.
     package var seconds = 0.0
     /// Every strike, in order.
@@ -39,6 +51,7 @@ package struct NemesisReport: Codable, Sendable {
             "\(options.form.rawValue) form, seed \(options.seed): \(options.nodes) nodes, \(options.workload.pairs) pairs, "
                 + "window \(options.workload.window), \(options.workload.bytes) B, \(Int(seconds)) s"
         ]
+        lines.append("hosts: " + hosts.map(\.text).joined(separator: ", "))
         lines += leftOut.map { "left out: \($0)" }
         lines.append("")
         lines.append(row("nemesis", "strikes", "stall during", "stall after", "p99 before", "p99 during"))

@@ -26,7 +26,7 @@ struct TestCluster {
 
     /// The same with each node on a separate virtual host. The clock of the first can be some seconds ahead.
     static func run(
-        _ count: Int, on addressing: TestHosts.Addressing, firstClockAhead: Int = 0,
+        _ count: Int, on addressing: Network.Addressing, firstClockAhead: Int = 0,
         isolation: isolated (any Actor)? = #isolation,
         _ body: (TestCluster) async throws -> Void
     ) async throws {

@@ -4,13 +4,6 @@ import Testing
 
 /// Virtual hosts for the nodes of a test: namespaces with addresses and names, created by `cluster/hosts`.
 struct TestHosts: Sendable {
-    /// The form in which nodes get the addresses of the others.
-    enum Addressing: String, CaseIterable, Sendable {
-        case ipv4 = "IPv4"
-        case ipv6 = "IPv6"
-        case names
-    }
-
     static let absence: Comment = "virtual hosts need root and iproute2"
 
     /// Whether this machine supports them.
@@ -21,16 +14,11 @@ struct TestHosts: Sendable {
             }
     }
 
-    /// Whether a host can have a wrong clock.
-    static var haveClocks: Bool {
-        ["x86_64", "aarch64"].contains { FileManager.default.fileExists(atPath: "/usr/lib/\($0)-linux-gnu/faketime") }
-    }
-
     let network: Network
-    let addressing: Addressing
+    let addressing: Network.Addressing
 
     /// Creates hosts 1 to `count`.
-    static func open(_ count: Int, addressing: Addressing) async throws -> TestHosts {
+    static func open(_ count: Int, addressing: Network.Addressing) async throws -> TestHosts {
         let hosts = TestHosts(network: try await Network.open(), addressing: addressing)
         for host in 1...count { try await hosts.network.add(host) }
         return hosts
@@ -41,14 +29,7 @@ struct TestHosts: Sendable {
         let any = addressing == .ipv6 ? "[::]" : "0.0.0.0"
         return TestNode.Place(
             host: network.address(host), prefix: network.prefix(host, clockAhead: clockAhead),
-            listen: ["--listen", "\(any):7400", "--peer-listen", "\(any):7401"], peerAddress: peerAddress(host))
-    }
-
-    private func peerAddress(_ host: Int) -> String {
-        switch addressing {
-        case .ipv4: "\(network.address(host)):7401"
-        case .ipv6: "[\(network.addressIPv6(host))]:7401"
-        case .names: "n\(host):7401"
-        }
+            listen: ["--listen", "\(any):7400", "--peer-listen", "\(any):7401"],
+            peerAddress: network.authority(host, port: 7401, addressing))
     }
 }
