@@ -63,14 +63,7 @@ struct PresenceCluster {
 
     /// Gives all nodes the ring, and waits for the end of the grace period of new owners.
     mutating func begin() {
-        for node in machines.indices {
-            for shard in 0..<shardCount {
-                step(Place(node: node, shard: shard)) { machine, now, actions, ring in
-                    machine.replayed(into: &actions)
-                    machine.ringAdopted(ring, now: now, into: &actions)
-                }
-            }
-        }
+        for node in machines.indices { start(node) }
         pass(.seconds(5))
         messages = []
     }
@@ -199,6 +192,24 @@ struct PresenceCluster {
             }
         }
         deliver()
+    }
+
+    /// Restarts a node whose log has lost everything since the start. `machines` are its shards from before
+    /// ``begin()``.
+    mutating func restart(_ node: Int, as machines: [ShardMachine], damage: [SlotDamage]) {
+        self.machines[node] = machines
+        start(node, damage: damage)
+        deliver()
+    }
+
+    private mutating func start(_ node: Int, damage: [SlotDamage] = []) {
+        for shard in 0..<shardCount {
+            step(Place(node: node, shard: shard)) { machine, now, actions, ring in
+                if !damage.isEmpty { machine.slotsDamaged(damage, now: now, into: &actions) }
+                machine.replayed(into: &actions)
+                machine.ringAdopted(ring, now: now, into: &actions)
+            }
+        }
     }
 
     /// Delays the messages from other nodes to this one, or delivers them.
