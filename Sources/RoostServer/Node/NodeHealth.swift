@@ -12,6 +12,8 @@ final class NodeHealth: HealthService {
         case ring
         /// It cannot reach the nodes that its clients need.
         case reach
+        /// A write or sync of its log does not return.
+        case disk
         /// It is stopping.
         case stop
     }

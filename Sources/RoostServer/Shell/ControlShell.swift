@@ -35,6 +35,9 @@ final class ControlShell: @unchecked Sendable {
     private(set) var isCutOff = true
     private var comparing: RepeatedTask?
     private var isClockWrong = false
+    private var isDiskHanging = false
+    /// A disk that takes longer for one group of writes counts as hanging. A busy disk stays far below this.
+    private static let diskWaitSecondsMax: UInt64 = 5
     /// Every node asks all others, so this must be rare.
     private static let clockInterval = TimeAmount.minutes(10)
     private static let watchInterval = TimeAmount.milliseconds(250)
@@ -87,6 +90,7 @@ final class ControlShell: @unchecked Sendable {
         step { machine, actions in machine.start(now: Clock.now, into: &actions) }
         keeping = loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { [weak self] _ in
             self?.saveIncarnations()
+            self?.watchDisk()
         }
         comparing = loop.scheduleRepeatedTask(initialDelay: .seconds(10), delay: ControlShell.clockInterval) {
             [weak self] _ in self?.compareClocks()
@@ -123,6 +127,20 @@ final class ControlShell: @unchecked Sendable {
     func noteReach(_ answers: [Bool]) {
         isCutOff = !answers.allSatisfy { $0 }
         publishHealth()
+    }
+
+    /// Checks whether the disk hangs. The log's thread cannot report that, because it is the one that waits.
+    private func watchDisk() {
+        let seconds = ControlShell.diskWaitSecondsMax
+        guard (log.diskWait > .seconds(seconds)) != isDiskHanging else { return }
+        isDiskHanging.toggle()
+        let reason = "the disk hangs: a write or sync has not returned for more than \(seconds) seconds"
+        health.set(.disk, isDiskHanging ? reason : nil)
+        if isDiskHanging {
+            logger.error("\(reason); check the disk and the kernel's log", metadata: ["path": "\(directory.path)"])
+        } else {
+            logger.notice("the disk answers again")
+        }
     }
 
     /// Reports what keeps this node from serving clients.

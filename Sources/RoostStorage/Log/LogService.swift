@@ -129,6 +129,10 @@ public final class LogService: Sendable {
         writing.finish()
     }
 
+    /// How long the current group of writes and its sync have taken so far; zero if the log is idle. Waiting for free
+    /// space does not count.
+    public var diskWait: TimeSpan { MonotonicClock.now.since(status.busySince) }
+
     /// The approximate memory use of a record, besides its bytes.
     private static let recordBytesExtra = 96
 

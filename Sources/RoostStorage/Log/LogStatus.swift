@@ -1,3 +1,4 @@
+import RoostCore
 import Synchronization
 
 /// The log's status, readable from any thread without waiting.
@@ -11,4 +12,11 @@ final class LogStatus: Sendable {
     let hasFailed = Atomic(false)
     /// Whether shards are asked to append the live records of a segment again.
     let isCleaning = Atomic(false)
+    private let busySinceNanoseconds = Atomic(Instant.distantFuture.nanoseconds)
+
+    /// When the writer began its current group; the distant future while it waits for commands.
+    var busySince: Instant {
+        get { Instant(nanoseconds: busySinceNanoseconds.load(ordering: .relaxed)) }
+        set { busySinceNanoseconds.store(newValue.nanoseconds, ordering: .relaxed) }
+    }
 }

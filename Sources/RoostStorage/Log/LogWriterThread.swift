@@ -117,6 +117,8 @@ final class LogWriterThread {
     private func execute(_ commands: [LogCommand]) throws(StorageError) {
         hasBegun = true
         let now = MonotonicClock.now
+        status.busySince = now
+        defer { status.busySince = .distantFuture }
         var needsSync = false
         var releasedBytes = 0
         for command in commands {
@@ -191,6 +193,8 @@ final class LogWriterThread {
                 reportDiskFull()
                 reportWaiting(path)
                 usleep(LogWriterThread.noSpacePauseMicroseconds)
+                // A full disk does not hang: it has answered.
+                status.busySince = MonotonicClock.now
             }
         }
     }

@@ -36,6 +36,7 @@ actor RoostProcess {
     }
 
     var isRunning: Bool { process.isRunning }
+    var id: Int32 { process.processIdentifier }
 
     func signal(_ number: Int32) {
         if process.isRunning { kill(process.processIdentifier, number) }

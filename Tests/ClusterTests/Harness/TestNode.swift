@@ -150,6 +150,10 @@ actor TestNode {
         get async { await process?.isRunning ?? false }
     }
 
+    var processID: Int32? {
+        get async { await process?.id }
+    }
+
     func residentBytes() async throws -> Int {
         try await process?.residentBytes() ?? 0
     }
