@@ -51,6 +51,14 @@ import Testing
         #expect(decodable > all / 20, "the corpus is out of date: run ./Tests/fuzz \(target.rawValue) --keep")
     }
 
+    /// The kept input for this fault depends on a moment of the simulation. This test does not.
+    @Test(arguments: [0, 1] as [UInt8])
+    func `a group's order cannot name message number 0`(number: UInt8) {
+        let order = [5, 1, 50, 1, 90, 1, 1, 1] + [UInt8](repeating: 7, count: 8) + [1, number]
+        let isDecodable = FuzzTarget.register.run(order, on: FuzzTests.fixture)
+        #expect(isDecodable == (number > 0))
+    }
+
     @Test func `every kind of frame between nodes is fuzzed`() throws {
         func read(_ bytes: [UInt8]) -> ByteReaderError? {
             do throws(ByteReaderError) {

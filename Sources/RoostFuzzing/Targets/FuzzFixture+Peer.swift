@@ -119,6 +119,7 @@ extension PeerFrame {
                         .requested(slot: slot, by: sender, group: nil),
                     ]
                 case .collected: [.behind, .confirmed]
+                case .replicated: [.replicatedNewStream]
                 default: []
                 }
             return kinds.map { .message(.reply(.init(token: reply.token, kind: $0))) }
