@@ -77,7 +77,10 @@ import Testing
         #expect((95...105).contains(rate))
     }
 
-    @Test(arguments: [(50, 10, 0, true), (50, 10, 2, false), (0, 95, 2, true), (0, 95, 20, false)])
+    @Test(arguments: [
+        (50, 10, 0, true), (50, 10, 2, false), (4, 95, 2, false), (3, 95, 2, true), (0, 10, 20, true),
+        (0, 95, 20, false),
+    ])
     func `the spare capacity grows while the loop has room`(people: Int, load: Int, lateness: Int, grows: Bool) {
         var loop = Loop()
         (loop.people, loop.load, loop.lateness) = (people, UInt64(load), .milliseconds(UInt64(lateness)))

@@ -4,7 +4,7 @@ import RoostCore
 ///
 /// Nobody has to configure its size. It grows while clients wait and the loop has room, and it halves when the loop has
 /// none. Beside people, the loop has room while it is mostly idle, because latency rises long before a loop is full.
-/// Without people, it has room while its timers are on time.
+/// Without people, it also has room while its timers are on time.
 struct SpareCapacity: Sendable {
     /// Measurements since the rate last changed.
     private struct Period {
@@ -31,9 +31,7 @@ struct SpareCapacity: Sendable {
     private static let perSecondAtFirst: UInt64 = 30_000
     /// From 8 to 200,000 messages a second.
     private static let perSecondBounds: ClosedRange<UInt64> = 250...6_000_000
-    /// From this much ordinary work a second, the loop serves people. One client alone cannot keep that up.
-    private static let peoplePerSecond: UInt64 = 300
-    /// Beside people, the loop has room while it works or waits for a processor for less than this part of the time.
+    /// A loop that works for at most this part of the time is mostly idle. Beside people, late timers count as work.
     private static let loadPercentMax: UInt64 = 25
     /// Beside people, busy clients always get one unit for this many ordinary ones.
     private static let ordinaryPerSpare: UInt64 = 16
@@ -70,12 +68,14 @@ struct SpareCapacity: Sendable {
         return true
     }
 
-    mutating func tick(lateness: TimeSpan, processorTime: TimeSpan, waitingClients: Int, now: Instant) {
+    mutating func tick(
+        lateness: TimeSpan, processorTime: TimeSpan, waitingClients: Int, servesPeople: Bool, now: Instant
+    ) {
         period.ticks += 1
         period.lateness += lateness.nanoseconds
         period.processorTime += processorTime.nanoseconds
         period.waitingClientsMax = max(period.waitingClientsMax, waitingClients)
-        if now >= period.start + SpareCapacity.periodLength { adapt(now: now) }
+        if now >= period.start + SpareCapacity.periodLength { adapt(servesPeople: servesPeople, now: now) }
         let earned = Int64(min(now.since(tickedAt), .seconds(1)).nanoseconds * perSecond / 1_000_000)
         credit = min(credit + earned, max(earned, creditMax))
         tickedAt = now
@@ -83,12 +83,12 @@ struct SpareCapacity: Sendable {
 
     private var creditMax: Int64 { Int64(perSecond * SpareCapacity.creditMilliseconds) }
 
-    private mutating func adapt(now: Instant) {
+    private mutating func adapt(servesPeople: Bool, now: Instant) {
         countOrdinary(0, now: now)
         let waiting = UInt64(period.waitingClientsMax)
-        if ordinaryPerSecond >= SpareCapacity.peoplePerSecond {
-            let loadPercent = (period.processorTime + period.lateness) * 100 / now.since(period.start).nanoseconds
-            if loadPercent > SpareCapacity.loadPercentMax {
+        let loadMax = now.since(period.start).nanoseconds / 100 * SpareCapacity.loadPercentMax
+        if servesPeople {
+            if period.processorTime + period.lateness > loadMax {
                 perSecond /= 2
             } else if waiting > 0 {
                 perSecond += perSecond / 16
@@ -96,8 +96,9 @@ struct SpareCapacity: Sendable {
             perSecond = max(perSecond, ordinaryPerSecond / SpareCapacity.ordinaryPerSpare)
         } else if waiting > 0 {
             let isLate = period.lateness / period.ticks > SpareCapacity.latenessMax.nanoseconds
+            let isFull = isLate && period.processorTime > loadMax
             perSecond = max(
-                isLate ? perSecond / 2 : perSecond + perSecond / 4, waiting * SpareCapacity.perWaitingClient)
+                isFull ? perSecond / 2 : perSecond + perSecond / 4, waiting * SpareCapacity.perWaitingClient)
         }
         let bounds = SpareCapacity.perSecondBounds
         perSecond = min(max(perSecond, bounds.lowerBound), bounds.upperBound)

@@ -36,6 +36,8 @@ public struct WorkShares: Sendable {
     private let guaranteed: Rate
     private var ordinary: RateTable
     private var busy: [UInt64: BusyClient] = [:]
+    /// Some ordinary clients that have lately done as much as send a message, and when.
+    private var people: [UInt64: Instant] = [:]
     /// Waiting clients that became busy lately, such as a person who forwards a hundred pictures.
     private var bursts = RecencyList<UInt64>()
     /// All other waiting clients.
@@ -51,6 +53,9 @@ public struct WorkShares: Sendable {
     private static let burstDuration = TimeSpan.seconds(10)
     /// While bursts wait, floods get one turn in this many.
     private static let floodTurn: UInt64 = 4
+    /// The loop serves people while it knows at least the lower number of them. It remembers at most the upper.
+    private static let peopleBounds = 4...256
+    private static let personDuration = TimeSpan.seconds(60)
 
     /// Creates the shares of a loop in which each client may always work at the rate `guaranteed`.
     public init(guaranteed: Rate) {
@@ -65,9 +70,10 @@ public struct WorkShares: Sendable {
     public mutating func charge(_ client: UInt64, _ work: UInt64, now: Instant) -> Ticket? {
         if busy[client] == nil {
             guard ordinary.charge(client, work, now: now) != nil else {
-                spare.countOrdinary(work, now: now)
+                countOrdinary(work, of: client, now: now)
                 return nil
             }
+            people[client] = nil
             if busy.isEmpty { spare.restart(now: now) }
             busy[client] = BusyClient(bucket: emptyBucket(now: now), activeAt: now)
         }
@@ -90,11 +96,10 @@ public struct WorkShares: Sendable {
     ///   - processorTime: the processor time that the loop has used since the last tick.
     ///   - now: the current time.
     public mutating func tick(lateness: TimeSpan, processorTime: TimeSpan, now: Instant) {
+        forgetInactive(now: now)
         spare.tick(
-            lateness: lateness, processorTime: processorTime, waitingClients: bursts.count + floods.count, now: now)
-        guard now >= sweptAt + .seconds(1) else { return }
-        sweptAt = now
-        busy = busy.filter { $0.value.tickets.count > 0 || now < $0.value.activeAt + WorkShares.burstDuration }
+            lateness: lateness, processorTime: processorTime, waitingClients: bursts.count + floods.count,
+            servesPeople: people.count >= WorkShares.peopleBounds.lowerBound, now: now)
     }
 
     /// Removes and returns the ticket of the connection that may go on; `nil` if none may.
@@ -116,6 +121,20 @@ public struct WorkShares: Sendable {
         busy.values[index].tickets.remove(ticket)
         busy.values[index].bucket = emptyBucket(now: now)
         if busy.values[index].tickets.count == 0 { queueLast(ticket.client) }
+    }
+
+    private mutating func countOrdinary(_ work: UInt64, of client: UInt64, now: Instant) {
+        spare.countOrdinary(work, now: now)
+        guard work >= Limits.sendWork else { return }
+        forgetInactive(now: now)
+        if people.count < WorkShares.peopleBounds.upperBound || people[client] != nil { people[client] = now }
+    }
+
+    private mutating func forgetInactive(now: Instant) {
+        guard now >= sweptAt + .seconds(1) else { return }
+        sweptAt = now
+        busy = busy.filter { $0.value.tickets.count > 0 || now < $0.value.activeAt + WorkShares.burstDuration }
+        people = people.filter { now < $0.value + WorkShares.personDuration }
     }
 
     /// Moves a client to the end of its queue, or out of it if none of its connections waits.
