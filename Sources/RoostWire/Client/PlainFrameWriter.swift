@@ -127,14 +127,17 @@ extension ByteWriter {
         writeVarint(value)
     }
 
+    @inline(__always)
     fileprivate mutating func write(_ field: UInt8, _ number: some TypedNumber) { write(field, number.rawValue) }
 
+    @inline(__always)
     fileprivate mutating func writeFixedField(_ field: UInt8, _ value: DeviceID) {
         guard value != 0 else { return }
         write(field << 3 | 1)
         writeFixed(value)
     }
 
+    @inline(__always)
     fileprivate mutating func write(_ field: UInt8, _ text: String) {
         write(field << 3 | 2)
         writeText(text)
