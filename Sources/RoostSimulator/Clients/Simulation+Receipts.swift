@@ -152,11 +152,13 @@ extension Simulation {
 
     // MARK: Checks at the end
 
-    /// After all work is done everybody connects twice. The first time owners may repeat receipts whose confirmation
-    /// was lost in a crash. After that, no confirmed receipt may come again.
+    /// After all work is done everybody connects three times. At first, owners may repeat receipts whose confirmation
+    /// was lost in a crash. Restoring a lost receipt can take two connections of its reader: one for the delivery and
+    /// one for the read. After that, no confirmed receipt may come again.
     mutating func checkReceiptsKnown() {
         guard record.withoutMajority.isEmpty else { return }
         awaitNodes()
+        reconnectAll()
         reconnectAll()
         record.isTellingNothing = true
         reconnectAll()
