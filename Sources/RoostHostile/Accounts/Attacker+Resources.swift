@@ -17,6 +17,15 @@ extension Attacker {
         }
     }
 
+    /// Tries until it has a group or the attack is over: requests time out while all attackers start at once.
+    private func insistOnGroup(of members: [String]) async -> String? {
+        while !isOver {
+            if let group = await makeGroup(of: members) { return group }
+            await pause(1000)
+        }
+        return nil
+    }
+
     /// Adds a person to as many groups as possible, because at the limit the person can join no other group.
     func takeIntoGroups() async {
         while !isOver {
@@ -26,7 +35,7 @@ extension Attacker {
 
     func fillGroup() async {
         let victims = Array(Set((0..<31).map { _ in victim }))
-        guard let group = await makeGroup(of: victims) else { return await fillMailbox(bytes: 30_000) }
+        guard let group = await insistOnGroup(of: victims) else { return }
         let (body, stream) = (Frames.body(65_000), random.next() >> 2)
         var number: UInt64 = 0
         while !isOver {
@@ -58,7 +67,7 @@ extension Attacker {
     }
 
     func guessNamesByGroup() async {
-        guard let group = await makeGroup(of: accomplice.map { [$0.user] } ?? []) else { return }
+        guard let group = await insistOnGroup(of: accomplice.map { [$0.user] } ?? []) else { return }
         await askOnAndOn { [self] in request("PUT", "/v1/groups/\(group)/members/name-\(random.next() % 1_000_000)") }
     }
 

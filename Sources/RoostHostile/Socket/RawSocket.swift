@@ -9,6 +9,8 @@ package final class RawSocket: Sendable {
     private let inbox: NIOLoopBound<Inbox>
 
     private static let connectSecondsMax: Int64 = 5
+    /// Filling megabytes that the node never reads would only take processor time from the nodes on this machine.
+    private static let sendBufferBytes: SocketOptionValue = 64 * 1024
     /// The limit for buffered bytes: attackers that ignore answers must not fill their own memory.
     static let unreadBytesMax = 1 << 20
 
@@ -25,6 +27,7 @@ package final class RawSocket: Sendable {
     ) async throws -> RawSocket {
         var bootstrap = ClientBootstrap(group: loop).connectTimeout(.seconds(connectSecondsMax))
             .channelOption(.socketOption(.tcp_nodelay), value: 1)
+            .channelOption(.socketOption(.so_sndbuf), value: sendBufferBytes)
         if let source { bootstrap = bootstrap.bind(to: try SocketAddress(ipAddress: source, port: 0)) }
         if let receiveBufferBytes {
             bootstrap = bootstrap.channelOption(
@@ -33,7 +36,8 @@ package final class RawSocket: Sendable {
         return try await bootstrap.connect(host: target.host, port: target.port).flatMapThrowing { channel in
             let inbox = Inbox()
             try channel.pipeline.syncOperations.addHandler(inbox)
-            channel.eventLoop.scheduleTask(deadline: deadline) { channel.close(promise: nil) }
+            let end = channel.eventLoop.scheduleTask(deadline: deadline) { channel.close(promise: nil) }
+            channel.closeFuture.whenComplete { _ in end.cancel() }
             return RawSocket(channel: channel, inbox: inbox)
         }.get()
     }

@@ -64,14 +64,15 @@ extension Attacker {
         }
     }
 
+    private static let hugeHeaders = [
+        "X-A: " + String(repeating: "a", count: 1 << 20) + "\r\n", (0..<20_000).map { "X-\($0): b\r\n" }.joined(),
+    ]
+
     func sendHugeHead() async {
+        let heads = Attacker.hugeHeaders.map { Array(request("GET", "/livez", headers: $0).utf8) }
         while !isOver {
             guard let socket = await connect() else { continue }
-            let headers =
-                random.below(2) == 0
-                ? "X-A: " + String(repeating: "a", count: 1 << 20) + "\r\n"
-                : (0..<20_000).map { "X-\($0): b\r\n" }.joined()
-            await socket.send(request("GET", "/livez", headers: headers))
+            await socket.send(heads[random.below(heads.count)])
             count(await socket.answer().map { "\($0.status)" } ?? "no answer")
             socket.close()
         }
@@ -79,7 +80,7 @@ extension Attacker {
 
     /// Sends a thousand requests at once and reads no answer.
     func pipeline() async {
-        let batch = String(repeating: request("GET", "/livez"), count: 1000)
+        let batch = Array(String(repeating: request("GET", "/livez"), count: 1000).utf8)
         while !isOver {
             guard let socket = await connect(receiveBufferBytes: 2048) else { continue }
             await socket.setReading(false)
