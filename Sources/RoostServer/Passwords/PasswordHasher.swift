@@ -15,7 +15,7 @@ public final class PasswordHasher: PasswordService {
     /// Each client's passwords that are new, wrong, or not checked yet.
     private let attempts = Mutex(RateTable(Rate(burst: 2, interval: .seconds(60))))
     /// The right passwords for each record. Strangers cannot add to them.
-    private let logins = Mutex(RateTable(Rate(burst: 2, interval: .seconds(60))))
+    private let logins = Mutex(RateTable(Rate(burst: 2, interval: .seconds(180))))
     private let parameters: ScryptParameters
     /// Used in place of a record when the user does not exist.
     private let dummy: PasswordRecord
