@@ -133,22 +133,23 @@ struct PasswordHasherTests {
     }
 
     @Test func `while people talk on a busy machine, a guesser waits and a person does not`() async throws {
-        let messages = Atomic(0)
+        // The hasher asks for the number of messages before and after each hash in idle time.
+        let asked = Mutex<[ContinuousClock.Instant]>([])
         let hasher = PasswordHasher(cost: 14) {
             // The hasher counts this pause as time in which the hash had no processor.
             usleep(50_000)
-            return messages.add(1, ordering: .relaxed).newValue
+            return asked.withLock { times in
+                times.append(.now)
+                return times.count
+            }
         }
         let person = LimitKey.address(IPAddress(ipv4: 99))
         let record = try await hasher.record(of: Self.short, for: person)
-        for _ in 0..<3 { _ = try await hasher.matches(Self.short, nil, for: Self.client) }
-        // Only the third guess ran in idle time, and the fourth does not begin during the rest.
-        async let guess = hasher.matches(Self.short, nil, for: Self.client)
-        try await Task.sleep(for: .milliseconds(150))
-        #expect(messages.load(ordering: .relaxed) == 2)
+        for _ in 0..<4 { _ = try await hasher.matches(Self.short, nil, for: Self.client) }
         #expect(try await hasher.matches(Self.short, record, for: person))
-        #expect(try await guess == false)
-        #expect(messages.load(ordering: .relaxed) == 4)
+        // Only the last two guesses ran in idle time, with a rest between them.
+        let times = asked.withLock { $0 }
+        #expect(times.count == 4 && times[2] - times[1] > .milliseconds(500))
         try await hasher.stop()
     }
 

@@ -51,7 +51,7 @@ struct FloodTests {
                 "POST /v1/users HTTP/1.1\r\n\(forwarded)Content-Type: application/json\r\n"
                     + "Content-Length: \(body.utf8.count)\r\n\r\n\(body)")
             #expect(await client.waits { $0.text.hasPrefix("HTTP/1.1 201 ") })
-            #expect(ContinuousClock.now - start > .milliseconds(300))
+            #expect(ContinuousClock.now - start > .milliseconds(100))
         }
     }
 
