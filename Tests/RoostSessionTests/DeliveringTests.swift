@@ -71,6 +71,14 @@ import Testing
         #expect(released(session.pushed(3)) == [3], "the sender has sent it again")
     }
 
+    @Test func `a gap that no owner can fill does not delay the gaps of other streams`() {
+        var session = Conversation.live()
+        _ = session.announced(2)
+        for _ in 0..<100 where !session.timesOut().isEmpty { _ = session.fetched([]) }
+        _ = session.pushed(2, key: fromDave)
+        #expect(session.timesOut() == [.fetch(fromDave, from: 1, count: Limits.windowDefault)])
+    }
+
     @Test func `a fetch without a majority is repeated`() {
         var session = Conversation.live()
         _ = session.announced(1)

@@ -202,7 +202,26 @@ extension GatewayMachine {
         fetches.values[index].messages.append(contentsOf: answer.messages.filter { !known.contains($0.number) })
         let operation = fetches.values[index]
         guard operation.owners.isQuorum(operation.answered) else { return }
+        // A single owner may hold a message that the others refused. It answers last, because it reads its log first.
+        let expectsMore = operation.owners.enumerated().contains { place, owner in
+            operation.answered & 1 << UInt8(place) == 0 && !unreachable.contains(owner)
+        }
+        if operation.isEmpty, expectsMore {
+            fetches.values[index].deadline = min(operation.deadline, now + GatewayMachine.retryInterval)
+            return
+        }
+        finishFetch(token, now: now, into: &actions)
+    }
+
+    /// Gives the session what the owners have answered, or a failure if they are not a majority.
+    mutating func finishFetch(_ token: GatewayToken, now: Instant, into actions: inout [ShardAction]) {
+        guard let operation = fetches[token] else { return }
         fetches.removeValue(forKey: token)
+        guard operation.owners.isQuorum(operation.answered) else {
+            return step(operation.session, now: now, into: &actions) { machine, _ in
+                machine.fetchFailed(operation.key, now: now)
+            }
+        }
         // An owner announced a message that the device stored long ago, because it missed the ack.
         if operation.watermark >= operation.from {
             for owner in operation.owners {

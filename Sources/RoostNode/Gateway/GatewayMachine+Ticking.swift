@@ -83,10 +83,7 @@ extension GatewayMachine {
     private mutating func tickFetches(now: Instant, into actions: inout [ShardAction]) {
         for token in Array(fetches.keys) {
             guard let operation = fetches[token], now >= operation.deadline else { continue }
-            fetches.removeValue(forKey: token)
-            step(operation.session, now: now, into: &actions) { machine, _ in
-                machine.fetchFailed(operation.key, now: now)
-            }
+            finishFetch(token, now: now, into: &actions)
         }
     }
 

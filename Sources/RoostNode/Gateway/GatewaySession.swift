@@ -108,5 +108,8 @@ struct FetchOperation: Sendable {
     var watermark: StreamNumber = 0
     /// The union of the messages in all answers.
     var messages: [GatewayReply.Fetched.Message] = []
-    let deadline: Instant
+    var deadline: Instant
+
+    /// Whether the answers so far leave the stream where it was.
+    var isEmpty: Bool { messages.isEmpty && watermark < from }
 }

@@ -93,10 +93,12 @@ extension SessionMachine {
         }
         finishDraining(into: &actions)
         guard deliveries[key]?.released == before else {
+            unfilled.remove(key)
             gapPause = SessionMachine.gapTimeout
-            return repairGap(now: now, timeout: nil, into: &actions)
+            return repairGap(now: now, atOnce: true, into: &actions)
         }
         // No owner could fill the gap: the pause before the next fetch doubles.
+        if lagging.contains(key) { unfilled.insert(key) }
         gapPause = min(gapPause * 2, SessionMachine.gapPauseMax)
     }
 
@@ -106,6 +108,7 @@ extension SessionMachine {
         state = .subscribing
         for index in deliveries.values.indices { deliveries.values[index].known = deliveries.values[index].released }
         lagging.removeAll()
+        unfilled.removeAll()
         drainTargets.removeAll()
         fetching = nil
     }
@@ -120,7 +123,7 @@ extension SessionMachine {
     /// Call this regularly while ``hasGap`` is true. Fetches missing messages if the pushing replica did not deliver
     /// them in time.
     public mutating func repairGaps(now: Instant, into actions: inout [SessionAction]) {
-        repairGap(now: now, timeout: gapPause, into: &actions)
+        repairGap(now: now, atOnce: false, into: &actions)
     }
 
     /// Whether a message that has arrived can be given to the client. Its bytes were counted by the replica that pushed
@@ -136,7 +139,7 @@ extension SessionMachine {
     public mutating func resumed(now: Instant, into actions: inout [SessionAction]) {
         guard !isWritable else { return }
         isWritable = true
-        repairGap(now: now, timeout: nil, into: &actions)
+        repairGap(now: now, atOnce: true, into: &actions)
     }
 
     /// Whether ``repairGaps(now:into:)`` has work to do.
@@ -232,6 +235,7 @@ extension SessionMachine {
             lagging.append(key)
         } else if !lagging.isEmpty {
             lagging.remove(key)
+            if !unfilled.isEmpty { unfilled.remove(key) }
         }
     }
 
@@ -259,11 +263,13 @@ extension SessionMachine {
         actions.append(.frame(.drained))
     }
 
-    private mutating func repairGap(now: Instant, timeout: TimeSpan?, into actions: inout [SessionAction]) {
+    private mutating func repairGap(now: Instant, atOnce: Bool, into actions: inout [SessionAction]) {
         guard state == .live, fetching == nil, canDeliver, outstanding.hasRoom(window: window),
-            let key = lagging.first
+            let oldest = lagging.first
         else { return }
-        if let timeout, now.since(lastProgress) < timeout { return }
+        let hasNewGap = lagging.count > unfilled.count
+        guard atOnce || now.since(lastProgress) >= (hasNewGap ? SessionMachine.gapTimeout : gapPause) else { return }
+        let key = lagging.first { !unfilled.contains($0) } ?? oldest
         guard let delivery = deliveries[key] else { return }
         fetching = key
         actions.append(.fetch(key, from: delivery.released.next, count: window - outstanding.messages))

@@ -80,9 +80,11 @@ public struct SessionMachine: Sendable {
     var hasDrained = false
     /// Streams with known messages that are not released yet.
     var lagging: OrderedSet<StreamKey> = []
+    /// The lagging streams whose last fetch brought nothing. A sender can cause these, so they must not delay others.
+    var unfilled: Set<StreamKey> = []
     /// When a message was last released or a gap was last filled.
     var lastProgress: Instant
-    /// How long to wait for the pushing replica before fetching a gap. Longer after a fetch that brought nothing.
+    /// How long to wait before an unfilled stream is fetched again.
     var gapPause = SessionMachine.gapTimeout
     /// The stream that is being fetched: only one fetch runs at a time.
     var fetching: StreamKey?
@@ -244,6 +246,7 @@ public struct SessionMachine: Sendable {
         ownStreams.removeAll()
         deliveries.removeAll()
         lagging.removeAll()
+        unfilled.removeAll()
         drainTargets.removeAll()
         actions.append(.close(code))
     }
