@@ -44,14 +44,25 @@ struct HostileClients: Nemesis {
     /// Deletes the hostile accounts: messages in their own mailboxes would wait for ever.
     mutating func heal(_ context: NemesisContext) async throws {
         let nodes = context.cluster.addresses
-        let password = Array(#"{"password":"\#(HostileClients.password)"}"#.utf8)
         for (index, account) in accounts.enumerated() {
             let node = NodeResources(nodes[index % nodes.count])
-            let answer = try await node.request(.DELETE, "/v1/me", token: account.token, json: password)
-            if !answer.isSuccess {
-                context.violated("\(account.user) could not be deleted: \(answer.refusal(of: "/v1/me"))")
+            if let refusal = try await HostileClients.delete(account, at: node) {
+                context.violated("\(account.user) could not be deleted: \(refusal)")
             }
         }
         accounts = []
+    }
+
+    /// Returns the node's refusal, if any. Leaving a hundred groups can take longer than a request may.
+    private static func delete(_ account: HostilePlan.Account, at node: NodeResources) async throws -> ClientError? {
+        let body = Array(#"{"password":"\#(password)"}"#.utf8)
+        do {
+            let answer = try await node.request(.DELETE, "/v1/me", token: account.token, json: body)
+            return answer.isSuccess ? nil : answer.refusal(of: "/v1/me")
+        } catch {
+            let answer = try await node.request(.DELETE, "/v1/me", token: account.token, json: body)
+            // The first request may have finished meanwhile, and then the token is invalid.
+            return answer.isSuccess || answer.status == 401 ? nil : answer.refusal(of: "/v1/me")
+        }
     }
 }
