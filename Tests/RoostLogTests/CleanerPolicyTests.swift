@@ -70,4 +70,17 @@ import Testing
         let live = segments.reduce(0) { $0 + $1.liveBytes }
         #expect(total == 0 || Double(live) >= 0.70 * Double(total))
     }
+
+    @Test(arguments: [0, 10_000, 100_000, 800_000])
+    func `cleaning a segment frees more than the log writes meanwhile`(writtenPerPart: Int) {
+        let size = 64 << 20
+        var (offset, written) = (0, 0)
+        while offset < size {
+            let part = CleanerPolicy.partBytes(at: offset, writtenBytes: written, segmentBytesMax: size)
+            #expect(part <= max(16 << 10, writtenPerPart * 5 / 4))
+            offset += part
+            written += writtenPerPart
+        }
+        #expect(written < size * 9 / 10)
+    }
 }

@@ -243,7 +243,10 @@ private struct KeyedValues {
     }
 
     /// A large segment is offered to a shard part by part, each after the answer for the previous one.
-    @Test func `a large segment is offered for cleaning in parts`() throws {
+    @Test(arguments: [(0, 11...30), (80, 3...6)])
+    func `a segment is cleaned in small parts, unless the log grows faster`(
+        appended: Int, expectedParts: ClosedRange<Int>
+    ) throws {
         let scratch = try ScratchDirectory()
         let log = try OpenLog(scratch.data, segmentBytesMax: 3 << 20)
         let records = (0..<80).map { LogRecord.numbered($0, bodyBytes: 50_000) }
@@ -258,10 +261,11 @@ private struct KeyedValues {
             offered += part.map(\.location)
             parts += 1
             #expect(log.inbox.next(within: 0.05) == nil, "parts are offered one at a time")
+            if parts == 1, appended > 0 { _ = try log.append(Array(records[..<appended])) }
             log.service.cleaned(segment: 1, shard: 0)
         }
         #expect(offered == ofFirst)
-        #expect((3...6).contains(parts), "\(parts) parts")
+        #expect(expectedParts.contains(parts), "\(parts) parts")
         log.close()
     }
 

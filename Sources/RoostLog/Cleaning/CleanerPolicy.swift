@@ -83,6 +83,21 @@ public struct CleanerPolicy: Equatable, Sendable {
         return best?.segment
     }
 
+    /// The sizes of the parts in which a segment is cleaned, in bytes of its file.
+    public static let partBytesRange = 16 * 1024...1024 * 1024
+
+    /// The size of the next part of a segment. An event loop examines a part in one stretch, so parts are small until
+    /// the cleaner falls behind. They then grow so that it passes five bytes for every four that the log writes.
+    /// - Parameters:
+    ///   - offset: how far the segment has been cleaned.
+    ///   - writtenBytes: what the log has written since this cleaning began, copies included.
+    ///   - segmentBytesMax: the size of a full segment. The cleaner may lag by a sixteenth of it.
+    /// - Returns: a size in ``partBytesRange``.
+    public static func partBytes(at offset: Int, writtenBytes: Int, segmentBytesMax: Int) -> Int {
+        let lag = writtenBytes + writtenBytes / 4 - offset - segmentBytesMax / 16
+        return min(max(lag, partBytesRange.lowerBound), partBytesRange.upperBound)
+    }
+
     private func gain(of usage: Usage, newest: UInt32) -> Double {
         let age = Double(newest > usage.segment ? newest - usage.segment : 1)
         return (1 - usage.utilisation) * age / (1 + usage.utilisation)

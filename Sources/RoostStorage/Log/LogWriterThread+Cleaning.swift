@@ -65,7 +65,12 @@ extension LogWriterThread {
         switch step {
         case .offer(let segment, let offset):
             guard let state = table[segment] else { return cleaner.damaged(segment) }
-            reading.push(.clean(state.name, from: offset, skipsDamage: state.isRepaired), .urgent)
+            let written = status.bytesWritten.load(ordering: .relaxed)
+            if offset == 0 { writtenBeforeCleaning = written }
+            let bytes = CleanerPolicy.partBytes(
+                at: offset, writtenBytes: Int(written - writtenBeforeCleaning),
+                segmentBytesMax: options.segmentBytesMax)
+            reading.push(.clean(state.name, from: offset, bytes: bytes, skipsDamage: state.isRepaired), .urgent)
         case .delete(let segment):
             deletions.append(segment)
             isCleanerDue = true

@@ -22,6 +22,8 @@ final class LogWriterThread {
     private var file: OpenFile
     var table: SegmentTable
     var cleaner = LogCleaner()
+    /// The bytes that the log had written when the cleaner began its current segment.
+    var writtenBeforeCleaning: UInt64 = 0
     var isCleanerDue = false
     var nextCleanerLook = Instant.zero
     /// The earliest time to seal the open segment although it is not full.
@@ -245,7 +247,9 @@ final class LogWriterThread {
         try files.syncDirectory(directory)
         table.append(SegmentState(name: segment.header.name, key: segment.key, isOpen: true))
         try writeList()
-        nextSeal = MonotonicClock.now + options.sealPause
+        // The owners of a slot get the same records. Without jitter they would all clean at the same moment.
+        let jitter = TimeSpan(nanoseconds: .random(in: 0...options.sealPause.nanoseconds / 2))
+        nextSeal = MonotonicClock.now + options.sealPause + jitter
         reading.push(.added(segment.header.name, segment.key), .deferred)
     }
 

@@ -7,13 +7,22 @@ struct CleaningPart {
     /// The offset of the next part; `nil` after the last.
     private(set) var next: Int?
 
-    /// Large enough for any block, and small enough to limit what is offered at once.
-    private static let pieceBytes = 1024 * 1024
-
-    init(of segment: SegmentFile, from offset: Int, skipsDamage: Bool) throws(StorageError) {
-        let fileBytes = try segment.files.size(of: segment.file)
+    /// Reads up to `bytes` of the file, or more if the first block is larger.
+    init(of segment: SegmentFile, from offset: Int, bytes: Int, skipsDamage: Bool) throws(StorageError) {
         let start = max(offset, LogFormat.segmentHeaderBytes)
-        let end = min(fileBytes, start + CleaningPart.pieceBytes)
+        var pieceBytes = bytes
+        repeat {
+            try read(segment, from: start, pieceBytes: pieceBytes, skipsDamage: skipsDamage)
+            pieceBytes *= 2
+        } while next == start
+    }
+
+    private mutating func read(
+        _ segment: SegmentFile, from start: Int, pieceBytes: Int, skipsDamage: Bool
+    ) throws(StorageError) {
+        next = nil
+        let fileBytes = try segment.files.size(of: segment.file)
+        let end = min(fileBytes, start + pieceBytes)
         guard start < end else { return }
         let bytes = try segment.files.read(segment.file, in: start..<end)
         let damaged = bytes.withUnsafeBytes { bytes -> Bool in

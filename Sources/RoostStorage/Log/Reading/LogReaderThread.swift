@@ -6,7 +6,7 @@ import RoostLog
 enum ReadCommand: Sendable {
     case read([LogLocation], shard: Int, token: UInt64)
     /// Offer the records of a part of a segment to the shards.
-    case clean(SegmentName, from: Int, skipsDamage: Bool)
+    case clean(SegmentName, from: Int, bytes: Int, skipsDamage: Bool)
     case added(SegmentName, SegmentKey?)
     case removed(UInt32)
 }
@@ -58,9 +58,9 @@ final class LogReaderThread {
             completions[shard].append(.read(token: token, bodies: bodies))
             undeliveredBytes += bodies.reduce(0) { $0 + ($1?.count ?? 0) }
             if undeliveredBytes > LogReaderThread.deliveryBytes { flush() }
-        case .clean(let name, let offset, let skipsDamage):
+        case .clean(let name, let offset, let bytes, let skipsDamage):
             flush()
-            clean(name, from: offset, skipsDamage: skipsDamage)
+            clean(name, from: offset, bytes: bytes, skipsDamage: skipsDamage)
         case .added(let name, let key):
             reader.add(name, key: key)
         case .removed(let number):
@@ -93,10 +93,10 @@ final class LogReaderThread {
 
     /// Offers the next part of a segment to the shards. The writer thread is told first, so that it knows which shards
     /// to wait for.
-    private func clean(_ name: SegmentName, from offset: Int, skipsDamage: Bool) {
+    private func clean(_ name: SegmentName, from offset: Int, bytes: Int, skipsDamage: Bool) {
         do throws(StorageError) {
             let part = try CleaningPart(
-                of: try reader.segment(name.number), from: offset, skipsDamage: skipsDamage)
+                of: try reader.segment(name.number), from: offset, bytes: bytes, skipsDamage: skipsDamage)
             var shares = Array(repeating: [StoredRecord](), count: options.shardCount)
             for record in part.records {
                 guard !LogFormat.kindsOfManySlots.contains(record.kind) else {
