@@ -199,6 +199,8 @@ extension ControlMachine {
         while proposal == nil, undecided == nil, let record, let first = changes.first {
             do throws(RingChangeError) {
                 propose(try record.changed(first.change), for: .change, after: record, now: now, into: &actions)
+                // A proposal fails at once if this node has promised the highest ballot. Only a timer may repeat it.
+                return
             } catch {
                 end(0, .refused(error), into: &actions)
             }

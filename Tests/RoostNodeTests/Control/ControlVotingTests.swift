@@ -37,6 +37,17 @@ import Testing
         #expect(control.after { $0.votePersisted(token, now: $1, into: &$2) } == [])
     }
 
+    @Test func `a change ends with an answer although the highest ballot is promised`() throws {
+        var control = SingleControl(record: try SingleControl.ring())
+        _ = control.hearing(.prepareEpoch(token: 9, epoch: 2, ballot: SingleControl.ballot(Ballot.roundMax)))
+        var actions = control.after { $0.changeRequested(token: 1, .limit(bytesPerSecond: 1), now: $1, into: &$2) }
+        for _ in 0..<31 {
+            control.now = control.now + .seconds(1)
+            actions += control.after { $0.timerFired(now: $1, into: &$2) }
+        }
+        #expect(actions.contains { if case .changeAnswer(1, .unavailable) = $0 { true } else { false } })
+    }
+
     @Test func `a restarted voter keeps its promise`() throws {
         let ring = try SingleControl.ring()
         var control = SingleControl(record: ring)
