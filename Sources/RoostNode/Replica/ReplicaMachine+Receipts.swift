@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostCore
 import RoostMailbox
 
@@ -45,7 +44,7 @@ extension ReplicaMachine {
     mutating func logged(_ receipt: ReplicaRequest.Receipt) -> ReplicaRequest.Receipt? {
         let mark = Mark.receipt(receipt.user, receipt.key, reader: receipt.reader)
         guard case .receipt(let latest) = current(mark)?.record else { return nil }
-        unloggedReceipts.remove(mark)
+        if unloggedReceipts.index(forKey: mark) != nil { unloggedReceipts.removeValue(forKey: mark) }
         return latest
     }
 
@@ -61,16 +60,16 @@ extension ReplicaMachine {
                     device: known.device, deliveredUpTo: receipt.deliveredUpTo, readUpTo: receipt.readUpTo,
                     expired: receipt.expired.count))
             guard isNew else { continue }
-            unloggedReceipts.append(.receipt(known.user, receipt.key, reader: receipt.reader))
+            unloggedReceipts[.receipt(known.user, receipt.key, reader: receipt.reader)] = ()
         }
     }
 
     /// Logs knowledge of devices that no other record has taken along.
     mutating func logUnloggedReceipts(into actions: inout [ShardAction]) {
-        while !unloggedReceipts.isEmpty {
-            let marks = Array(unloggedReceipts.prefix(ReplicaMachine.marksAtOnce))
-            unloggedReceipts.subtract(marks)
-            logMarks(marks.compactMap(current), into: &actions)
+        let marks = unloggedReceipts.keys
+        unloggedReceipts = DenseTable()
+        for start in stride(from: 0, to: marks.count, by: ReplicaMachine.marksAtOnce) {
+            logMarks(marks[start...].prefix(ReplicaMachine.marksAtOnce).compactMap(current), into: &actions)
         }
     }
 

@@ -69,7 +69,7 @@ struct ReplicaMachine: Sendable {
     /// Marks that the log refused. Their current values are logged after the next successful append.
     var stalledMarks: OrderedSet<Mark> = []
     /// Receipts that some device has confirmed, where the log does not have the confirmation yet.
-    var unloggedReceipts: OrderedSet<Mark> = []
+    var unloggedReceipts = DenseTable<Mark, Void>()
     /// All groups with an entry.
     var groups: Set<Address> = []
     /// The latest member lists accepted here, on disk or not.
