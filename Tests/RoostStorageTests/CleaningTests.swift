@@ -242,6 +242,25 @@ private struct KeyedValues {
         try KeyedValues.expect(user.values.mapValues(\.version), at: scratch.data, note: "the end")
     }
 
+    @Test func `records that stay are not copied again with each early seal`() throws {
+        let scratch = try ScratchDirectory()
+        var random = SeededRandom(seed: 4)
+        let log = try OpenLog(scratch.data, shards: 2, segmentBytesMax: 64 << 20) {
+            $0.policy.openDeadBytesMax = 10_000
+            $0.sealPause = .milliseconds(50)
+        }
+        var user = KeyedValues(log: log)
+        user.write(Array(100..<400), durability: .durable, random: &random)
+        var segments: Set<UInt32?> = []
+        for _ in 0..<100 where Set(user.cleaned).count < 4 {
+            user.write(Array(0..<40), durability: .durable, random: &random)
+            while user.step(within: 0.25) {}
+            segments.insert(user.values[100]?.location?.segment)
+        }
+        #expect(Set(user.cleaned).count >= 4 && segments.count <= 3, "\(segments)")
+        log.close()
+    }
+
     /// A large segment is offered to a shard part by part, each after the answer for the previous one.
     @Test(arguments: [(0, 11...30), (80, 3...6)])
     func `a segment is cleaned in small parts, unless the log grows faster`(

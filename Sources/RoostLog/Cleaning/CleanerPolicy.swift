@@ -64,6 +64,16 @@ public struct CleanerPolicy: Equatable, Sendable {
             && Double(live) < Double(total) * utilisationMax
     }
 
+    /// Whether to seal the open segment right after a cleaning. The copies in it will probably live long. Mixed with
+    /// new records, most of which die at once, they would be copied again after each early seal.
+    /// - Parameters:
+    ///   - open: the segment being written.
+    ///   - segments: the sealed segments that may be cleaned. With 16 or more, no further small one is made.
+    /// - Returns: true if the segment is mostly live, and large enough for a file of its own.
+    public func isWorthSealingCopies(in open: Usage, beside segments: [Usage]) -> Bool {
+        open.liveBytes > 3 * openDeadBytesMax && open.utilisation >= utilisationMax && segments.count < 16
+    }
+
     /// The segment to clean next; `nil` when cleaning does not pay off now.
     /// - Parameters:
     ///   - segments: the sealed segments that may be cleaned, in any order.

@@ -55,6 +55,9 @@ extension LogWriterThread {
         } else if !isShort, let outdated = table.oldest(notUsing: newestKey) {
             // A rewrite needs space for the copies and gains none.
             follow(cleaner.begin(outdated))
+        } else if exchange(&hasCleaned, with: false), options.policy.isWorthSealingCopies(in: openUsage, beside: usages)
+        {
+            try roll()
         } else if options.policy.isWorthSealing(openUsage, beside: usages) {
             if now >= nextSeal { try roll() } else { nextSealLook = nextSeal }
         }
@@ -73,6 +76,7 @@ extension LogWriterThread {
             reading.push(.clean(state.name, from: offset, bytes: bytes, skipsDamage: state.isRepaired), .urgent)
         case .delete(let segment):
             deletions.append(segment)
+            hasCleaned = true
             isCleanerDue = true
         case .abandon(let segment):
             table.update(segment) { $0.isUnanswered = true }

@@ -24,6 +24,8 @@ final class LogWriterThread {
     var cleaner = LogCleaner()
     /// The bytes that the log had written when the cleaner began its current segment.
     var writtenBeforeCleaning: UInt64 = 0
+    /// Whether the cleaner has finished a segment since it last found nothing to clean.
+    var hasCleaned = false
     var isCleanerDue = false
     var nextCleanerLook = Instant.zero
     /// The earliest time to seal the open segment although it is not full.
