@@ -66,6 +66,25 @@ struct FloodTests {
         }
     }
 
+    @Test(arguments: [(0, true), (2100, false)])
+    func `only connections that end at once cost their address extra work`(
+        milliseconds: Int, isDelayed: Bool
+    ) async throws {
+        var configuration = Self.configuration
+        configuration.work = Rate(burst: 1000, interval: .milliseconds(50))
+        try await TestServer.run(configuration) { server in
+            let (watcher, log) = (try await server.webSocket(), server.log)
+            var clients: [RawClient] = []
+            for _ in 0..<40 { clients.append(try await server.webSocket()) }
+            try await Task.sleep(for: .milliseconds(milliseconds))
+            for client in clients { client.close() }
+            let wasDelayed = await watcher.waits(seconds: isDelayed ? 10 : 1) { _ in
+                log.seen.events.contains(.delayed)
+            }
+            #expect(wasDelayed == isDelayed)
+        }
+    }
+
     /// Opens a connection and closes it at once. Returns false if the server does not accept it in time.
     private func connects(
         to host: String, _ port: Int, _ server: TestServer, from source: String? = nil, seconds: Int64 = 2

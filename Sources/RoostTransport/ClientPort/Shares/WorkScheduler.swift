@@ -11,7 +11,7 @@ final class WorkScheduler {
     private let eventLoop: any EventLoop
     private let onEvent: @Sendable (ClientPortEvent) -> Void
     private var shares: WorkShares
-    /// At most one for each connection.
+    /// At most one for each connection, which it may outlive by its longest wait.
     private var waiters: [WorkShares.Ticket: Waiter] = [:]
     private var isTicking = false
 

@@ -19,7 +19,11 @@ final class WebSocketHandler: ChannelInboundHandler {
     /// most the reads that the channel makes in one event-loop tick.
     private var waiting: ByteBuffer?
     private var ticket: WorkShares.Ticket?
+    private let openedAt = Instant.now
 
+    /// A client can avoid its waits by reconnecting. So a connection that ends this soon costs its address extra work.
+    private static let shortLifetime = TimeSpan.seconds(2)
+    private static let shortLifetimeWork = 250
     /// Work after which a read is interrupted to count it: a single read can hold hundreds of frames.
     private static let workAtOnce = 32
 
@@ -130,6 +134,11 @@ final class WebSocketHandler: ChannelInboundHandler {
     private func socketClosed() {
         loop.scheduler?.cancel(ticket.take())
         waiting = nil
-        connection.take()?.socketClosed()
+        guard let connection = connection.take() else { return }
+        connection.socketClosed()
+        guard Instant.now.since(openedAt) < WebSocketHandler.shortLifetime else { return }
+        _ = loop.scheduler?.charge(
+            WebSocketHandler.shortLifetimeWork, to: LimitKey.address(client.limitKey).tableKey,
+            waitMax: Limits.addressShareWaitMax, resume: {})
     }
 }
