@@ -44,10 +44,16 @@ import Testing
             return sent
         }
 
-        /// The messages a second of all busy clients, once the spare capacity has adapted.
+        /// The messages a second of all busy clients, once the spare capacity has adapted and the reserve is gone.
         mutating func rate() -> Int {
-            run(seconds: 3)
+            run(seconds: 10 * min(4, connections.count))
             return run(seconds: 3).values.reduce(0, +) / 3
+        }
+
+        /// Lets the client of a connection write more messages, behind those that still wait.
+        mutating func write(_ messages: Int, on index: Int) {
+            connections[index].left += messages
+            if !waiting.values.contains(index) { send(on: index) }
         }
 
         private mutating func send(on index: Int) {
@@ -93,7 +99,7 @@ import Testing
         var loop = Loop()
         loop.connect(1...4)
         for _ in 0..<20 { loop.connect(1...1) }
-        loop.run(seconds: 15)
+        loop.run(seconds: 40)
         let sent = loop.run(seconds: 10)
         #expect(sent.count == 4 && sent.values.allSatisfy { (19...22).contains($0) })
     }
@@ -102,9 +108,23 @@ import Testing
         var loop = Loop()
         loop.connect(1...100)
         loop.run(seconds: 40)
-        loop.connect(500...500, messages: 80)
+        loop.connect(500...500, messages: 230)
         let (sent, left) = (loop.run(seconds: 7), loop.connections[100].left)
         #expect(left < 5 && sent.count > 10)
+    }
+
+    @Test(arguments: [5, 60])
+    func `a person who passes the guaranteed rate during a flood catches up`(secondsOfFlood: Int) {
+        var loop = Loop()
+        loop.connect(1...300)
+        loop.run(seconds: secondsOfFlood)
+        loop.connect(500...500, messages: 100)
+        for _ in 0..<10 {
+            loop.write(6, on: 300)
+            loop.run(seconds: 1)
+        }
+        let left = loop.connections[300].left
+        #expect(left == 0)
     }
 
     @Test func `a client that stops is ordinary again, and the ticks end`() {

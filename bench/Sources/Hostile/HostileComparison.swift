@@ -27,7 +27,8 @@ struct HostileComparison: KeptReport {
 
     private static let latencies: [Measure] = [
         ("sent", { $0.talk.sent }), ("shown", { $0.talk.shown }), ("shown in groups", { $0.talk.shownInGroups }),
-        ("requests", { $0.errands.latency }),
+        // Only this one includes people who are stuck before `drained`.
+        ("delivered", { $0.talk.delivered }), ("requests", { $0.errands.latency }),
     ]
 
     private static let gauges = ["MiB resident", "MiB on disk"]

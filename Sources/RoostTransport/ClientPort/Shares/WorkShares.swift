@@ -4,7 +4,8 @@ import RoostCore
 ///
 /// A client within the guaranteed rate is *ordinary* and never waits. One that wants more is *busy*: busy clients take
 /// turns at the spare capacity. A client earns nothing of its guaranteed rate while it waits. So a flood costs the
-/// spare capacity and no more, however many clients take part.
+/// spare capacity and no more, however many clients take part. The clients that became busy last also use the
+/// `BurstReserve`.
 ///
 /// Work is counted in units, after it is done. One unit is about one small frame.
 public struct WorkShares: Sendable {
@@ -43,6 +44,7 @@ public struct WorkShares: Sendable {
     /// All other waiting clients.
     private var floods = RecencyList<UInt64>()
     private var spare = SpareCapacity()
+    private var reserve: BurstReserve
     private var ticketsGiven: UInt64 = 0
     private var turnsGiven: UInt64 = 0
     private var sweptAt = Instant.zero
@@ -61,6 +63,7 @@ public struct WorkShares: Sendable {
     public init(guaranteed: Rate) {
         self.guaranteed = guaranteed
         ordinary = RateTable(guaranteed, rowCountLog2: Limits.workRowsLog2)
+        reserve = BurstReserve(guaranteed: guaranteed)
     }
 
     /// Whether a client is busy. Only then the shares need ticks.
@@ -76,12 +79,13 @@ public struct WorkShares: Sendable {
             people[client] = nil
             if busy.isEmpty { spare.restart(now: now) }
             busy[client] = BusyClient(bucket: emptyBucket(now: now), activeAt: now)
+            reserve.admit(client)
         }
         guard let index = busy.index(forKey: client) else { return nil }
         let isWaiting = busy.values[index].tickets.count > 0
         if !isWaiting, busy.values[index].bucket.take(guaranteed, work, now: now) == nil { return nil }
         busy.values[index].advance(to: now)
-        if spare.take(work) { return nil }
+        if spare.take(work) || !isWaiting && reserve.take(work, for: client, now: now) { return nil }
         ticketsGiven += 1
         let ticket = Ticket(number: ticketsGiven, client: client, work: work)
         busy.values[index].tickets.use(ticket)
@@ -104,14 +108,27 @@ public struct WorkShares: Sendable {
 
     /// Removes and returns the ticket of the connection that may go on; `nil` if none may.
     public mutating func nextTurn(now: Instant) -> Ticket? {
+        guard let ticket = nextFromSpare() ?? nextFromReserve(now: now) else { return nil }
+        withdraw(ticket, now: now)
+        queueLast(ticket.client)
+        return ticket
+    }
+
+    private mutating func nextFromSpare() -> Ticket? {
         let preferred = turnsGiven.isMultiple(of: WorkShares.floodTurn) ? floods.first : bursts.first
         guard let client = preferred ?? bursts.first ?? floods.first, let ticket = busy[client]?.tickets.first,
             spare.take(ticket.work)
         else { return nil }
         turnsGiven += 1
-        withdraw(ticket, now: now)
-        queueLast(client)
         return ticket
+    }
+
+    private mutating func nextFromReserve(now: Instant) -> Ticket? {
+        for client in reserve.latestFirst {
+            guard let ticket = busy[client]?.tickets.first else { continue }
+            return reserve.take(ticket.work, for: client, now: now) ? ticket : nil
+        }
+        return nil
     }
 
     /// Removes a ticket before its turn, because the connection has closed or has waited for too long.
