@@ -49,6 +49,23 @@ import Testing
         #expect(released(session.fetched([2])) == [2])
     }
 
+    @Test(arguments: [false, true])
+    func `a flood on another stream postpones a fetch by seconds at most`(floodLags: Bool) {
+        var session = Conversation.live()
+        let flood = StreamKey(device: 7, stream: 9)
+        if floodLags { _ = session.pushed(1000, key: flood) }
+        _ = session.announced(1)
+        var fetches: [[SessionAction]] = []
+        for number in StreamNumber(1)...30 {
+            session.now = session.now + .milliseconds(100)
+            _ = session.pushed(number, key: flood)
+            _ = session.acks(number, flood)
+            fetches.append(session.step { machine, now, actions in machine.repairGaps(now: now, into: &actions) })
+        }
+        #expect(fetches.prefix(10).joined().isEmpty, "the pushing replica gets some time")
+        #expect(Array(fetches.joined()) == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
+    }
+
     @Test func `a number that is only announced is fetched`() {
         var session = Conversation.live()
         #expect(session.announced(1).isEmpty)

@@ -4,6 +4,8 @@ import RoostCore
 extension SessionMachine {
     /// How long a gap waits for the replica that pushes, before the gateway reads the messages from a majority.
     public static let gapTimeout = TimeSpan.milliseconds(150)
+    /// How long a gap waits while other streams keep the pushing replica busy.
+    public static let busyGapTimeout = TimeSpan.seconds(1)
     /// The longest pause between fetches for a gap that no owner could fill.
     static let gapPauseMax = TimeSpan.seconds(5)
 
@@ -123,8 +125,27 @@ extension SessionMachine {
     /// Call this regularly while ``hasGap`` is true. Fetches missing messages if the pushing replica did not deliver
     /// them in time.
     public mutating func repairGaps(now: Instant, into actions: inout [SessionAction]) {
-        repairGap(now: now, atOnce: false, into: &actions)
+        repairGap(now: now, atOnce: hasOverdueGap(now: now), into: &actions)
     }
+
+    /// Whether the first new gap has not moved for ``busyGapTimeout``. Without this check, a steady flood on another
+    /// stream would postpone its fetch for good.
+    private mutating func hasOverdueGap(now: Instant) -> Bool {
+        guard let key = firstNewGap, let released = deliveries[key]?.released else { return false }
+        guard let watched = watchedGap, watched.key == key else {
+            watchedGap = (key, released, now)
+            return false
+        }
+        guard now.since(watched.since) >= SessionMachine.busyGapTimeout else { return false }
+        if released == watched.released { return true }
+        // This stream moves, so the next one is watched.
+        lagging.remove(key)
+        lagging.append(key)
+        watchedGap = nil
+        return false
+    }
+
+    private var firstNewGap: StreamKey? { lagging.first { !unfilled.contains($0) } }
 
     /// Whether a message that has arrived can be given to the client. Its bytes were counted by the replica that pushed
     /// it, or before it was fetched.
@@ -186,7 +207,7 @@ extension SessionMachine {
         outstanding.remove(messages: freed)
         guard isNews || freed > 0 else { return }
         if isNews { actions.append(.acknowledge(key, upTo: upTo, sender: deliveries.values[index].sender)) }
-        if lagging.contains(key) { repairGaps(now: now, into: &actions) }
+        if lagging.contains(key) { repairGap(now: now, atOnce: false, into: &actions) }
     }
 
     mutating func receivedRead(
@@ -269,7 +290,7 @@ extension SessionMachine {
         else { return }
         let hasNewGap = lagging.count > unfilled.count
         guard atOnce || now.since(lastProgress) >= (hasNewGap ? SessionMachine.gapTimeout : gapPause) else { return }
-        let key = lagging.first { !unfilled.contains($0) } ?? oldest
+        let key = firstNewGap ?? oldest
         guard let delivery = deliveries[key] else { return }
         fetching = key
         actions.append(.fetch(key, from: delivery.released.next, count: window - outstanding.messages))

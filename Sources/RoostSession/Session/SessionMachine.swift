@@ -84,6 +84,8 @@ public struct SessionMachine: Sendable {
     var unfilled: Set<StreamKey> = []
     /// When a message was last released or a gap was last filled.
     var lastProgress: Instant
+    /// The first new gap, the last released number of its stream, and when that was noted.
+    var watchedGap: (key: StreamKey, released: StreamNumber, since: Instant)?
     /// How long to wait before an unfilled stream is fetched again.
     var gapPause = SessionMachine.gapTimeout
     /// The stream that is being fetched: only one fetch runs at a time.
