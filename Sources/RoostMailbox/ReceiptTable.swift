@@ -38,10 +38,28 @@ public struct ReceiptTable: Equatable, Sendable {
     /// Makes an empty table.
     public init() {}
 
+    /// Whether a receipt with a new key needs ``makeRoom(for:freed:)`` first.
+    public var isFull: Bool { entries.count >= Limits.mailboxReceiptsMax }
+
+    /// Makes room for a new receipt in a full table. Forgets a sixteenth of the table at once, because that takes a
+    /// pass over all of it: first the receipts that a device has confirmed, and among equals the oldest.
+    public mutating func makeRoom(for key: Key, freed: inout FreedSpace) {
+        guard isFull, entries[key] == nil else { return }
+        func rank(_ entry: Entry) -> UInt64 {
+            entry.progress.roseAt.rawValue | (entry.progress.known.isEmpty ? 1 << 63 : 0)
+        }
+        let count = entries.count / 16
+        let lastRank = entries.values.map(rank).sorted()[count]
+        let oldest = entries.compactMap { rank($1) <= lastRank ? (rank: rank($1), key: $0) : nil }.sorted { $0 < $1 }
+        for (_, key) in oldest.prefix(count) {
+            freed.add(segment: entries.removeValue(forKey: key)?.segment, bytes: PendingMessage.headBytesEstimate)
+        }
+    }
+
     /// Merges progress into the table. Does nothing if the table is full.
     /// - Returns: what has risen.
     public mutating func merge(_ key: Key, _ progress: ReceiptProgress) -> ReceiptProgress.Rise {
-        if entries.count >= Limits.mailboxReceiptsMax, entries[key] == nil { return .init() }
+        if isFull, entries[key] == nil { return .init() }
         return modify(key) { $0.progress.merge(progress) }
     }
 

@@ -34,6 +34,25 @@ struct ReceiptTableTests {
         #expect(numbers(unknownTo: 1) == [5])
     }
 
+    @Test mutating func `a full table forgets the oldest confirmed receipts`() {
+        let reader = self.key.reader
+        func key(_ number: Int) -> ReceiptTable.Key {
+            .init(stream: StreamKey(device: 1, stream: StreamID(unchecked: UInt64(number))), reader: reader)
+        }
+        let most = Limits.mailboxReceiptsMax
+        for number in 1...most {
+            _ = table.merge(key(number), .init(deliveredUpTo: 1, deliveredAt: 0 + .seconds(UInt64(number))))
+            if number > 1 { _ = table.learn(key(number), .init(device: 1, deliveredUpTo: 1, readUpTo: 0)) }
+        }
+        table.setSegment(3, key: key(2), .init(deliveredUpTo: 1), freed: &freed)
+        table.makeRoom(for: key(most), freed: &freed)
+        #expect(table.isFull, "a known receipt needs no room")
+        table.makeRoom(for: key(most + 1), freed: &freed)
+        let missing = (1...most).filter { table.entries[key($0)] == nil }
+        #expect(missing == Array(2...most / 16 + 1))
+        #expect(freed.segments.map(\.segment) == [3])
+    }
+
     @Test mutating func `a device cannot confirm a receipt that does not exist`() {
         let isLearnt = table.learn(key, .init(device: 1, deliveredUpTo: 4, readUpTo: 0))
         #expect(!isLearnt && table.entries.isEmpty)

@@ -183,8 +183,8 @@ extension ReplicaMachine {
                 watermark.key, from: watermark.sender, by: watermark.reader, upTo: watermark.upTo, freed: &freed)
             entries[watermark.user]?.mailbox.noteSent(watermark.key, atSeconds: watermark.lastSentAtSeconds)
         case .receipt(let receipt):
-            _ = entries[receipt.user]?.mailbox.receipts.merge(
-                .init(stream: receipt.key, reader: receipt.reader), receipt.progress)
+            let key = ReceiptTable.Key(stream: receipt.key, reader: receipt.reader)
+            _ = store(receipt.progress, as: key, inEntry: enter(receipt.user, of: slot))
         case .register(let key, let state):
             // A copy made while emptying a segment may come after a newer record.
             let latest = registers[key, default: Register()].state.merged(with: state)

@@ -27,7 +27,7 @@ extension ReplicaMachine {
     ) -> ReplicaRequest.Receipt? {
         let index = enter(receipt.user, of: slot)
         let key = ReceiptTable.Key(stream: receipt.key, reader: receipt.reader)
-        let rise = entries.values[index].mailbox.receipts.merge(key, receipt.progress)
+        let rise = store(receipt.progress, as: key, inEntry: index)
         guard rise.isAny else { return nil }
         if receipt.user.isGroup { presenceMayHaveChanged(of: receipt.user) }
         // People who hide their own reads do not see those of others.
@@ -38,6 +38,17 @@ extension ReplicaMachine {
             }
         }
         return logged(receipt)
+    }
+
+    /// Merges progress into the receipts of a mailbox, and returns what has risen.
+    mutating func store(
+        _ progress: ReceiptProgress, as key: ReceiptTable.Key, inEntry index: Int
+    ) -> ReceiptProgress.Rise {
+        // The receipts of a group are its members' positions, which must stay.
+        if entries.values[index].mailbox.receipts.isFull, !entries.keys[index].isGroup {
+            entries.values[index].mailbox.receipts.makeRoom(for: key, freed: &freed)
+        }
+        return entries.values[index].mailbox.receipts.merge(key, progress)
     }
 
     /// A receipt's current value, for a record that is about to be written.
