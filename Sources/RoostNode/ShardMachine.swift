@@ -70,6 +70,7 @@ public struct ShardMachine: Sendable {
     public mutating func limitSends(device: Rate?, account: Rate?, unknownRecipients: Rate? = nil) {
         gateway.deviceRate = device
         gateway.unknownRecipientLimit = unknownRecipients.map { KeyedBuckets($0) }
+        gateway.watchers.guessLimit = gateway.unknownRecipientLimit
         gateway.accountSends = account.map { KeyedBuckets($0) }
     }
 

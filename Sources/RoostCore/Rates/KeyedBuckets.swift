@@ -26,6 +26,11 @@ public struct KeyedBuckets<Key: Hashable & Sendable>: Sendable {
         return buckets[key, default: TokenBucket()].take(rate, now: now)
     }
 
+    /// Returns a token that a key has taken.
+    public mutating func giveBack(_ key: Key) {
+        buckets[key]?.giveBack(rate)
+    }
+
     /// How long until a key has a token; `nil` if it has one.
     public func wait(_ key: Key, now: Instant) -> TimeSpan? {
         buckets[key]?.wait(rate, now: now)

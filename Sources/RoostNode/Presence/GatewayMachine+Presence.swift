@@ -12,23 +12,35 @@ extension GatewayMachine {
     mutating func watch(
         _ users: [Address], session: GatewayToken, now: Instant, into actions: inout [ShardAction]
     ) {
-        guard let ring else { return }
+        guard let ring, let watcher = sessions[session]?.machine.user else { return }
         let wanted = Set(users)
         let before = watchers.bySession[session] ?? []
         for user in before where !wanted.contains(user) { unwatch(user, session: session, into: &actions) }
         let known = Set(before)
         var watched = before.filter(wanted.contains)
+        var wait: TimeSpan?
         for user in users where !known.contains(user) {
-            if watchers.watched[user] == nil {
-                guard watchers.watched.count < Limits.presenceInterestsMax else { continue }
+            let isNew = watchers.watched[user] == nil
+            if isNew, watchers.watched.count >= Limits.presenceInterestsMax { continue }
+            let isGuess = !user.isGroup && watchers.guessLimit != nil
+            if isGuess, let pause = watchers.guessLimit?.take(watcher, now: now) {
+                wait = pause
+                continue
+            }
+            if isNew {
                 watchers.watched[user] = .init(slot: ring.slot(of: user))
                 sendWant(user, isWanted: true, into: &actions)
             }
+            if isGuess { watchers.watched[user]?.guessing.insert(session) }
             watchers.watched[user]?.sessions[session] = .some(nil)
             watched.append(user)
             show(user, to: [session], now: now, into: &actions)
         }
         watchers.bySession[session] = watched.isEmpty ? nil : watched
+        guard let wait else { return }
+        let milliseconds = wait.nanoseconds / 1_000_000 + 1
+        let text = "too many unknown names, so some people are not watched: repeat the watch in \(milliseconds) ms"
+        actions.append(.frame(session, .error(.init(.rateLimited, text, retryAfterMilliseconds: milliseconds))))
     }
 
     /// Ends all watching of a closed session.
@@ -41,6 +53,7 @@ extension GatewayMachine {
     private mutating func unwatch(_ user: Address, session: GatewayToken, into actions: inout [ShardAction]) {
         watchers.watched[user]?.sessions[session] = nil
         watchers.watched[user]?.unchecked.remove(session)
+        watchers.watched[user]?.guessing.remove(session)
         guard watchers.watched[user]?.sessions.isEmpty == true else { return }
         sendWant(user, isWanted: false, into: &actions)
         watchers.watched[user] = nil
@@ -93,6 +106,11 @@ extension GatewayMachine {
             guard let watcher = sessions[token]?.machine.user,
                 let shown = watchers.watched.values[index].sessions[token]
             else { continue }
+            if watchers.watched.values[index].guessing.remove(token) != nil,
+                report.rule != PresenceMessage.Report.ruleOfUnusedName
+            {
+                watchers.guessLimit?.giveBack(watcher)
+            }
             var state: WatchedState
             if report.rule == nil || report.state == .unknown {
                 state = report.state

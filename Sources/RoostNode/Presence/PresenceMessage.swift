@@ -45,6 +45,9 @@ public enum PresenceMessage: Equatable, Sendable {
         /// `nil` if everybody may see it. Otherwise each watcher needs permission, which is valid for this rule number.
         public var rule: UInt64?
 
+        /// The rule number of a name that was never registered. Real rules have odd numbers.
+        static let ruleOfUnusedName: UInt64 = 0
+
         /// Makes a report.
         public init(user: Address, version: SlotVersion, state: WatchedState, rule: UInt64?) {
             self.user = user

@@ -10,6 +10,8 @@ struct PresenceRule: Equatable, Sendable {
     private let group: Group?
     /// Whether the user or group exists. If not, nobody sees anything.
     let isThere: Bool
+    /// Whether no account ever had this name.
+    let isUnusedName: Bool
     /// A hash of the lists and settings, to detect changes.
     let number: UInt64
 
@@ -18,6 +20,7 @@ struct PresenceRule: Equatable, Sendable {
     init(of user: Address, account: [UInt8], people: [UInt8]) {
         self.user = user
         group = nil
+        isUnusedName = account.isEmpty
         var reading: (account: Account, people: People)?
         if !account.isEmpty {
             do throws(ByteReaderError) {
@@ -40,6 +43,7 @@ struct PresenceRule: Equatable, Sendable {
     init(ofGroup group: Group?, stored: [UInt8]) {
         user = nil
         self.group = group
+        isUnusedName = false
         consent = Consent()
         isThere = group?.isDissolved == false
         audience = .nobody

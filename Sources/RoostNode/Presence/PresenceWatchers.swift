@@ -25,6 +25,8 @@ struct PresenceWatchers: Sendable {
         var permissions: [Address: Bool] = [:]
         /// Sessions whose permission is not known yet.
         var unchecked: Set<GatewayToken> = []
+        /// Sessions that have paid for this name from `guessLimit`, and wait for the first report.
+        var guessing: Set<GatewayToken> = []
 
         /// Limits the number of permissions. Those of people without a session are kept for a while, because they often
         /// return.
@@ -36,6 +38,9 @@ struct PresenceWatchers: Sendable {
     }
 
     var watched: [Address: Watched] = [:]
+    /// Limits how often an account may watch names that nobody has. Each name takes a token in advance, so that
+    /// parallel guesses reveal nothing beyond the limit. The token returns if the name is in use.
+    var guessLimit: KeyedBuckets<Address>?
     /// The users that each session watches, in order.
     var bySession: [GatewayToken: [Address]] = [:]
     /// Users with a pending question on permissions, and when to repeat it.

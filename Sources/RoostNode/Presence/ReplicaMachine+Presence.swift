@@ -62,7 +62,9 @@ extension ReplicaMachine {
     /// The state of a user or group; `nil` if it is not known yet.
     private mutating func watchedState(of user: Address, now: Instant) -> (state: WatchedState, rule: UInt64?)? {
         let rule = presenceRule(of: user)
-        guard !rule.hidesFromAll else { return (.unknown, nil) }
+        guard !rule.hidesFromAll else {
+            return (.unknown, rule.isUnusedName ? PresenceMessage.Report.ruleOfUnusedName : nil)
+        }
         let number = rule.showsToAll ? nil : rule.number
         if user.isGroup { return (.group(progress(ofMembersOf: user)), number) }
         let entry = entries[user]

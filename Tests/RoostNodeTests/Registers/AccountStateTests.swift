@@ -161,6 +161,25 @@ import Testing
         #expect(cluster.received(sender).contains(.sent(to: Address(bob), stream: 1, upTo: 2)))
     }
 
+    @Test func `watching reveals no names beyond the limit, and names in use cost nothing`() throws {
+        var cluster = try ShardCluster(nodes: 2, unknownRecipients: Rate(burst: 2, interval: .seconds(600)))
+        let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
+        _ = cluster.connect(bob, 2)
+        let watcher = cluster.connect(alice, 1)
+        func watch(_ names: [String]) -> (seesBob: Bool, errors: [ErrorCode]) {
+            cluster.say(.watch([]), watcher)
+            cluster.say(.watch(names), watcher)
+            cluster.wait(milliseconds: 1000)
+            let frames = cluster.received(watcher)
+            return (frames.contains(.presence(user: Address(bob), .online)), codes(frames))
+        }
+        for _ in 0..<5 { #expect(watch(["bob"]) == (true, [])) }
+        #expect(watch(["a", "b", "bob"]) == (false, [.rateLimited]))
+        #expect(watch(["bob"]) == (false, [.rateLimited]))
+        cluster.send(1, to: "bob", from: watcher)
+        #expect(cluster.received(watcher).contains(.sent(to: Address(bob), stream: 1, upTo: 1)))
+    }
+
     @Test func `old data of a deleted account is removed from an owner that was away, and does not come back`() throws {
         var cluster = try ShardCluster(nodes: 3)
         let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
