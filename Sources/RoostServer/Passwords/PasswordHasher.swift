@@ -14,6 +14,8 @@ public final class PasswordHasher: PasswordService {
     private let idleThreads: HashingThreads
     /// Each client's passwords that are new, wrong, or not checked yet.
     private let attempts = Mutex(RateTable(Rate(burst: 2, interval: .seconds(60))))
+    /// The clients with a hash in `threads`. A person types one password at a time, and a guesser sends many at once.
+    private let hashing = Mutex(Set<UInt64>())
     /// The right passwords for each record. Strangers cannot add to them.
     private let logins = Mutex(RateTable(Rate(burst: 2, interval: .seconds(180))))
     private let parameters: ScryptParameters
@@ -94,7 +96,9 @@ public final class PasswordHasher: PasswordService {
         let logsInOften = logins.withLock { $0.wait(PasswordHasher.key(of: salt), now: Clock.now) != nil }
         // Many people behind one address may log in at once.
         let isExcused: @Sendable ([UInt8]) -> Bool = { !logsInOften && constantTimeEqual($0, expected) }
-        return try await (triesOften || logsInOften ? idleThreads : threads).run(for: client, isExcused: isExcused) {
+        let isPrompt = !triesOften && !logsInOften && hashing.withLock { $0.insert(client.tableKey).inserted }
+        defer { if isPrompt { hashing.withLock { _ = $0.remove(client.tableKey) } } }
+        return try await (isPrompt ? threads : idleThreads).run(for: client, isExcused: isExcused) {
             parameters.hash(password.bytes, salt: salt)
         }
     }

@@ -153,6 +153,20 @@ struct PasswordHasherTests {
         try await hasher.stop()
     }
 
+    @Test func `of two passwords that a client sends at once, one waits for idle time`() async throws {
+        let asked = Mutex(0)
+        let hasher = PasswordHasher {
+            asked.withLock { $0 += 1 }
+            return 0
+        }
+        async let first = hasher.matches(Self.short, nil, for: Self.client)
+        async let second = hasher.matches(Self.short, nil, for: Self.client)
+        _ = try await (first, second)
+        // The hasher asks for the number of messages before and after each hash in idle time.
+        #expect(asked.withLock { $0 } == 2)
+        try await hasher.stop()
+    }
+
     private func bytes(of hexadecimal: String) -> [UInt8] {
         let digits = hexadecimal.utf8.compactMap { hexadecimalValue(of: $0) }
         return stride(from: 0, to: digits.count, by: 2).map { digits[$0] << 4 | digits[$0 + 1] }
