@@ -14,11 +14,14 @@ final class HashingThreads: Sendable {
         /// processor for milliseconds from an event loop that has something to do.
         ///
         /// Priorities do not reach other sessions and containers. So a thread also rests after a hash that competed
-        /// for its processor while the number of `messages` rose.
+        /// for its processor while the number of `messages` rose. It rests longer while only guessers wait.
         case idle(messages: @Sendable () -> Int)
     }
 
     private struct Job: Sendable {
+        let client: LimitKey
+        /// Whether the client had caused no rest lately when the job arrived.
+        let isNewcomer: Bool
         let hash: @Sendable () -> [UInt8]?
         let isExcused: @Sendable ([UInt8]) -> Bool
         let waiter: CheckedContinuation<Result<[UInt8], PasswordServiceError>, Never>
@@ -26,9 +29,32 @@ final class HashingThreads: Sendable {
     }
 
     private struct State {
-        var waiting: FairQueue<LimitKey, Job>
         var running = 0
         var isStopped = false
+        /// The clients whose hashes caused the latest rests.
+        var guessers: [LimitKey] = []
+        private var waiting: FairQueue<LimitKey, Job>
+        private var waitingNewcomers = 0
+
+        init(waitingMax: Int) {
+            waiting = FairQueue(countMax: waitingMax)
+        }
+
+        /// Whether more requests wait than one person makes, and all are from guessers.
+        var isFlooded: Bool { waiting.count >= HashingThreads.floodLength && waitingNewcomers == 0 }
+
+        /// Returns the job that was removed to make room.
+        mutating func add(_ job: Job) -> Job? {
+            if job.isNewcomer { waitingNewcomers += 1 }
+            return removed(waiting.add(job, of: job.client))
+        }
+
+        mutating func next() -> Job? { removed(waiting.next()) }
+
+        private mutating func removed(_ job: Job?) -> Job? {
+            if job?.isNewcomer == true { waitingNewcomers -= 1 }
+            return job
+        }
     }
 
     private let pool: NIOThreadPool
@@ -43,6 +69,10 @@ final class HashingThreads: Sendable {
     /// An idle thread rests this many times as long as its hash waited for a processor.
     private static let restFactor: UInt64 = 40
     private static let restMax = TimeSpan.seconds(8)
+    /// A rest is up to this many times as long during a flood.
+    private static let floodRestFactor: UInt64 = 4
+    private static let floodLength = 3
+    private static let guessersMax = 256
     /// `SCHED_IDLE` in `sched.h`.
     private static let idleClass: Int32 = 5
 
@@ -52,13 +82,13 @@ final class HashingThreads: Sendable {
         self.count = count
         self.priority = priority
         overload = .overloaded(limit: count + waitingMax)
-        state = Mutex(State(waiting: FairQueue(countMax: waitingMax)))
+        state = Mutex(State(waitingMax: waitingMax))
     }
 
     /// Stops the threads and refuses waiting requests.
     func stop() async throws {
         state.withLock { $0.isStopped = true }
-        while let job = state.withLock({ $0.waiting.next() }) { job.waiter.resume(returning: .failure(overload)) }
+        while let job = state.withLock({ $0.next() }) { job.waiter.resume(returning: .failure(overload)) }
         try await pool.shutdownGracefully()
     }
 
@@ -67,20 +97,21 @@ final class HashingThreads: Sendable {
         for client: LimitKey, isExcused: @escaping @Sendable ([UInt8]) -> Bool,
         _ hash: @escaping @Sendable () -> [UInt8]?
     ) async throws(PasswordServiceError) -> [UInt8] {
+        let isNewcomer = state.withLock { !$0.guessers.contains(client) }
         let result = await withCheckedContinuation { waiter in
-            submit(Job(hash: hash, isExcused: isExcused, waiter: waiter), for: client)
+            submit(Job(client: client, isNewcomer: isNewcomer, hash: hash, isExcused: isExcused, waiter: waiter))
         }
         return try result.get()
     }
 
-    private func submit(_ job: Job, for client: LimitKey) {
+    private func submit(_ job: Job) {
         let (isDue, refused) = state.withLock { state -> (Bool, Job?) in
             guard !state.isStopped else { return (false, job) }
             guard state.running == count else {
                 state.running += 1
                 return (true, nil)
             }
-            return (false, state.waiting.add(job, of: client))
+            return (false, state.add(job))
         }
         refused?.waiter.resume(returning: .failure(overload))
         if isDue { start(job) }
@@ -93,13 +124,14 @@ final class HashingThreads: Sendable {
             lowerPriority()
             while let job = next {
                 var result = Result<[UInt8], PasswordServiceError>.failure(overload)
-                var restEnd: Instant?
+                var pause: TimeSpan?
                 if poolState == .active, Clock.now < job.deadline {
-                    restEnd = endOfRest { result = job.hash().map { .success($0) } ?? .failure(.failed) }
+                    pause = restLength { result = job.hash().map { .success($0) } ?? .failure(.failed) }
                 }
-                if let restEnd, case .success(let hash) = result, !job.isExcused(hash) {
+                if let pause, case .success(let hash) = result, !job.isExcused(hash) {
+                    noteGuesser(job.client)
                     job.waiter.resume(returning: result)
-                    while Clock.now < restEnd, !state.withLock({ $0.isStopped }) { usleep(50_000) }
+                    rest(for: pause)
                     next = nextJob()
                 } else {
                     // Before the caller continues: its next request must find this thread free.
@@ -110,17 +142,30 @@ final class HashingThreads: Sendable {
         }
     }
 
+    private func noteGuesser(_ client: LimitKey) {
+        state.withLock { $0.guessers = $0.guessers.suffix(HashingThreads.guessersMax - 1) + [client] }
+    }
+
+    private func rest(for pause: TimeSpan) {
+        let start = Clock.now
+        while let factor = state.withLock({ $0.isStopped ? nil : $0.isFlooded ? HashingThreads.floodRestFactor : 1 }),
+            Clock.now < start + pause * factor
+        {
+            usleep(50_000)
+        }
+    }
+
     /// Takes a waiting job, or frees the thread.
     private func nextJob() -> Job? {
         state.withLock { state in
-            let waiting = state.waiting.next()
+            let waiting = state.next()
             if waiting == nil { state.running -= 1 }
             return waiting
         }
     }
 
-    /// Runs `hash` and returns until when the thread rests afterwards; `nil` if it does not.
-    private func endOfRest(after hash: () -> Void) -> Instant? {
+    /// Runs `hash` and returns how long the thread rests afterwards; `nil` if it does not.
+    private func restLength(after hash: () -> Void) -> TimeSpan? {
         guard case .idle(let messages) = priority else {
             hash()
             return nil
@@ -130,7 +175,7 @@ final class HashingThreads: Sendable {
         guard messages() != before.messages else { return nil }
         let processorTime = ThreadClock.now.since(before.processor)
         let waited = min(Clock.now.since(before.time + processorTime), processorTime)
-        return Clock.now + min(waited * HashingThreads.restFactor, HashingThreads.restMax)
+        return min(waited * HashingThreads.restFactor, HashingThreads.restMax)
     }
 
     /// Linux applies both calls to the calling thread only.

@@ -153,6 +153,33 @@ struct PasswordHasherTests {
         try await hasher.stop()
     }
 
+    @Test(arguments: [false, true])
+    func `a flood of guesses makes the rest longer, unless somebody else waits`(hasNewcomer: Bool) async throws {
+        let asked = Mutex<[ContinuousClock.Instant]>([])
+        let hasher = PasswordHasher(cost: 12) {
+            usleep(100_000)
+            return asked.withLock { times in
+                times.append(.now)
+                return times.count
+            }
+        }
+        let person = LimitKey.address(IPAddress(ipv4: 99))
+        // Two mistakes put the person into the guesser's queue.
+        for _ in 0..<2 { _ = try await hasher.matches(Self.short, nil, for: person) }
+        // The third guess starts a rest, and the fourth shows its usual length.
+        for _ in 0..<4 { _ = try await hasher.matches(Self.short, nil, for: Self.client) }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for client in [Self.client, Self.client, Self.client] + (hasNewcomer ? [person] : []) {
+                group.addTask { _ = try await hasher.matches(Self.short, nil, for: client) }
+            }
+            try await group.next()
+            try await hasher.stop()
+        }
+        let times = asked.withLock { $0 }
+        let ratio = (times[4] - times[3]) / (times[2] - times[1])
+        #expect((ratio > 2) != hasNewcomer, "\(ratio)")
+    }
+
     @Test func `of two passwords that a client sends at once, one waits for idle time`() async throws {
         let asked = Mutex(0)
         let hasher = PasswordHasher {
