@@ -111,8 +111,8 @@ extension GatewayMachine {
     }
 
     /// Handles an owner's report of another session of the same device. If the owner had accepted this session before,
-    /// a newer one has replaced it. Otherwise the other session is older, perhaps of a dead gateway. This session then
-    /// outbids it, because the latest connection is the one in use.
+    /// a newer one has replaced it. Otherwise the other session is probably older, perhaps of a dead gateway. A session
+    /// that has just begun then outbids it, because the latest connection is the one in use.
     mutating func superseded(
         _ token: GatewayToken, by owner: NodeID, sessionNumber: SessionNumber, now: Instant,
         into actions: inout [ShardAction]
@@ -127,6 +127,13 @@ extension GatewayMachine {
                     .sessionReplaced, .init(.sessionReplaced, "this device opened another connection"), into: &output)
             }
             return
+        }
+        // By now the client may have left unnoticed and opened the other session. If it has not, it connects again.
+        guard now + GatewayMachine.operationDeadline < subscribed.deadline + GatewayMachine.retryInterval else {
+            return step(token, now: now, into: &actions) { machine, output in
+                let text = "this device may have another connection: connect again"
+                machine.expel(.unavailable, .init(.unavailable, text), into: &output)
+            }
         }
         sessions.values[index].subscription?.sessionNumber = sessionNumber.next
         for owner in owners { sendSubscribe(token, to: owner, into: &actions) }

@@ -180,6 +180,23 @@ import Testing
         #expect(cluster.received(watcher).contains(.sent(to: Address(bob), stream: 1, upTo: 1)))
     }
 
+    @Test func `a session that its client has left unnoticed does not replace the next one`() throws {
+        var cluster = try ShardCluster(nodes: 3)
+        let alice = try cluster.createUser("alice", devices: [1])
+        cluster.setCut(true, 2)
+        let left = cluster.connect(alice, 1)
+        cluster.wait(milliseconds: 1000)
+        cluster.setCut(true, 0)
+        cluster.setCut(false, 2)
+        let next = cluster.connect(alice, 1, at: 2)
+        // Only the owner that never knew the first session answers its gateway.
+        cluster.setCut(true, 1)
+        cluster.setCut(false, 0)
+        cluster.stand(0)
+        cluster.wait(milliseconds: 1000)
+        #expect(cluster.closeCode(left) == .unavailable && cluster.closeCode(next) == nil)
+    }
+
     @Test func `old data of a deleted account is removed from an owner that was away, and does not come back`() throws {
         var cluster = try ShardCluster(nodes: 3)
         let (alice, bob) = (try cluster.createUser("alice", devices: [1]), try cluster.createUser("bob", devices: [2]))
