@@ -67,8 +67,9 @@ extension ReplicaMachine {
             reportChangedToken(to: subscription, account, into: &actions)
         }
         if entry.mailbox.devices.count > 1 {
-            // An earlier notice of other devices may have been lost.
-            let kind = GatewayReply.Kind.devicesChanged(count: entry.mailbox.devices.count)
+            // An earlier notice of other devices may have been lost. An owner that missed the replacement of a device
+            // knows more than an account can have.
+            let kind = GatewayReply.Kind.devicesChanged(count: min(entry.mailbox.devices.count, Limits.devicesMax))
             actions.append(.send(gateway, .reply(GatewayReply(token: request.session, kind: kind))))
         }
         guard request.mode == .full else { return }
