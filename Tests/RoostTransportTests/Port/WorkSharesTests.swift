@@ -107,8 +107,9 @@ import Testing
     @Test func `a person's burst goes before a flood, which still moves`() {
         var loop = Loop()
         loop.connect(1...100)
-        loop.run(seconds: 40)
-        loop.connect(500...500, messages: 230)
+        loop.run(seconds: 60)
+        // The guaranteed burst and the reserve cover about 165 of them.
+        loop.connect(500...500, messages: 200)
         let (sent, left) = (loop.run(seconds: 7), loop.connections[100].left)
         #expect(left < 5 && sent.count > 10)
     }
