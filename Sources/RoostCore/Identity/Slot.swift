@@ -1,4 +1,4 @@
-/// One of the equal arcs of the consistent-hash ring, numbered from 0. ``SlotCount/slot(of:)`` maps a key to its slot.
+/// One of the equal arcs of the consistent-hash ring, numbered from 0. `SlotCount.slot(of:)` maps a key to its slot.
 @frozen
 public struct Slot: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The position on the ring, below the ring's ``SlotCount``.

@@ -111,7 +111,7 @@ public enum ReplicaRecord: Equatable, Sendable {
         case lost = 6
         /// ``ReplicaRecord/restored(_:_:)``.
         case restored = 7
-        /// ``ReplicaRecord/lastSeen(_:milliseconds:)``.
+        /// ``ReplicaRecord/lastSeen(_:at:)``.
         case lastSeen = 40
         /// ``ReplicaRecord/fanOut(_:)``. Had number 30 before it named the author.
         case fanOut = 31
