@@ -121,6 +121,9 @@ extension GatewayMachine {
         else { return }
         let owners = ring.owners(of: subscribed.slot)
         guard sessionNumber >= subscribed.sessionNumber, let place = owners.firstIndex(of: owner) else { return }
+        // The other session may have ended long ago, with a clock that was ahead and a subscription that was delayed.
+        // Its end then follows on the same link, so the owner is asked once more.
+        if subscribed.isTaken(by: place) { return subscribeAgain(token, at: place, now: now, into: &actions) }
         if subscribed.answered & 1 << UInt8(place) != 0 {
             step(token, now: now, into: &actions) { machine, output in
                 machine.expel(
