@@ -35,7 +35,10 @@ struct WebSocketConnectionTests {
     }
 
     @Test func `a WebSocket reads an upgrade and frames byte by byte`() async throws {
-        try await TestServer.run { server in
+        // Each byte waits behind the other tests, which can take longer than the usual deadline.
+        var configuration = ClientPortConfiguration()
+        configuration.handshakeDeadline = .seconds(600)
+        try await TestServer.run(configuration) { server in
             let client = try await server.connect()
             for byte in Array(RawClient.upgrade().utf8) + ClientFrames.text("drip") {
                 client.send([byte])

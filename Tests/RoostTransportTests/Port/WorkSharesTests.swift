@@ -45,8 +45,8 @@ import Testing
         }
 
         /// The messages a second of all busy clients, once the spare capacity has adapted and the reserve is gone.
-        mutating func rate() -> Int {
-            run(seconds: 10 * min(4, connections.count))
+        mutating func rate(afterSeconds seconds: Int = 40) -> Int {
+            run(seconds: seconds)
             return run(seconds: 3).values.reduce(0, +) / 3
         }
 
@@ -91,7 +91,7 @@ import Testing
         var loop = Loop()
         (loop.people, loop.load, loop.lateness) = (people, UInt64(load), .milliseconds(UInt64(lateness)))
         loop.connect(1...2)
-        let rate = loop.rate()
+        let rate = loop.rate(afterSeconds: grows ? 3 : 20)
         #expect(grows ? rate > 5000 : rate < 10)
     }
 
