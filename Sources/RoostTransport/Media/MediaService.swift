@@ -95,6 +95,17 @@ extension CallResult where Answer == MediaReply {
         }
     }
 
+    /// The error for a request about a stored file. Clients give up a file that is gone, so that takes so many owners
+    /// without it that no quorum can have it. A busy owner, or one with a failing disk, may have it.
+    var fileError: ResourceError {
+        guard let owners else { return error }
+        var lacking: UInt8 = 0
+        for vote in refused where vote.answer.answer == .refused(.gone) {
+            if let place = owners.firstIndex(of: vote.owner) { lacking |= 1 << UInt8(place) }
+        }
+        return owners.canReachQuorum(without: lacking) ? error : .mediaGone
+    }
+
     /// The error for a client whose request did not reach its goal.
     var error: ResourceError {
         for reason in refusals {

@@ -83,6 +83,22 @@ import Testing
         }
     }
 
+    @Test func `a file is not called gone because one owner lacks it and the others are busy`() async throws {
+        try await TestServer.run { server in
+            let ada = try await server.register("ada")
+            for method in ["GET", "DELETE"] {
+                server.media.with { owners in
+                    for index in 1...2 {
+                        owners[index].files[Self.file] = Array(Self.text.utf8)
+                        (owners[index].isBusy, owners[index].requests) = (true, 0)
+                    }
+                }
+                let answer = try await server.ask(method, "/v1/media/\(Self.file)", token: ada)
+                #expect(answer.status == 503, "\(method)")
+            }
+        }
+    }
+
     @Test func `a part at a wrong offset is refused, and the answer has the right one`() async throws {
         try await TestServer.run { server in
             let ada = try await server.register("ada")

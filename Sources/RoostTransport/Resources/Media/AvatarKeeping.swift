@@ -19,9 +19,7 @@ struct AvatarKeeping: Sendable {
     func keep(_ avatar: AvatarID, for owner: Address) async throws(ResourceError) {
         guard let media, let file = FileID(avatar.text) else { return }
         let found = await media.ask(.find(file), goal: .one)
-        guard case .file(var record) = found.accepted.first?.answer.answer else {
-            throw found.end == .refused && found.refusals.contains(.gone) ? .mediaGone : found.error
-        }
+        guard case .file(var record) = found.accepted.first?.answer.answer else { throw found.fileError }
         guard record.length <= StoredFile.avatarBytesMax else {
             throw ResourceError(
                 .contentTooLarge, .mediaTooLarge, "a picture has at most \(StoredFile.avatarBytesMax) bytes: shrink it")

@@ -44,7 +44,7 @@ struct FilePieces: Sendable {
         if let bytes = result.accepted.first?.answer.body, (1...count).contains(bytes.readableBytes) { return bytes }
         guard media.filesMove, result.refusals.contains(.gone) else { throw result.error }
         hasMoved = true
-        if result.end != .refused { absence = result.error }
+        absence = result.fileError
         return try await readMoved()
     }
 

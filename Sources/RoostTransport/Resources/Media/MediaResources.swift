@@ -25,9 +25,7 @@ struct MediaResources: Sendable {
         let file = try file(in: context)
         let (reader, type) = try await permission(for: request, file)
         let result = await media.ask(.find(file), goal: .one)
-        guard case .file(let record) = result.accepted.first?.answer.answer else {
-            throw result.end == .refused && result.refusals.contains(.gone) ? ResourceError.mediaGone : result.error
-        }
+        guard case .file(let record) = result.accepted.first?.answer.answer else { throw result.fileError }
         let etag = "\"\(file)\""
         var fields = HTTPFields()
         fields[.eTag] = etag
@@ -61,9 +59,7 @@ struct MediaResources: Sendable {
         let deletion = MediaRequest.delete(
             try file(in: context), by: caller.name, at: WallClock.now)
         let result = await media.ask(deletion, goal: .quorum)
-        guard result.end == .reached else {
-            throw result.end == .refused && result.refusals.contains(.gone) ? ResourceError.mediaGone : result.error
-        }
+        guard result.end == .reached else { throw result.fileError }
         return Response(status: .noContent)
     }
 
