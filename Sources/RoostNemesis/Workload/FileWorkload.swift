@@ -62,9 +62,9 @@ actor FileWorkload {
         while !Task.isCancelled {
             await upload()
             if kept.count > FileWorkload.keptMax {
-                let oldest = kept.removeFirst()
-                await check(oldest)
-                await delete(oldest)
+                // The end of the run may interrupt the check. Then `finish` repeats it, so the file must stay.
+                guard await check(kept[0]) else { return }
+                await delete(kept.removeFirst())
             }
             do {
                 try await Task.sleep(for: FileWorkload.pause)
@@ -93,18 +93,20 @@ actor FileWorkload {
         }
     }
 
-    /// Loads a file. This checks its hash, and that its key opens it.
-    private func check(_ reference: SharedFile) async {
+    /// Loads a file. This checks its hash, and that its key opens it. Returns false if the task was cancelled first.
+    @discardableResult
+    private func check(_ reference: SharedFile) async -> Bool {
         let file = directory.appending(path: "\(reference.id)")
         do {
             let path = try await FileTransfers(nodes: nodes, token: user.token).load(reference, to: .file(file.path))
             remove(URL(filePath: path))
             totals.checked += 1
         } catch TransferFailure.paused {
-            kept.append(reference)
+            return false
         } catch {
             totals.violations.append("the file \(reference.id) was stored and cannot be read: \(error)")
         }
+        return true
     }
 
     /// A file that stays after a lost answer does no harm.
