@@ -397,7 +397,17 @@ public struct ControlMachine: Sendable {
     }
 
     private func refusal(of learned: EpochRecord) -> ControlAction.RingRefusal? {
-        if let record { return learned.descends(from: record) ? nil : .doesNotFollow(epoch: learned.number) }
-        return learned.members.contains { $0.id == local.id } ? nil : .notAMember(epoch: learned.number)
+        guard let record else {
+            return learned.members.contains { $0.id == local.id } ? nil : .notAMember(epoch: learned.number)
+        }
+        guard learned.descends(from: record) else { return .doesNotFollow(epoch: learned.number) }
+        // Sessions and operations refer to owners by position, and start again only when the slot's version changes.
+        let (old, new) = (RingTable(record), RingTable(learned))
+        for slot in new.slotCount.slots where new.version(of: slot) <= old.version(of: slot) {
+            guard new.version(of: slot) == old.version(of: slot), new.owners(of: slot) == old.owners(of: slot) else {
+                return .malformed(.invalid("slot \(slot.index) has changed without a higher version"))
+            }
+        }
+        return nil
     }
 }

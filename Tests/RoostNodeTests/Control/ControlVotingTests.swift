@@ -149,6 +149,18 @@ import Testing
             ])
     }
 
+    @Test func `a ring that changes owners without a higher version of the slot is refused`() throws {
+        let ring = try SingleControl.ring()
+        var control = SingleControl(record: ring)
+        var other = try EpochRecord.first(clusterID: ring.clusterID, members: [SingleControl.member(0)])
+        // This far ahead, no hash shows that it is another chain.
+        for limit in 1...EpochRecord.ancestorsMax + 1 {
+            other = try other.changed(.limit(bytesPerSecond: UInt64(limit)))
+        }
+        let error = RingError.invalid("slot 0 has changed without a higher version")
+        #expect(control.hearing(.ring(other.encode())) == [.ringRefused(from: SingleControl.ids[1], .malformed(error))])
+    }
+
     @Test func `a waiting node adopts only a ring that contains it`() throws {
         let ring = try SingleControl.ring()
         var control = SingleControl(index: 3, record: nil)
