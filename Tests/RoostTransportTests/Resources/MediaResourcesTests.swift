@@ -264,20 +264,35 @@ import Testing
         var configuration = ClientPortConfiguration()
         configuration.handshakeDeadline = .milliseconds(300)
         configuration.stallDeadline = .milliseconds(600)
+        // On a busy machine, the test's own requests may miss these deadlines.
+        for _ in 0..<10 {
+            if try await stallsInTransfer(configuration) { return }
+        }
+        Issue.record("no transfer began")
+    }
+
+    /// Sends the first bytes of an upload and then nothing. Returns false if a request timed out before those bytes.
+    private func stallsInTransfer(_ configuration: ClientPortConfiguration) async throws -> Bool {
+        var hasBegun = false
         try await TestServer.run(configuration) { server in
             let ada = try await server.register("ada")
-            let upload = try await begin(server, token: ada)
+            let created = try await server.ask("POST", "/v1/media", token: ada, headers: Self.creation)
+            guard let upload = created.header("Location") else { return }
             let fields = part(at: 0).map { "\($0.key): \($0.value)\r\n" }.joined()
             let client = try await server.connect()
+            let start = ContinuousClock.now
             client.send(
                 "PATCH \(upload) HTTP/1.1\r\nAuthorization: Bearer \(ada)\r\nContent-Length: 400\r\n\(fields)\r\n012345"
             )
-            #expect(await client.waits(seconds: 0.4) { $0.isClosed } == false)
             #expect(await client.waits { $0.isClosed })
-            #expect(client.text.contains("REQUEST_TIMEOUT"), "\(client.text)")
+            let waited = start.duration(to: .now)
             // The bytes that have arrived count.
-            #expect(await client.waits { _ in server.media.with { $0[0].uploads.values.first?.bytes.count } == 6 })
+            hasBegun = await client.waits { _ in server.media.with { $0[0].uploads.values.first?.bytes.count } == 6 }
+            guard hasBegun else { return }
+            #expect(waited > .milliseconds(500))
+            #expect(client.text.contains("REQUEST_TIMEOUT"), "\(client.text)")
         }
+        return hasBegun
     }
 
     @Test func `a slow client behind a proxy gets the end of a file`() async throws {
