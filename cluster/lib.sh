@@ -70,7 +70,7 @@ with_progress() {
 }
 
 last_line() {
-    tail -c 400 "$1" 2>/dev/null | tr '\r' '\n' | tr -d '\000-\010\013-\037' | grep -v '^[[:space:]]*$' | tail -n 1 || true
+    tail -c 400 "$1" 2>/dev/null | tr '\r' '\n' | tr -d '\000-\010\013-\037' | grep -av '^[[:space:]]*$' | tail -n 1 || true
 }
 
 terminal_columns() {

@@ -95,8 +95,8 @@ extension CallResult where Answer == MediaReply {
         }
     }
 
-    /// The error for a request about a stored file. Clients give up a file that is gone, so that takes so many owners
-    /// without it that no quorum can have it. A busy owner, or one with a failing disk, may have it.
+    /// The error for a request about a stored file. Clients give up a file that is gone, so a file counts as gone only
+    /// if no quorum can have it. A busy owner, or one with a failing disk, may have it.
     var fileError: ResourceError {
         guard let owners else { return error }
         var lacking: UInt8 = 0
