@@ -179,7 +179,7 @@ package struct NemesisRun {
             nemesis: nemesis.name, detail: detail, atSeconds: at, before: before, during: during, after: after,
             resumedAfterSeconds: resumed)
         report.strikes.append(record)
-        evaluate(record, stallMax: nemesis.stallSecondsMax)
+        evaluate(record, stallMax: nemesis.stallSecondsMax.map { $0 * options.slack + nemesis.excusedSeconds })
         let seconds = { (value: Double) in String(format: "%.2f s", value) }
         let totals = try await workload.totals()
         progress(
@@ -193,7 +193,7 @@ package struct NemesisRun {
     private mutating func evaluate(_ record: FaultRecord, stallMax: Double?) {
         // Stalls that the machine itself causes do not count for the cluster.
         let background = record.before.longestStallSeconds
-        if let stallMax, record.during.longestStallSeconds > stallMax * options.slack + background {
+        if let stallMax, record.during.longestStallSeconds > stallMax + background {
             report.violations.append(
                 "\(record.nemesis) (\(record.detail)): a sender stalled for \(record.during.longestStallSeconds) s")
         }

@@ -12,8 +12,8 @@ struct KillNode: Nemesis {
 
     let role: Role
     private var victims: [ClusterNode] = []
-    /// The time from the signal to the end of the processes.
-    private var exitSeconds = 0.0
+    /// The time from the signal to the end of the processes. Clients cannot notice the kill while the sockets are open.
+    private(set) var excusedSeconds = 0.0
 
     init(_ role: Role) {
         self.role = role
@@ -21,9 +21,8 @@ struct KillNode: Nemesis {
 
     var name: String { "kill -9 of \(role.rawValue)" }
 
-    /// Clients of the killed node have to find another one in this time. They cannot begin while its sockets are open,
-    /// and the kernel closes those only when no thread of the process waits for the disk any more.
-    var stallSecondsMax: Double? { role == .all ? nil : 2 + exitSeconds }
+    /// Clients of the killed node have to find another one in this time.
+    var stallSecondsMax: Double? { role == .all ? nil : 2 }
 
     mutating func inject(_ context: NemesisContext) async throws -> String {
         switch role {
@@ -37,10 +36,10 @@ struct KillNode: Nemesis {
         let signalled = ContinuousClock.now
         for node in victims { node.signal(9) }
         for node in victims { try await node.kill() }
-        exitSeconds = signalled.duration(to: .now) / .seconds(1)
+        excusedSeconds = signalled.duration(to: .now) / .seconds(1)
         try await context.last(role == .all ? 0...2 : 2.5...8)
         let names = victims.map(\.name).joined(separator: ", ")
-        return exitSeconds < 1 ? names : "\(names), \(Int(exitSeconds)) s to exit"
+        return excusedSeconds < 1 ? names : "\(names), \(Int(excusedSeconds)) s to exit"
     }
 
     mutating func heal(_ context: NemesisContext) async throws {

@@ -7,6 +7,9 @@ protocol Nemesis {
     var name: String { get }
     /// The longest time that a sender may wait for its next `sent` during the fault; `nil` if there is no promise.
     var stallSecondsMax: Double? { get }
+
+    /// Seconds of the last fault in which clients could do nothing. They are added to that limit.
+    var excusedSeconds: Double { get }
     /// The reason why this machine does not allow the nemesis; `nil` if it does.
     func obstacle(in cluster: Cluster) -> String?
     /// Causes the fault and waits while it lasts. Returns a description of the details.
@@ -17,6 +20,8 @@ protocol Nemesis {
 
 extension Nemesis {
     var stallSecondsMax: Double? { nil }
+
+    var excusedSeconds: Double { 0 }
 
     func obstacle(in cluster: Cluster) -> String? { nil }
 }
