@@ -32,9 +32,11 @@ public final class ClientConnection {
     /// Whether the client has used up its share of the loop's work for now.
     private var isPausedByShare = false
     /// Whom the work counts against: the address, and after the login the account. See ``LimitKey/tableKey``.
-    private(set) var workKey: UInt64
+    private var workKey: UInt64
+    /// The account's key, until the work from before the login is counted.
+    private var nextWorkKey: UInt64?
     /// The longest wait for a share of work.
-    private(set) var shareWaitMax = Limits.addressShareWaitMax
+    private var shareWaitMax = Limits.addressShareWaitMax
     /// Work that the client has caused and that has not been counted against its share yet.
     private(set) var uncountedWork = 0
     /// Receipts that the client can send without using its share.
@@ -110,8 +112,15 @@ public final class ClientConnection {
     /// against the account.
     public func loggedIn(as user: UserName) {
         place?.logIn()
-        workKey = LimitKey.account(user).tableKey
-        shareWaitMax = Limits.shareWaitMax
+        nextWorkKey = LimitKey.account(user).tableKey
+        // A single node logs a client in before its `hello` is counted. Counted against the account, the `hello` would
+        // make every client look like a person who writes, and the loop would keep its capacity for them.
+        if uncountedWork == 0 { chargeAccountFromNow() }
+    }
+
+    private func chargeAccountFromNow() {
+        guard let key = nextWorkKey.take() else { return }
+        (workKey, shareWaitMax) = (key, Limits.shareWaitMax)
     }
 
     /// Adds to the work that the client has caused besides its frames, in units of `WorkShares`.
@@ -142,10 +151,10 @@ public final class ClientConnection {
 
     // MARK: Calls from the handler
 
-    /// Returns the work to count, and starts from zero.
-    func takeWork() -> Int {
-        defer { uncountedWork = 0 }
-        return uncountedWork
+    /// Returns the work to count, whom it counts against, and how long it may wait. Then starts from zero.
+    func takeWork() -> (units: Int, key: UInt64, waitMax: TimeSpan) {
+        defer { chargeAccountFromNow() }
+        return (exchange(&uncountedWork, with: 0), workKey, shareWaitMax)
     }
 
     /// Stops reading until the client may cause more work.

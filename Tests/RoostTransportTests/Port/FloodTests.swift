@@ -66,6 +66,19 @@ struct FloodTests {
         }
     }
 
+    @Test func `the work of a login counts against the address, even if it succeeds at once`() async throws {
+        var configuration = Self.configuration
+        // Enough for one login, so only a client that pays for all of them has to wait.
+        configuration.work = Rate(burst: 100_000, interval: .seconds(1))
+        try await TestServer.run(configuration) { server in
+            var clients: [RawClient] = []
+            for _ in 0..<20 { clients.append(try await server.webSocket()) }
+            for client in clients { client.send(ClientFrames.text("work and log in")) }
+            let log = server.log
+            #expect(await clients[0].waits { _ in log.seen.events.contains(.delayed) })
+        }
+    }
+
     @Test(arguments: [(0, true), (2100, false)])
     func `only connections that end at once cost their address extra work`(
         milliseconds: Int, isDelayed: Bool

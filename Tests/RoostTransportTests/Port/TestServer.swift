@@ -155,6 +155,9 @@ final class EchoDelegate: ClientPortDelegate {
         case "log in":
             UserName("user-\(connection.label)").map { connection.loggedIn(as: $0) }
             connection.send(message)
+        case "work and log in":
+            connection.causedWork(60_000)
+            UserName("user-\(connection.label)").map { connection.loggedIn(as: $0) }
         case let text where text.hasPrefix("to a group"):
             connection.causedWork(Limits.groupSendWork)
             connection.send(message)

@@ -100,8 +100,8 @@ final class WebSocketHandler: ChannelInboundHandler {
     /// Counts the client's work. Returns true if the client has used up its share: the rest of its bytes waits.
     private func mustWait(_ connection: ClientConnection) -> Bool {
         let work = connection.takeWork()
-        guard work > 0 else { return false }
-        ticket = loop.scheduler?.charge(work, to: connection.workKey, waitMax: connection.shareWaitMax, resume: goOn)
+        guard work.units > 0 else { return false }
+        ticket = loop.scheduler?.charge(work.units, to: work.key, waitMax: work.waitMax, resume: goOn)
         guard ticket != nil else { return false }
         connection.pauseForShare(true)
         return true
