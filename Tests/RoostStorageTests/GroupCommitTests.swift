@@ -63,6 +63,36 @@ import Testing
         log.close()
     }
 
+    @Test func `after a sync, records wait for the interval or for fifteen others`() throws {
+        let scratch = try ScratchDirectory()
+        let log = try OpenLog(scratch.data) { $0.syncInterval = .seconds(1000) }
+        #expect(try log.append([.numbered(0)], token: 0).count == 1, "an idle log does not wait")
+        for token in 1...16 as ClosedRange<UInt64> {
+            if token == 16 { #expect(log.inbox.next(within: 0.05) == nil) }
+            #expect(log.service.append([.numbered(Int(token))], durability: .durable, shard: 0, token: token))
+        }
+        for token in 1...16 as ClosedRange<UInt64> { #expect(try log.inbox.appended(token).count == 1) }
+        #expect(log.inbox.handOverCount == 2)
+        #expect(try log.append([.numbered(17, bodyBytes: 65_536)], token: 17).count == 1, "a large one does not wait")
+        log.close()
+    }
+
+    @Test func `a writer that is alone is not held to the interval`() {
+        var pacer = SyncPacer(interval: .milliseconds(4))
+        var (now, syncs) = (Instant.zero, 0)
+        while now < Instant.zero + .seconds(10) {
+            pacer.synced(appends: 1, begun: now)
+            (now, syncs) = (max(now + .milliseconds(1), pacer.nextGroup), syncs + 1)
+        }
+        #expect(syncs > 9000)
+        now = now + .seconds(1)
+        for appends in Array(repeating: [1, 1, 2], count: 100).joined() {
+            pacer.synced(appends: appends, begun: now)
+            #expect(pacer.nextGroup == now + .milliseconds(4))
+            now = pacer.nextGroup
+        }
+    }
+
     @Test func `lazy records are answered after the write and synced soon after`() throws {
         let scratch = try ScratchDirectory()
         let files = WatchedFiles()

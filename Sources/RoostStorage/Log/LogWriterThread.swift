@@ -4,8 +4,8 @@ import RoostCore
 import RoostLog
 import Synchronization
 
-/// The thread that writes the log. Everything that arrives during one sync forms the next group: one set of blocks, one
-/// sync, and one delivery of results to each shard.
+/// The thread that writes the log. Everything that arrives during one sync and the pause after it forms the next group:
+/// one set of blocks, one sync, and one delivery of results to each shard.
 final class LogWriterThread {
     let files: any FileSystem
     let options: LogOptions
@@ -50,6 +50,7 @@ final class LogWriterThread {
     private var hasBegun = false
     /// When the oldest unsynced bytes were written.
     private var unsyncedSince: Instant?
+    private var pacer: SyncPacer
 
     /// Pending bytes are written when they reach this size, which limits the memory for a large group.
     private static let writeBytes = 1024 * 1024
@@ -76,6 +77,7 @@ final class LogWriterThread {
         self.reading = reading
         self.deliver = deliver
         completions = Array(repeating: [], count: options.shardCount)
+        pacer = SyncPacer(interval: options.syncInterval)
         table = SegmentTable(recovered.segments)
         list = SegmentList(directory: directory, files: files)
         lost = recovered.lost
@@ -99,7 +101,7 @@ final class LogWriterThread {
     func run() {
         var commands: [LogCommand] = []
         do throws(StorageError) {
-            while queue.take(into: &commands, until: nextDeadline) {
+            while queue.take(into: &commands, until: nextDeadline, gatheringUntil: pacer.nextGroup) {
                 try execute(commands)
                 commands.removeAll(keepingCapacity: true)
             }
@@ -123,21 +125,22 @@ final class LogWriterThread {
         let now = MonotonicClock.now
         status.busySince = now
         defer { status.busySince = .distantFuture }
-        var needsSync = false
+        var durableAppends = 0
         var releasedBytes = 0
         for command in commands {
             if case .append(let records, let durability, let shard, let token, let bytes) = command {
                 try append(records, shard: shard, token: token)
                 releasedBytes += bytes
-                if durability == .durable { needsSync = true }
+                if durability == .durable { durableAppends += 1 }
             } else {
                 try carryOut(command, now: now)
             }
         }
         segment.finishBlock()
         try write(now: now)
-        if let unsyncedSince, now >= unsyncedSince + options.lazySyncDelay { needsSync = true }
-        if needsSync || !deletions.isEmpty { try sync() }
+        if durableAppends > 0, unsyncedSince != nil { pacer.synced(appends: durableAppends, begun: now) }
+        let isOverdue = unsyncedSince.map { now >= $0 + options.lazySyncDelay } ?? false
+        if durableAppends > 0 || isOverdue || !deletions.isEmpty { try sync() }
         answer()
         if releasedBytes > 0 { queue.release(bytes: releasedBytes) }
         try deleteEmptied()

@@ -17,14 +17,19 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
         case background
     }
 
+    /// This many urgent commands, or this many bytes, end the gathering: a larger group would save little.
+    private static var gatheredMax: (commands: Int, bytes: Int) { (16, 64 * 1024) }
+
     private let monitor = Monitor()
     private let deferralMax: TimeSpan
     private let bytesMax: Int
     private var commands: [Command] = []
     private var bytes = 0
     private var isUrgent = false
-    /// Whether an unfinished series contains an urgent command.
-    private var isUrgentWhenFinished = false
+    /// The waiting urgent commands, including those of an unfinished series.
+    private var urgentCount = 0
+    /// Whether the thread lets urgent commands gather.
+    private var isGathering = false
     private var hasDeferred = false
     /// Whether the thread's own deadline is soon enough for background commands.
     private var isDeadlineNear = false
@@ -51,7 +56,7 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
         guard !isClosed, self.bytes + bytes <= bytesMax + extraBytesMax || bytes == 0 else { return false }
         commands.append(command)
         self.bytes += bytes
-        if urgency == .urgent { isUrgentWhenFinished = true }
+        if urgency == .urgent { urgentCount += 1 }
         if urgency == .deferred { hasDeferred = true }
         if isLast { isWaking = endSeries() }
         return true
@@ -65,10 +70,14 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
 
     /// Returns whether the thread must be woken.
     private func endSeries() -> Bool {
-        if isUrgentWhenFinished { isUrgent = true }
-        guard isAsleep, isUrgent || needsDeferredDeadline else { return false }
+        if urgentCount > 0 { isUrgent = true }
+        guard isAsleep, isGathering ? hasGatheredEnough : isUrgent || needsDeferredDeadline else { return false }
         isAsleep = false
         return true
+    }
+
+    private var hasGatheredEnough: Bool {
+        isUrgent && (urgentCount >= Self.gatheredMax.commands || bytes >= Self.gatheredMax.bytes)
     }
 
     /// Whether the thread has yet to learn that commands wait. It only needs to know of the first one.
@@ -84,9 +93,16 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
 
     /// Waits for an urgent command, the delay of the first deferred one, or `deadline`, and takes all commands.
     /// `output` must be empty; the queue reuses its memory. Returns false when the queue is closed and empty.
-    package func take(into output: inout [Command], until deadline: Instant) -> Bool {
+    ///
+    /// Before `gatheringUntil` it returns only for many urgent commands.
+    package func take(into output: inout [Command], until deadline: Instant, gatheringUntil: Instant = .zero) -> Bool {
         monitor.lock()
         defer { monitor.unlock() }
+        while !hasGatheredEnough, !isClosed, MonotonicClock.now < gatheringUntil {
+            (isGathering, isAsleep) = (true, true)
+            monitor.wait(until: gatheringUntil)
+            (isGathering, isAsleep) = (false, false)
+        }
         while !isUrgent, !isClosed {
             let now = MonotonicClock.now
             isDeadlineNear = deadline <= now + .seconds(1)
@@ -100,7 +116,7 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
         swap(&commands, &output)
         isUrgent = false
         hasDeferred = false
-        isUrgentWhenFinished = false
+        urgentCount = 0
         deferredDeadline = .distantFuture
         return !isClosed || !output.isEmpty
     }
