@@ -2,11 +2,14 @@ import RoostCore
 
 /// Makes one change to one register, from the first `prepare` to a decided value.
 ///
-/// It always uses both phases. Skipping the first one by remembering an earlier promise would save a round trip, but
-/// that is where implementations went wrong. The change is applied to the value with the highest ballot that a quorum
-/// reports. A conflict or a silent acceptor leads to a new attempt with a higher ballot: immediately after the first
-/// conflict, later after a random pause. Once a changed value has been sent, giving up means
-/// ``Outcome/outcomeUnknown``, because another proposer may find the value and complete it.
+/// The change is applied to the value with the highest ballot that a quorum reports. A conflict or a silent acceptor
+/// leads to a new attempt with a higher ballot: immediately after the first conflict, later after a random pause. Once
+/// a changed value has been sent, giving up means ``Outcome/outcomeUnknown``, because another proposer may find the
+/// value and complete it.
+///
+/// A change may skip phase one if it is given the ``DecidedValue`` of the change before. It then uses the very next
+/// ballot. The quorum that accepted the earlier value refuses all lower ballots, and no ballot lies between the two. So
+/// those acceptances say exactly what promises would.
 public struct RegisterProposer<Change: RegisterChange>: Sendable {
     /// The result of the operation.
     public enum Outcome: Equatable, Sendable {
@@ -65,20 +68,26 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
     private var best: (accepted: Ballot, value: [UInt8]) = (.zero, [])
     /// The first and the last ballot under which a changed value was sent.
     private var sent: (first: Ballot, last: Ballot)?
+    /// Whether the current attempt began without phase one.
+    private var hasSkippedPrepare = false
+    /// The value that a quorum has accepted, once the operation has finished that way.
+    public private(set) var decided: DecidedValue?
 
-    /// Starts with phase one.
+    /// Starts the first attempt.
     /// - Parameters:
     ///   - change: the change to make.
     ///   - quorum: the nodes that must agree.
     ///   - knownRound: a round that the register is known to have reached. Any value is safe; the right one saves a
     ///     refused attempt.
+    ///   - previous: the result of an earlier change with the same quorum. It must be passed to one operation only, or
+    ///     two values would share a ballot. An outdated one is safe and costs a refused attempt.
     ///   - now: the time.
     ///   - deadline: when to give up.
     ///   - random: the generator for ballots and pauses.
     ///   - actions: receives the first messages to send.
     public init(
-        change: Change, quorum: Quorum, above knownRound: UInt64 = 0, now: Instant, deadline: Instant,
-        random: SeededRandom, into actions: inout [Action]
+        change: Change, quorum: Quorum, above knownRound: UInt64 = 0, after previous: DecidedValue? = nil,
+        now: Instant, deadline: Instant, random: SeededRandom, into actions: inout [Action]
     ) {
         var random = random
         self.change = change
@@ -88,8 +97,14 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
         self.random = random
         ballot = .zero
         highestSeen = knownRound
-        roundEnds = now
-        startRound(now: now, into: &actions)
+        roundEnds = now + RegisterProposer.roundTimeout
+        guard let previous, let next = previous.ballot.successor else {
+            startRound(now: now, into: &actions)
+            return
+        }
+        (ballot, highestSeen, hasSkippedPrepare) = (next, max(knownRound, next.round), true)
+        best = (previous.ballot, previous.value)
+        propose(into: &actions)
     }
 
     /// When to call ``timerFired(now:into:)`` next.
@@ -107,6 +122,7 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
         highestSeen += 1
         ballot = Ballot(round: highestSeen, proposer: proposer)
         phase = .preparing
+        hasSkippedPrepare = false
         answered = []
         best = (.zero, [])
         roundEnds = now + RegisterProposer.roundTimeout
@@ -166,6 +182,10 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
         answered.append(node)
         guard quorum.isReached(by: answered) else { return }
         phase = .over
+        switch outcome {
+        case .decided(let value), .refused(_, let value): decided = DecidedValue(ballot: ballot, value: value)
+        case .unavailable, .outcomeUnknown: break
+        }
         actions.append(.finished(outcome))
     }
 
@@ -180,7 +200,7 @@ public struct RegisterProposer<Change: RegisterChange>: Sendable {
         if promised.isUsable { highestSeen = max(highestSeen, promised.round) }
         guard ballot == self.ballot else { return }
         switch phase {
-        case .preparing where conflicts == 0:
+        case .preparing where conflicts == 0, .accepting where hasSkippedPrepare:
             // The first attempt may not know the register's latest ballot. That is not contention.
             conflicts = 1
             startRound(now: now, into: &actions)

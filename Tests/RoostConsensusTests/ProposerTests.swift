@@ -9,10 +9,14 @@ import Testing
         var proposer: Proposer
         private var actions: [Proposer.Action] = []
 
-        init(_ change: TestChange, deadline: UInt64 = 10_000, quorum: Quorum = Quorum(current: nodes(1, 2, 3))) {
+        init(
+            _ change: TestChange, deadline: UInt64 = 10_000, quorum: Quorum = Quorum(current: nodes(1, 2, 3)),
+            after previous: DecidedValue? = nil
+        ) {
             proposer = Proposer(
-                change: change, quorum: quorum, now: at(milliseconds: 0), deadline: at(milliseconds: deadline),
-                random: SeededRandom(seed: 1), into: &actions)
+                change: change, quorum: quorum, after: previous, now: at(milliseconds: 0),
+                deadline: at(milliseconds: deadline),
+                random: SeededRandom(seed: previous == nil ? 1 : 2), into: &actions)
         }
 
         mutating func take() -> [Proposer.Action] {
@@ -59,6 +63,35 @@ import Testing
     }
 
     let other = Ballot(round: 5, proposer: node(9))
+
+    /// Decides a first change, and starts a second one with its result.
+    private func secondChange() -> (transcript: Transcript, first: Ballot) {
+        var transcript = Transcript(.append(1))
+        let ballot = transcript.takeBallot()
+        for number in 1...2 { transcript.promised(number, ballot) }
+        transcript.accepted(1, ballot)
+        #expect(transcript.proposer.decided == nil)
+        transcript.accepted(2, ballot)
+        return (Transcript(.append(2), after: transcript.proposer.decided), ballot)
+    }
+
+    @Test func `a change after a decided one skips phase one, with the very next ballot`() {
+        var (transcript, first) = secondChange()
+        let next = Ballot(
+            round: first.round, proposer: UniqueID(high: first.proposer.high, low: first.proposer.low + 1))
+        #expect(transcript.take() == Self.accepts(next, [1, 2]))
+        for number in 1...2 { transcript.accepted(number, next) }
+        #expect(transcript.take() == [.finished(.decided([1, 2]))])
+    }
+
+    @Test func `if another change came in between, phase one follows at once`() {
+        var (transcript, _) = secondChange()
+        transcript.conflicted(other, transcript.takeBallot())
+        guard case .prepare(_, let ballot) = transcript.take().first else { return #expect(Bool(false)) }
+        #expect(ballot > other)
+        for number in 1...2 { transcript.promised(number, ballot, other, [1, 7]) }
+        #expect(transcript.take() == Self.accepts(ballot, [1, 7, 2]))
+    }
 
     @Test func `a change needs a majority in each of its two phases`() {
         var transcript = Transcript(.append(1))

@@ -64,6 +64,8 @@ struct RegisterSimulation {
     private let delayMax: Int
     private let crashEvery: Int
     private(set) var operations: [Operation] = []
+    /// The result of each client's latest change. Its next change skips phase one.
+    private var previous: [Int: DecidedValue] = [:]
 
     init(seed: UInt64, quorum: Quorum) {
         self.quorum = quorum
@@ -133,7 +135,8 @@ struct RegisterSimulation {
     private mutating func propose(_ index: Int, _ change: TestChange) {
         var actions: [Proposer.Action] = []
         operations[index].proposer = Proposer(
-            change: change, quorum: quorum, now: at(milliseconds: UInt64(now)), deadline: operations[index].deadline,
+            change: change, quorum: quorum, after: previous.removeValue(forKey: operations[index].client),
+            now: at(milliseconds: UInt64(now)), deadline: operations[index].deadline,
             random: SeededRandom(seed: random.next()), into: &actions)
         carryOut(actions, index)
     }
@@ -156,6 +159,7 @@ struct RegisterSimulation {
     private mutating func end(_ index: Int, _ result: Operation.Result) {
         operations[index].ended = now
         operations[index].result = result
+        previous[operations[index].client] = operations[index].proposer?.decided
         if operations[index].client >= 0 { push(random.below(200), .next(client: operations[index].client)) }
     }
 
