@@ -1,4 +1,5 @@
 import Configuration
+import NIOCore
 import RoostCore
 import RoostNode
 import RoostTransport
@@ -29,6 +30,10 @@ public struct NodeSettings: Equatable, Sendable {
     public var offer = VersionOffer(release: RoostVersion.text)
     /// The number of event loops. Each serves a shard of the node's slots.
     public var loops: Int
+
+    /// Half of the cores that the process may use: the others run the log, password hashing and the kernel's network
+    /// work. At most 8, because all loops share one log thread and each has its own links to all nodes.
+    public static func defaultLoops(cores: Int) -> Int { min(max(cores / 2, 1), 8) }
     /// The free space in bytes below which new messages are refused; 0 means 5 % of the disk, at least 1 GiB.
     public var freeBytesMin: Int
     /// The minimum level of log lines.
@@ -53,7 +58,8 @@ public struct NodeSettings: Equatable, Sendable {
     public static let defaults = NodeSettings(
         name: "roost", dataDirectory: "roost-data", listen: "127.0.0.1:7400", peerListen: "127.0.0.1:7401",
         advertise: "",
-        clientAdvertise: "", seeds: [], zone: "default", loops: 1, freeBytesMin: 0, logLevel: "info",
+        clientAdvertise: "", seeds: [], zone: "default", loops: defaultLoops(cores: System.coreCount),
+        freeBytesMin: 0, logLevel: "info",
         passwordCost: Int(ScryptParameters.standard.costLog2), rates: .defaults, conversations: .defaults,
         deviceIdleDays: Limits.deviceIdleDays, media: .defaults, access: .defaults)
 

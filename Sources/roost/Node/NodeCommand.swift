@@ -64,7 +64,7 @@ struct NodeCommand: AsyncParsableCommand {
     var seeds: String?
     @Option(help: "The node's availability zone. Copies of a slot go to different zones. (default: default)")
     var zone: String?
-    @Option(help: "Number of event loops. Each serves a share of the node's slots. (default: 1)")
+    @Option(help: "Number of event loops. Each serves a share of the slots. (default: half the cores, 1 to 8)")
     var loops: String?
     @Option(help: "Refuse new messages below this many free bytes. (default: 5 % of the disk, at least 1 GiB)")
     var freeBytesMin: String?
