@@ -84,9 +84,15 @@ extension Simulation {
             relations.everContacts.insert(pair)
             endHolding(of: pair.other, by: pair.owner)
         case .firstMessages(let audience):
-            guard audience == .everyone else { return }
-            relations.restricted[pair.owner] = nil
-            endHolding(of: nil, by: pair.owner)
+            if audience == .everyone {
+                relations.restricted[pair.owner] = nil
+                endHolding(of: nil, by: pair.owner)
+            } else if audience == .contacts, relations.restricted[pair.owner] == .nobody {
+                relations.restricted[pair.owner] = .contacts
+                for contact in relations.everContacts where contact.owner == pair.owner {
+                    endHolding(of: contact.other, by: pair.owner)
+                }
+            }
         case .accept:
             relations.everAccepted.insert(pair)
             endHolding(of: pair.other, by: pair.owner)
