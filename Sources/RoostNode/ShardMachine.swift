@@ -31,10 +31,9 @@ public struct ShardMachine: Sendable {
     /// The cluster's time of day, derived from the clocks of several nodes.
     var wallClocks = WallClocks()
     var nextPresenceTick = Instant.distantFuture
-    /// The groups that this shard sequences.
-    var groupSequencers: OrderedDictionary<Address, GroupSequencer> = [:]
+    private var sequencer: GroupSequencer
     var deletionCheck = DeletionCheck()
-    private var nextGroupTick = Instant.distantFuture
+    private var nextAnnouncing = Instant.distantFuture
     private var nextTick = Instant.distantFuture
     private var nextSessionTick = Instant.distantFuture
     /// When to retry records that the log refused. The next successful append retries them earlier.
@@ -60,6 +59,7 @@ public struct ShardMachine: Sendable {
         self.node = node
         self.shard = shard
         gateway = GatewayMachine(node: node, nodeName: nodeName, shard: shard, random: random)
+        sequencer = GroupSequencer(node: node, token: gateway.nextToken)
     }
 
     /// Sets the send rate limits of this shard.
@@ -98,8 +98,9 @@ public struct ShardMachine: Sendable {
         let presence = min(nextPresenceTick, replica.presence.nextDeadline, gateway.watchers.nextShowing)
         let log = min(nextRetry, nextReceiptLogging, nextExpiry)
         let copies = min(handoff.nextTick, handoff.nextAntiEntropy, deletionCheck.nextTick)
-        let cluster = min(nextGroupTick, reach.nextDeadline, wallClocks.nextQuestion)
-        return min(min(sessions, presence, log), copies, cluster)
+        let cluster = min(sequencer.nextDeadline, reach.nextDeadline, wallClocks.nextQuestion)
+        let acks = min(gateway.basket.nextDeadline, nextAnnouncing)
+        return min(min(sessions, presence, log), min(copies, cluster, acks))
     }
 
     /// How many milliseconds this node's clock is ahead of the median of the members' clocks; negative when it is
@@ -138,17 +139,22 @@ public struct ShardMachine: Sendable {
         tickExpiry(now: now, wallTime: wallTime, into: &actions)
         tickPresence(now: now, into: &actions)
         tickReach(now: now, into: &actions)
-        if now >= nextGroupTick {
-            nextGroupTick = .distantFuture
-            tickGroups(now: now, into: &actions)
+        gateway.reportDueAcks(now: now, into: &actions)
+        if now >= nextAnnouncing {
+            nextAnnouncing = .distantFuture
+            replica.announceOverdue(into: &actions)
         }
         sequenceGroups(now: now, into: &actions)
         schedule(now: now)
     }
 
+    private mutating func sequenceGroups(now: Instant, into actions: inout [ShardAction]) {
+        sequencer.advance(gateway: &gateway, replica: &replica, handoff: &handoff, now: now, into: &actions)
+    }
+
     private mutating func schedule(now: Instant) {
-        if nextGroupTick == .distantFuture, !groupSequencers.isEmpty {
-            nextGroupTick = now + ShardMachine.groupTickInterval
+        if nextAnnouncing == .distantFuture, !replica.announcements.isEmpty {
+            nextAnnouncing = now + AnnouncementQueue.tickInterval
         }
         if nextTick == .distantFuture, gateway.isBusy { nextTick = now + GatewayMachine.tickInterval }
         if nextRetry == .distantFuture, replica.isStalled { nextRetry = now + ShardMachine.retryInterval }
@@ -230,6 +236,7 @@ public struct ShardMachine: Sendable {
         reason: String, spreadMilliseconds: UInt32, now: Instant, into actions: inout [ShardAction]
     ) {
         for token in gateway.sessions.keys.sorted() {
+            gateway.reportAcks(of: token, into: &actions)
             let pause = UInt32(gateway.random.below(Int(spreadMilliseconds) + 1))
             gateway.step(token, now: now, into: &actions) { machine, output in
                 machine.drain(reason: reason, reconnectAfterMilliseconds: pause, into: &output)
@@ -266,7 +273,8 @@ public struct ShardMachine: Sendable {
         gateway.adopt(ring, now: now, into: &actions)
         replica.presenceAdopted(ring, after: old, of: node, now: now)
         if old == nil { handoff.nextAntiEntropy = now + SlotHandoff.timeout }
-        adoptRingForGroups(from: old, to: ring, now: now)
+        sequencer.adopt(ring, now: now)
+        replica.noteUnsequencedGroups()
         adoptRingForDeletionCheck(from: old, to: ring)
         updateReachability(now: now)
         sequenceGroups(now: now, into: &actions)
@@ -290,7 +298,7 @@ public struct ShardMachine: Sendable {
         presenceUnreachable(peer, now: now, into: &actions)
         linked.remove(peer)
         updateReachability(now: now)
-        noteUnsequencedGroups()
+        replica.noteUnsequencedGroups()
         sequenceGroups(now: now, into: &actions)
         schedule(now: now)
     }
@@ -368,6 +376,7 @@ public struct ShardMachine: Sendable {
     ) {
         guard reply.kind.namesOnly({ ring?.contains($0) == true }) else { return }
         let token = reply.token
+        guard !token.isOfRound else { return sequencer.replied(reply, from: peer, now: now) }
         switch reply.kind {
         case .replicated:
             gateway.replicated(token, by: peer, now: now, into: &actions)
@@ -379,7 +388,6 @@ public struct ShardMachine: Sendable {
             gateway.stale(token, epoch: epoch, now: now)
             gateway.receiptRefused(token, by: peer)
             copyRefused(token, now: now)
-            fanOutRefused(token, epoch: epoch, now: now)
         case .facts(let facts):
             gateway.answered(token, by: peer, facts, now: now, into: &actions)
             gateway.factsAnswered(token, by: peer, facts, now: now, into: &actions)
@@ -427,9 +435,7 @@ public struct ShardMachine: Sendable {
             gateway.settingsChanged(token, sharesReads: sharesReads, now: now, into: &actions)
             gateway.opennessChanged(token, isOpen: isOpen, into: &actions)
         case .fetched(let answer):
-            guard !copied(answer, token: token, from: peer, now: now, into: &actions),
-                !fetchedForGroup(answer, token: token, now: now, into: &actions)
-            else { return }
+            guard !copied(answer, token: token, from: peer, now: now, into: &actions) else { return }
             gateway.fetched(token, answer, by: peer, now: now, into: &actions)
             gateway.requestFetched(token, answer, by: peer, now: now, into: &actions)
         case .page(let page):
@@ -438,14 +444,9 @@ public struct ShardMachine: Sendable {
             if !isEqual { repair(slot, from: peer, now: now) }
         case .confirmed:
             confirmed(token, by: peer, into: &actions)
-        case .collected(let reported):
-            collected(reported, token: token, by: peer, now: now, into: &actions)
-        case .behind:
-            collectRefused(token, now: now, into: &actions)
-        case .finished:
-            finishAnswered(token, by: peer, now: now, into: &actions)
-        case .fanOutStored(let slots):
-            fanOutStored(slots, token: token, by: peer, now: now, into: &actions)
+        case .collected, .behind, .finished, .fanOutStored:
+            // Only the rounds of groups ask for these.
+            break
         case .accountsChecked(let mismatches):
             accountsChecked(mismatches, token: token, by: peer, now: now, into: &actions)
         case .registerRead(let promised, let accepted, let value):

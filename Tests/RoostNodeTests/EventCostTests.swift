@@ -62,14 +62,17 @@ struct EventCostTests {
     @Test mutating func `a message to one person`() throws {
         let (people, key) = (try connect(2), key)
         let first = cost { $0.say(Self.send(1), people[0]) }
-        let sending = ["replicate": 2, "replicated": 2, "announce": 2]
+        let sending = ["replicate": 2, "replicated": 2]
         // It also opens the stream, and notes that the sender accepts answers.
-        #expect((first.messages.values.reduce(0, +), first.records, first.syncs) == (22, 9, 9))
+        #expect((first.messages.values.reduce(0, +), first.records, first.syncs) == (20, 9, 9))
         let sent = cost { $0.say(Self.send(2), people[0]) }
         #expect(sent == Cost(messages: sending, records: 3, syncs: 3))
         let stored = cost { $0.say(.ack(key, upTo: 2), people[1]) }
         #expect(stored == Cost(messages: ["acknowledge": 2, "receipt": 2], records: 6))
-        let read = cost { $0.say(.read(from: "user0", key, upTo: 2), people[1]) }
+        let read = cost {
+            $0.say(.read(from: "user0", key, upTo: 2), people[1])
+            $0.pass(.milliseconds(50))
+        }
         #expect(read == Cost(messages: ["acknowledge": 2, "receipt": 2], records: 6))
         guard case .receipt(let receipt) = cluster.frames[people[0].token]?.last else {
             Issue.record("the sender got no receipt")
@@ -85,40 +88,59 @@ struct EventCostTests {
         let people = try connect(2)
         cluster.say(Self.send(1), people[0])
         let sent = cost { $0.say([2, 3, 4, 5].map { Self.send($0) }, people[0]) }
-        #expect(sent == Cost(messages: ["replicate": 2, "replicated": 2, "announce": 2], records: 12, syncs: 3))
+        #expect(sent == Cost(messages: ["replicate": 2, "replicated": 2], records: 12, syncs: 3))
+    }
+
+    @Test mutating func `a message that is not acknowledged in time is announced`() throws {
+        let people = try connect(2)
+        cluster.say([1, 2].map { Self.send($0) }, people[0])
+        #expect(cost { $0.pass(.milliseconds(100)) } == Cost(messages: [:]))
+        #expect(cost { $0.pass(.milliseconds(100)) } == Cost(messages: ["announce": 2]))
         for case .reply(let reply) in cluster.messages {
-            if case .announce(_, _, _, let number, _) = reply.kind { #expect(number == 5) }
+            if case .announce(_, _, _, let number, _) = reply.kind { #expect(number == 2) }
         }
     }
 
-    @Test(arguments: [3, 10]) mutating func `a message to a group`(members: Int) throws {
+    /// The cost of messages to a group, 50 ms apart, that all members store.
+    private mutating func cost(ofGroupMessages count: Int, members: Int) throws -> [Cost] {
         let group = Address(group: 7)
         let key = StreamKey.ofGroup(group, since: 1)
         try cluster.register(group: group, of: Array(names.prefix(members)))
         let people = try connect(members)
         cluster.say(Self.send(1, to: group.text), people[0])
-        cluster.pass(.seconds(5))
-        let shown = cost {
-            $0.say(Self.send(2, to: group.text), people[0])
-            $0.pass(.seconds(5))
-        }
-        let messages = [
-            "replicate": 2, "replicated": 2, "readRegister": 4, "registerRead": 4, "collect": 2, "collected": 2,
-            "prepareRegister": 4, "registerPromised": 4, "acceptRegister": 4, "registerAccepted": 4,
-            "fanOut": 2, "fanOutStored": 2, "finish": 2, "finished": 2, "announce": 2 * members,
-        ]
-        #expect(shown == Cost(messages: messages, records: 21, syncs: 21))
         // The group's first number is the event of its creation.
-        let stored = cost { for person in people { $0.say(.ack(key, upTo: 3), person) } }
-        #expect(stored == Cost(messages: ["acknowledge": 2 * members, "receipt": 2 * members], records: 6 * members))
-        let read = cost { $0.say(.read(from: group.text, key, upTo: 3), people[1]) }
-        #expect(read == Cost(messages: ["acknowledge": 2, "receipt": 2], records: 6))
-        let deleted = cost { $0.pass(.seconds(5)) }
-        #expect(
-            deleted
-                == Cost(messages: ["accountCheck": 6 * members, "accountsChecked": 6 * members], records: 3 * members))
+        for person in people { cluster.say(.ack(key, upTo: 2), person) }
+        cluster.pass(.seconds(5))
+        let last = StreamNumber(clamping: count + 2)
+        let shown = cost { cluster in
+            for number in (0..<count).map({ StreamNumber(clamping: $0 + 2) }) {
+                cluster.say(Self.send(number, to: group.text), people[0])
+                for person in people { cluster.say(.ack(key, upTo: number.next), person) }
+                cluster.pass(.milliseconds(50))
+            }
+        }
+        let later = cost { $0.pass(.seconds(5)) }
+        let read = cost { $0.say(.read(from: group.text, key, upTo: last), people[1]) }
         let typing = cost { $0.say(.typing(to: group.text, isRecording: false), people[0]) }
-        #expect(typing == Cost(messages: ["typingFor": members * 2 / 3]))
+        return [shown, later, read, typing]
+    }
+
+    @Test(arguments: [3, 10], [1, 5]) mutating func `messages to a group`(members: Int, count: Int) throws {
+        let costs = try cost(ofGroupMessages: count, members: members)
+        let each = [
+            "replicate", "replicated", "collect", "collected", "acceptRegister", "registerAccepted", "fanOut",
+            "fanOutStored",
+        ]
+        let shown = Dictionary(uniqueKeysWithValues: each.map { ($0, 2 * count) })
+        #expect(costs[0] == Cost(messages: shown, records: 9 * count, syncs: 9 * count))
+        // Closing, acks and deleting cost the same for one message as for five.
+        let later = [
+            "finish": 2, "finished": 2, "acceptRegister": 2, "registerAccepted": 2, "acknowledge": 2 * members,
+            "receipt": 2 * members, "accountCheck": 6 * members, "accountsChecked": 6 * members,
+        ]
+        #expect(costs[1] == Cost(messages: later, records: 6 + 9 * members, syncs: 6))
+        #expect(costs[2] == Cost(messages: ["acknowledge": 2, "receipt": 2], records: 6))
+        #expect(costs[3] == Cost(messages: ["typingFor": members * 2 / 3]))
     }
 
     @Test mutating func `typing to one person`() throws {

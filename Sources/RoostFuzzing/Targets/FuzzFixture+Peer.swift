@@ -113,10 +113,12 @@ extension PeerFrame {
         case .message(.reply(let reply)):
             let kinds: [GatewayReply.Kind] =
                 switch reply.kind {
-                case .announce(let slot, _, let sender, _, _):
+                case .push(let push):
                     [
                         .deviceRemoved, .accountDisabled, .tokenChanged, .keysChanged(length: 1),
-                        .requested(slot: slot, by: sender, group: nil),
+                        .requested(slot: push.slot, by: push.sender, group: nil),
+                        .announce(
+                            slot: push.slot, key: push.key, sender: push.sender, number: push.number.next, watermark: 0),
                     ]
                 case .collected: [.behind, .confirmed]
                 case .replicated: [.replicatedNewStream]

@@ -9,22 +9,54 @@ import RoostSession
 extension GatewayMachine {
     // MARK: Reporting
 
-    /// Reports that a person has seen a stream up to this number. If the person hides reads, others only learn that the
-    /// messages were delivered.
-    mutating func reportRead(
-        _ key: StreamKey, upTo: StreamNumber, sender: Address, session: GatewayToken, user: Address,
-        into actions: inout [ShardAction]
+    /// Puts a client's ack or read into the basket.
+    mutating func gather(
+        _ report: AckBasket.Report, of session: GatewayToken, now: Instant, into actions: inout [ShardAction]
     ) {
-        // Copies from the user's own devices have no reader to report.
-        guard !key.isCopy else { return }
-        let seen = ReplicaRequest.Kind.acknowledge(
-            .init(user: user, by: .person, key: key, sender: sender, upTo: upTo))
-        sentReceipts.note(.init(mailbox: user, key: key, reader: nil), seen)
-        sendToOwners(of: user, seen, into: &actions)
-        guard !hiddenSessions.contains(session) else { return }
-        let isShared = sessions.index(forKey: session).map { sessions.values[$0].sharesReads } ?? false
+        var report = report
+        // A hidden read must not make the delivery receipt leave earlier: the sender could tell from that.
+        report.isPrompt = !report.sender.isGroup || report.readUpTo > 0 && sessions[session]?.sharesReads == true
+        // Prompt reports wait only to share packets, and a single node sends none.
+        if isAlone, report.isPrompt { return send(report, of: session, into: &actions) }
+        if !basket.add(report, of: session, now: now) { reportAcks(of: session, into: &actions) }
+    }
+
+    /// Sends the reports in the basket that are due.
+    mutating func reportDueAcks(now: Instant, into actions: inout [ShardAction]) {
+        for (session, report) in basket.takeDue(now: now) { send(report, of: session, into: &actions) }
+    }
+
+    /// Sends a session's reports without waiting any longer.
+    mutating func reportAcks(of session: GatewayToken, into actions: inout [ShardAction]) {
+        for report in basket.take(of: session) { send(report, of: session, into: &actions) }
+    }
+
+    /// Tells the owners of the reader's mailbox, and then those of the sender's. If the person hides reads, the sender
+    /// only learns that the messages were delivered.
+    private mutating func send(_ report: AckBasket.Report, of session: GatewayToken, into actions: inout [ShardAction])
+    {
+        // The session knows its user's slot. To compute it takes a hash.
+        guard let index = sessions.index(forKey: session), let user = sessions.values[index].machine.user,
+            let slot = sessions.values[index].slot ?? ring?.slot(of: user)
+        else { return }
+        let (key, sender) = (report.key, report.sender)
+        if report.storedUpTo > 0 {
+            let device = StreamReader.device(sessions.values[index].machine.device)
+            let stored = ReplicaRequest.Acknowledge(
+                user: user, by: device, key: key, sender: sender, upTo: report.storedUpTo)
+            sendToOwners(of: slot, .acknowledge(stored), into: &actions)
+        }
+        if report.readUpTo > 0 {
+            let seen = ReplicaRequest.Kind.acknowledge(
+                .init(user: user, by: .person, key: key, sender: sender, upTo: report.readUpTo))
+            sentReceipts.note(.init(mailbox: user, key: key, reader: nil), seen)
+            sendToOwners(of: slot, seen, into: &actions)
+        }
+        // A sender needs no delivery receipt for copies of its own messages.
+        guard !key.isCopy, !hiddenSessions.contains(session) else { return }
         notifySender(
-            sender, key: key, reader: user, deliveredUpTo: upTo, readUpTo: isShared ? upTo : 0, into: &actions)
+            sender, key: key, reader: user, deliveredUpTo: max(report.storedUpTo, report.readUpTo),
+            readUpTo: sessions.values[index].sharesReads ? report.readUpTo : 0, into: &actions)
     }
 
     mutating func notifySender(
@@ -63,11 +95,18 @@ extension GatewayMachine {
             if sessions.index(forKey: session) != nil { hiddenSessions.insert(session) }
             return
         }
-        guard hiddenSessions.remove(session) != nil, let machine = sessions[session]?.machine, let user = machine.user
+        guard hiddenSessions.remove(session) != nil, let state = sessions[session], let user = state.machine.user
         else { return }
-        // Owners that knew of the change before this gateway reported no deliveries in the meantime.
-        for (key, sender, upTo) in machine.stored where !key.isCopy {
-            notifySender(sender, key: key, reader: user, deliveredUpTo: upTo, readUpTo: 0, into: &actions)
+        // Owners that knew of the change before this gateway reported no deliveries and no reads in the meantime.
+        for (key, sender, upTo) in state.machine.stored where !key.isCopy {
+            var readUpTo: StreamNumber = 0
+            if state.sharesReads,
+                case .acknowledge(let seen) = sentReceipts.last(.init(mailbox: user, key: key, reader: nil))
+            {
+                readUpTo = seen.upTo
+            }
+            notifySender(
+                sender, key: key, reader: user, deliveredUpTo: max(upTo, readUpTo), readUpTo: readUpTo, into: &actions)
         }
     }
 

@@ -10,6 +10,7 @@ extension GatewayMachine {
     mutating func adopt(_ ring: RingTable, now: Instant, into actions: inout [ShardAction]) {
         let old = self.ring
         self.ring = ring
+        isAlone = ring.members.count == 1
         // Behind a load balancer, all nodes share one address.
         let addresses = ring.members.filter { $0.standing != .leaving }.map(\.clientAddress)
         clientAddresses = Array(OrderedSet(addresses))

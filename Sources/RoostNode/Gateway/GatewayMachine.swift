@@ -33,6 +33,10 @@ struct GatewayMachine: Sendable {
     var mailboxOperations = DenseTable<GatewayToken, MailboxOperation>()
     /// Checks the deadlines of the sessions.
     var sessionSweep = Sweep(portion: 256)
+    /// Acks and reads that wait for others.
+    var basket = AckBasket()
+    /// Whether this node is the only one of its cluster.
+    var isAlone = false
     /// Receipts recently sent to owners.
     var sentReceipts: SentReceipts
     /// Sessions with a gap in a stream: a known message that has not been released yet.
@@ -110,7 +114,9 @@ struct GatewayMachine: Sendable {
         wallOrigin = wallTime.milliseconds &- now.nanoseconds / 1_000_000
         // Moved into a local while the session's machine runs: the closure cannot access this struct.
         var limit = accountSends.take()
+        var (before, after, window) = (DeliveryLoad(), DeliveryLoad(), 0)
         step(session, now: now, into: &actions) { machine, output in
+            before = machine.outstanding
             for frame in frames {
                 if case .send(let send) = frame, let user = machine.user, let wait = limit?.take(user, now: now) {
                     machine.refuseRateLimited(send, wait: wait, now: now, into: &output)
@@ -119,8 +125,13 @@ struct GatewayMachine: Sendable {
                 }
             }
             machine.readEnded(into: &output)
+            (after, window) = (machine.outstanding, machine.window)
         }
         accountSends = limit
+        if before != after, !basket.note(before, after, of: session, window: window) {
+            reportAcks(of: session, into: &actions)
+        }
+        reportDueAcks(now: now, into: &actions)
     }
 
     /// Notes that the client's socket accepts no more data for now.
@@ -131,6 +142,7 @@ struct GatewayMachine: Sendable {
 
     /// Ends a session after its client's socket has closed.
     mutating func closed(session token: GatewayToken, into actions: inout [ShardAction]) {
+        reportAcks(of: token, into: &actions)
         guard let session = sessions.removeValue(forKey: token) else { return }
         sessionsWithGaps.remove(token)
         hiddenSessions.remove(token)
@@ -212,10 +224,11 @@ struct GatewayMachine: Sendable {
         case .replicate(let key, let batch):
             replicate(key, batch, session: session, user: user, device: device, now: now, into: &actions)
         case .acknowledge(let key, let upTo, let sender):
-            acknowledge(
-                key, upTo: upTo, sender: sender, session: session, user: user, device: device, into: &actions)
+            gather(.init(key: key, sender: sender, storedUpTo: upTo), of: session, now: now, into: &actions)
         case .read(let key, let upTo, let sender):
-            reportRead(key, upTo: upTo, sender: sender, session: session, user: user, into: &actions)
+            // Copies from the user's own devices have no reader to report.
+            guard !key.isCopy else { return }
+            gather(.init(key: key, sender: sender, readUpTo: upTo), of: session, now: now, into: &actions)
         case .receiptsKnown(let receipts):
             let known = ReplicaRequest.ReceiptsKnown(user: user, device: device, receipts: receipts)
             sendToOwners(of: user, .receiptsKnown(known), into: &actions)
@@ -246,24 +259,9 @@ struct GatewayMachine: Sendable {
     }
 
     /// Sends a request to every owner of a slot.
-    private func sendToOwners(of slot: Slot, _ kind: ReplicaRequest.Kind, into actions: inout [ShardAction]) {
+    func sendToOwners(of slot: Slot, _ kind: ReplicaRequest.Kind, into actions: inout [ShardAction]) {
         guard let ring else { return }
         let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
         for owner in ring.owners(of: slot) { actions.append(.send(owner, .request(request))) }
-    }
-
-    private mutating func acknowledge(
-        _ key: StreamKey, upTo: StreamNumber, sender: Address, session: GatewayToken, user: Address, device: DeviceID,
-        into actions: inout [ShardAction]
-    ) {
-        let acknowledge = ReplicaRequest.Acknowledge(
-            user: user, by: .device(device), key: key, sender: sender, upTo: upTo)
-        // The session knows its user's slot. To compute it takes a hash.
-        let known = sessions.index(forKey: session).flatMap { sessions.values[$0].slot }
-        guard let slot = known ?? ring?.slot(of: user) else { return }
-        sendToOwners(of: slot, .acknowledge(acknowledge), into: &actions)
-        // A sender needs no delivery receipt for copies of its own messages.
-        guard !key.isCopy, !hiddenSessions.contains(session) else { return }
-        notifySender(sender, key: key, reader: user, deliveredUpTo: upTo, readUpTo: 0, into: &actions)
     }
 }

@@ -5,6 +5,21 @@ import RoostSession
 
 /// Sending to groups.
 extension GatewayMachine {
+    /// How many reachable owners come before this node in line for a group; `nil` if this node is not an owner.
+    mutating func rank(for group: Address) -> Int? {
+        guard let ring else { return nil }
+        let owners = ring.owners(of: ring.slot(of: group)).current
+        return owners.firstIndex(of: node).map { owners[..<$0].count { !unreachable.contains($0) } }
+    }
+
+    /// Whether registers have answered a round of the sequencer.
+    var hasSequencerAnswers: Bool { !registers.sequencerAnswers.isEmpty }
+
+    /// Removes and returns the answers of registers to the sequencer's rounds.
+    mutating func takeSequencerAnswers() -> [(round: GatewayToken, answer: RegisterAnswer)] {
+        exchange(&registers.sequencerAnswers, with: [])
+    }
+
     /// Continues after a group's member list was read, either to open a stream to the group or to answer a query about
     /// one.
     mutating func listRead(

@@ -10,8 +10,24 @@ extension ReplicaMachine {
     func list(of group: Address) -> Group? { lists[group] }
 
     /// A group's sequence as it is on disk here.
-    func order(of group: Address) -> GroupOrder? {
+    private func order(of group: Address) -> GroupOrder? {
         registers[group.part(GroupOrder.part)].flatMap { GroupOrder(stored: $0.durable.value) }
+    }
+
+    /// The generation of that sequence. It shows whether a sequencer makes progress.
+    func generation(of group: Address) -> UInt64 { order(of: group)?.generation ?? 0 }
+
+    /// Queues all groups with pending work. Needed at startup and when owners or links change.
+    mutating func noteUnsequencedGroups() {
+        for group in groups.sorted() where hasPendingWork(group) { unsequencedGroups.append(group) }
+    }
+
+    /// Whether a group has new messages or member changes.
+    var hasUnsequencedGroups: Bool { !unsequencedGroups.isEmpty }
+
+    /// Removes and returns the groups with new messages or member changes.
+    mutating func takeUnsequencedGroups() -> [Address] {
+        exchange(&unsequencedGroups, with: []).elements
     }
 
     /// Whether a batch's sender may write to the group, as far as this replica knows. A gateway that has read a newer
@@ -23,10 +39,15 @@ extension ReplicaMachine {
         return group.contains(batch.sender)
     }
 
+    /// Whether a group's member list has changes that not all members have received.
+    func hasUnpublishedChanges(_ group: Address) -> Bool {
+        list(of: group).map { $0.version > $0.publishedVersion } ?? false
+    }
+
     /// Whether a group has anything to sequence, as far as this replica knows.
     func hasPendingWork(_ group: Address) -> Bool {
         guard let list = list(of: group) else { return false }
-        if list.version > list.publishedVersion { return true }
+        if hasUnpublishedChanges(group) { return true }
         let waiting = entries[group]?.mailbox.streams.values.contains { stream in
             !stream.pending.isEmpty && list.contains(stream.sender)
         }
@@ -40,7 +61,7 @@ extension ReplicaMachine {
         lists[key] = group
         let index = enter(key, of: slot)
         entries.values[index].mailbox.setDevices([id.asDevice], areFixed: true, freed: &freed)
-        if group.version > group.publishedVersion { unsequencedGroups.append(key) }
+        if hasUnpublishedChanges(key) { unsequencedGroups.append(key) }
     }
 
     /// Messages from non-members in group mailboxes. They are never delivered.

@@ -39,7 +39,7 @@ extension ShardMachine {
             }
         }
         report(loss, into: &actions)
-        scheduleHandoffs(now: now)
+        handoff.schedule(now: now)
     }
 
     /// Quarantines slots with unreadable parts: they report nothing until they are merged again. Parts that were
@@ -75,7 +75,7 @@ extension ShardMachine {
             startHandoff(slot, of: ring, hasLostMajority: false, &loss, into: &actions)
         }
         report(loss, into: &actions)
-        scheduleHandoffs(now: now)
+        handoff.schedule(now: now)
     }
 
     /// Data that no other node has.
@@ -126,11 +126,6 @@ extension ShardMachine {
 
     // MARK: Time
 
-    mutating func scheduleHandoffs(now: Instant) {
-        guard handoff.nextTick == .distantFuture, handoff.isBusy else { return }
-        handoff.nextTick = now + SlotHandoff.tickInterval
-    }
-
     /// Continues all copies, comparisons and drops that are due.
     mutating func tickHandoffs(now: Instant, into actions: inout [ShardAction]) {
         if now >= handoff.nextAntiEntropy { runAntiEntropy(now: now) }
@@ -143,7 +138,7 @@ extension ShardMachine {
         }
         compareNext(ring, into: &actions)
         askToDrop(ring, now: now, into: &actions)
-        scheduleHandoffs(now: now)
+        handoff.schedule(now: now)
     }
 
     // MARK: Copying
@@ -293,7 +288,7 @@ extension ShardMachine {
                 if ring?.owners(of: slot).isMoving == true { actions.append(.merged(slot, version: version)) }
             }
         }
-        scheduleHandoffs(now: now)
+        handoff.schedule(now: now)
     }
 
     // MARK: Comparing
@@ -311,7 +306,7 @@ extension ShardMachine {
                 handoff.comparisons.append(.init(slot: slot, peer: peer))
             }
         }
-        scheduleHandoffs(now: now)
+        handoff.schedule(now: now)
     }
 
     /// Anti-entropy: continuously compares a few slots at a time, to find differences that no broken link explains.
@@ -330,7 +325,7 @@ extension ShardMachine {
             guard owners.isCurrent(node) else { continue }
             for peer in owners.current where peer > node { handoff.comparisons.append(.init(slot: slot, peer: peer)) }
         }
-        scheduleHandoffs(now: now)
+        handoff.schedule(now: now)
     }
 
     private mutating func compareNext(_ ring: RingTable, into actions: inout [ShardAction]) {
@@ -371,7 +366,7 @@ extension ShardMachine {
         }
         handoff.merges[slot] = SlotMerge(
             slot: slot, version: ring.version(of: slot), purpose: .repair, sources: [peer], needed: 1)
-        scheduleHandoffs(now: now)
+        handoff.schedule(now: now)
     }
 
     // MARK: Dropping

@@ -55,6 +55,19 @@ struct SlotHandoff: Sendable {
 
     var isBusy: Bool { !merges.isEmpty || !comparisons.isEmpty || !obsoleteCopies.isEmpty }
 
+    /// Sets the next tick if there is work.
+    mutating func schedule(now: Instant) {
+        if nextTick == .distantFuture, isBusy { nextTick = now + SlotHandoff.tickInterval }
+    }
+
+    /// Makes this node compare its copy of a slot with those of the other owners.
+    mutating func compare(_ slot: Slot, in ring: RingTable, on node: NodeID, now: Instant) {
+        for peer in ring.owners(of: slot).current where peer != node {
+            comparisons.append(.init(slot: slot, peer: peer))
+        }
+        schedule(now: now)
+    }
+
     /// How many owners' copies together contain everything that a majority of owners has stored: enough to overlap with
     /// every possible majority.
     static func copiesNeeded(of owners: Int) -> Int {

@@ -15,6 +15,25 @@ public struct GatewayToken: OpaqueID {
     /// The token that the shard uses after this one.
     var next: GatewayToken { GatewayToken(rawValue &+ 1) }
 
+    /// Set in the tokens of a group sequencer. Each of its rounds has a block of 65,536 of them.
+    private static let roundBit: UInt64 = 1 << 55
+    private static let inRound: UInt64 = 0xFFFF
+
+    /// Whether the token belongs to a round of a group sequencer.
+    var isOfRound: Bool { rawValue & GatewayToken.roundBit != 0 }
+
+    /// The first token of this token's round.
+    var round: GatewayToken { GatewayToken(rawValue & ~GatewayToken.inRound) }
+
+    /// The first token of the round after this one.
+    var nextRound: GatewayToken {
+        let number = ((rawValue | GatewayToken.inRound) &+ 1) & (GatewayToken.roundBit - 1)
+        return GatewayToken(UInt64(shard) << 56 | GatewayToken.roundBit | number)
+    }
+
+    /// The token that the round uses after this one.
+    var nextInRound: GatewayToken { GatewayToken(round.rawValue | next.rawValue & GatewayToken.inRound) }
+
     /// The first token of a shard.
     static func first(shard: Int, start: UInt64) -> GatewayToken {
         GatewayToken(UInt64(shard) << 56 | start & 0x0000_FFFF_FFFF_FFFF)

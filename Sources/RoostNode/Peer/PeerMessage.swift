@@ -13,4 +13,11 @@ public enum PeerMessage: Equatable, Sendable {
     case subscribeAgain
     /// A message about presence or typing.
     case presence(PresenceMessage)
+
+    /// Whether the message needs no packet of its own. It leaves with the next one on its link, at the latest with the
+    /// heartbeat. The order on the link stays the same.
+    public var canWaitForHeartbeat: Bool {
+        guard case .request(let request) = self, case .receiptsKnown = request.kind else { return false }
+        return true
+    }
 }

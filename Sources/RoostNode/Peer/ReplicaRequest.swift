@@ -307,7 +307,7 @@ public struct ReplicaRequest: Equatable, Sendable {
 
 extension ReplicaRequest.Kind {
     /// Whether a replica may carry out the request although it has lost a part of the slot. New, complete data may be
-    /// stored, but nothing may be reported.
+    /// stored, but nothing may be reported. Nor may it accept a register's value: it may have lost a promise.
     var needsNoPast: Bool {
         switch self {
         // The group's member list may be the lost part, so the permission to write is unknown.

@@ -94,10 +94,11 @@ extension GatewayMachine {
         guard let ring else { return answer(caller, .unavailable, now: now, into: &actions) }
         let token = newToken()
         var output: [ProposerAction] = []
+        let previous = registers.recentRounds.takeDecision(of: key, version: ring.version(of: ring.slot(of: key)))
         let proposer = RegisterProposer(
-            change: change, quorum: quorum(of: key, in: ring), above: registers.recentRounds.take(of: key), now: now,
-            deadline: now + GatewayMachine.registerDeadline, random: SeededRandom(seed: registers.random.next()),
-            into: &output)
+            change: change, quorum: quorum(of: key, in: ring), above: registers.recentRounds.take(of: key),
+            after: previous, now: now, deadline: now + GatewayMachine.registerDeadline,
+            random: SeededRandom(seed: registers.random.next()), into: &output)
         registers.rounds[token] = RegisterOperations.Round(key: key, caller: caller, proposer: proposer)
         carryOut(output, token: token, key: key, now: now, into: &actions)
     }
@@ -130,6 +131,10 @@ extension GatewayMachine {
                 actions.append(.send(node, .request(.init(slot: slot, version: version, kind: kind))))
             case .finished(let outcome):
                 guard let round = registers.rounds.removeValue(forKey: token) else { continue }
+                // Only a group's sequence changes often, and nearly always through the same node.
+                if case .sequencer = round.caller, key.kind == .part, let decided = round.proposer.decided {
+                    registers.recentRounds.note(decided, of: key, version: version)
+                }
                 answer(round.caller, GatewayMachine.answer(of: outcome), now: now, into: &actions)
             }
         }
@@ -171,8 +176,8 @@ extension GatewayMachine {
             blockKnown(token, answer, now: now, into: &actions)
         case .acceptance(let session, let other):
             acceptanceAnswered(answer, session: session, of: other, now: now, into: &actions)
-        case .sequencer(let group, let round):
-            registers.sequencerAnswers.append((group, round, answer))
+        case .sequencer(let round):
+            registers.sequencerAnswers.append((round, answer))
         case .deletionCheck(let user):
             registers.decidedAccounts.append(user)
         case .nobody:

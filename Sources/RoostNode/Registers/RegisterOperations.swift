@@ -20,7 +20,7 @@ struct RegisterOperations: Sendable {
         /// A session whose user writes to this person and thereby accepts them.
         case acceptance(GatewayToken, of: Address)
         /// A group's sequencer, in the round with this token.
-        case sequencer(Address, GatewayToken)
+        case sequencer(GatewayToken)
         /// A session that opens a stream to a group, or queries its state.
         case sender(GatewayToken, OutboundKey, query: UInt64?)
         /// A deletion check that found different versions of this user's account.
@@ -50,7 +50,7 @@ struct RegisterOperations: Sendable {
     var rounds: OrderedDictionary<GatewayToken, Round> = [:]
     var recentRounds = RecentRounds()
     /// Answers for group sequencers, to be passed on by the shard.
-    var sequencerAnswers: [(group: Address, round: GatewayToken, answer: RegisterAnswer)] = []
+    var sequencerAnswers: [(round: GatewayToken, answer: RegisterAnswer)] = []
     /// Accounts from deletion checks whose decision has ended, successfully or not. To be handled by the shard.
     var decidedAccounts: [Address] = []
     var random: SeededRandom

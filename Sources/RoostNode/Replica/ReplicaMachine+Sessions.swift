@@ -122,23 +122,35 @@ extension ReplicaMachine {
             case .full:
                 pump(user: batch.recipient, device: device, slot: slot, fresh: (batch, appended), into: &actions)
             case .numbers:
-                // A new owner of the slot does not know yet who may write. Among the owners that know, one has the
-                // message.
-                guard entries.values[entry].presence != nil, Mailbox.isFor(device, batch.key),
-                    let watermark = entries.values[entry].mailbox.streams[batch.key]?.watermark(of: device)
-                else {
-                    continue
-                }
-                let gateway = entries.values[entry].subscriptions[index].gateway
-                let session = entries.values[entry].subscriptions[index].session
                 // A session only keeps the highest number that it knows of.
-                if let number = appended.lazy.map({ batch.messages[$0].number }).max(), number > watermark {
-                    let kind = GatewayReply.Kind.announce(
-                        slot: slot, key: batch.key, sender: batch.sender, number: number, watermark: watermark)
-                    actions.append(.send(gateway, .reply(GatewayReply(token: session, kind: kind))))
-                }
+                guard let number = appended.lazy.map({ batch.messages[$0].number }).max() else { continue }
+                let message = AnnouncementQueue.Entry(
+                    user: batch.recipient, device: device, key: batch.key, number: number)
+                if !announcements.add(message, isOfGroup: batch.sender.isGroup) { announce(message, into: &actions) }
             }
         }
+    }
+
+    /// Announces the messages whose acks have not arrived in time.
+    mutating func announceOverdue(into actions: inout [ShardAction]) {
+        for message in announcements.tick() { announce(message, into: &actions) }
+    }
+
+    private mutating func announce(_ message: AnnouncementQueue.Entry, into actions: inout [ShardAction]) {
+        guard let entry = entries.index(forKey: message.user),
+            let stream = entries.values[entry].mailbox.streams.index(forKey: message.key)
+        else { return }
+        let watermark = entries.values[entry].mailbox.streams.values[stream].watermark(of: message.device)
+        guard message.number > watermark, Mailbox.isFor(message.device, message.key) else { return }
+        let sender = entries.values[entry].mailbox.streams.values[stream].sender
+        // A new owner of the slot does not know yet who may write. Among the owners that know, one has the message.
+        guard entries.values[entry].presence != nil, !entries.values[entry].mailbox.consent.holdsBack(sender),
+            let subscription = entries.values[entry].subscriptions.first(where: { $0.device == message.device })
+        else { return }
+        let kind = GatewayReply.Kind.announce(
+            slot: entries.values[entry].slot, key: message.key, sender: sender, number: message.number,
+            watermark: watermark)
+        reply(kind, token: subscription.session, to: subscription.gateway, into: &actions)
     }
 
     /// Pushes the next messages for a device, in order of arrival, while its window is open. Bodies that are not in

@@ -100,6 +100,7 @@ struct ReplicaMachine: Sendable {
     /// Which sessions and nodes are told about whose presence.
     var presence = PresenceRegistry()
     var waiting = WaitingWatch()
+    var announcements = AnnouncementQueue()
     var freed = FreedSpace()
     /// Mailboxes with expiring messages.
     var expiryQueue = ExpiryQueue()

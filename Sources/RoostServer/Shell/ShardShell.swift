@@ -202,7 +202,9 @@ final class ShardShell: @unchecked Sendable {
         guard peer == node else {
             guard let link = links[peer], link.isUp else { return }
             link.send(message)
-            if unflushedLinks.last !== link, !unflushedLinks.contains(where: { $0 === link }) {
+            if !message.canWaitForHeartbeat, unflushedLinks.last !== link,
+                !unflushedLinks.contains(where: { $0 === link })
+            {
                 unflushedLinks.append(link)
                 endTickLater()
             }

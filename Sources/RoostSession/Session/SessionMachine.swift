@@ -72,7 +72,7 @@ public struct SessionMachine: Sendable {
     // Delivering.
     var deliveries: OrderedDictionary<StreamKey, DeliveryStream> = [:]
     /// Messages that the client has received but not acknowledged.
-    var outstanding = DeliveryLoad()
+    public internal(set) var outstanding = DeliveryLoad()
     /// Whether the client's socket accepts data. If not, delivery pauses: the mailbox is the buffer.
     var isWritable = true
     /// The streams of the backlog and their highest numbers. The client gets `drained` once all of these are released.

@@ -90,8 +90,9 @@ public final class PeerLink {
         channel.close(promise: nil)
     }
 
-    /// Closes the link for good.
+    /// Writes the queued messages and closes the link for good.
     public func close() {
+        flush()
         if case .up(let channel) = state { channel.close(promise: nil) }
         state = .over
         heartbeatTask?.cancel()

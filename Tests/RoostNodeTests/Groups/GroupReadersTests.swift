@@ -36,6 +36,7 @@ struct GroupReadersTests {
         let key = StreamKey.ofGroup(group, since: 1)
         cluster.say(.ack(key, upTo: number), client)
         if isReading { cluster.say(.read(from: group.text, key, upTo: number), client) }
+        cluster.wait(milliseconds: 600)
     }
 
     @Test mutating func `every owner reports each member with receipts exactly once`() {

@@ -69,13 +69,17 @@ struct PresenceCluster {
     }
 
     /// Adds an account with one device to every owner's log, before the start.
-    mutating func register(_ name: String, presence: Audience = .everyone, people: People = People()) throws {
+    mutating func register(
+        _ name: String, presence: Audience = .everyone, sharesReads: Bool = true, people: People = People()
+    ) throws {
         let user = try #require(UserName(name))
         let token = PresenceCluster.token(of: user)
+        var privacy = Privacy(presence: presence)
+        privacy.readReceipts = sharesReads
         let account = Account(
             name: user, password: .none,
             devices: [.init(id: token.device, secretHash: token.secretHash, addedAt: 1)],
-            profile: Profile(privacy: Privacy(presence: presence)))
+            profile: Profile(privacy: privacy))
         let address = Address(user)
         try store(account.encode(), at: address)
         try store(people.encode(), at: #require(address.people))
@@ -115,12 +119,12 @@ struct PresenceCluster {
     // MARK: Clients
 
     /// Connects a person's only device.
-    mutating func connect(_ name: String, node: Int, shard: Int = 0) throws -> Session {
+    mutating func connect(_ name: String, node: Int, shard: Int = 0, window: Int = 0) throws -> Session {
         let user = try #require(UserName(name))
         let place = Place(node: node, shard: shard)
         let token = machines[node][shard].clientOpened(bearerToken: nil, now: clock(node))
         let session = Session(place: place, token: token, user: Address(user))
-        say(.hello(.init(token: PresenceCluster.token(of: user).text)), session)
+        say(.hello(.init(token: PresenceCluster.token(of: user).text, window: window)), session)
         return session
     }
 
@@ -143,6 +147,27 @@ struct PresenceCluster {
             machine.clientClosed(session: session.token, now: now, into: &actions)
         }
         deliver()
+    }
+
+    /// Stops a node's sessions, as before its shutdown.
+    mutating func drain(_ node: Int) {
+        step(Place(node: node, shard: 0)) { machine, now, actions, _ in
+            machine.drain(reason: "", spreadMilliseconds: 0, now: now, into: &actions)
+        }
+        deliver()
+    }
+
+    /// Changes a register through a node.
+    mutating func change(_ address: Address, _ change: StoredChange, node: Int) {
+        step(Place(node: node, shard: 0)) { machine, now, actions, _ in
+            machine.registerRequested(.change(address, change), token: 1, now: now, into: &actions)
+        }
+        deliver()
+    }
+
+    /// The numbers of the messages that a session got since the last call.
+    mutating func numbers(_ session: Session) -> [String] {
+        take(session) { if case .message(let message) = $0 { "\(message.number)" } else { nil } }
     }
 
     /// The presence states that a session was shown since the last call.

@@ -36,6 +36,7 @@ struct ForgedReadTests {
         #expect(cluster.received(stranger).isEmpty)
         #expect(records == before)
         cluster.say(.read(from: "alice", fromAlice, upTo: 1), reader)
+        cluster.wait(milliseconds: 100)
         #expect(cluster.receipts(sender).map(\.readUpTo) == [1], "an honest one still counts")
     }
 }

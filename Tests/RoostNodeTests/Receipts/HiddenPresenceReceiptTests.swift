@@ -35,6 +35,14 @@ import Testing
         return [stored, read].map { receipt in receipt.map { [$0.deliveredUpTo, $0.readUpTo] } ?? [] }
     }
 
+    @Test mutating func `a read is reported if the owners learn before the gateway that nothing is hidden`() {
+        let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        cluster.reply(.settingsChanged(sharesReads: true, isOpen: false), by: 0, to: reader)
+        #expect(reported(1, one, reader) == [[], []])
+        cluster.reply(.settingsChanged(sharesReads: true, isOpen: true), by: 0, to: reader)
+        #expect(cluster.receipts(one).map(\.readUpTo) == [1])
+    }
+
     @Test mutating func `a stranger gets no receipt until the person reads the message and shares reads`() {
         show(to: .contacts)
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))

@@ -215,7 +215,12 @@ struct ShardCluster {
         return client
     }
 
+    /// Sends a frame. An ack or a read comes after a pause, so that it does not wait in the gateway's basket.
     mutating func say(_ frame: ClientFrame, _ client: Client) {
+        switch frame {
+        case .ack, .read: now = now + .milliseconds(40)
+        default: break
+        }
         let lead = nodes.firstIndex(of: client.node).flatMap { leads.isEmpty ? nil : leads[$0] } ?? 0
         let wall = wallTime + .milliseconds(lead)
         act(at: client.node) {

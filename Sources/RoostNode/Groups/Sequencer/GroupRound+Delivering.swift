@@ -1,0 +1,215 @@
+import OrderedCollections
+import RoostCore
+import RoostRing
+
+/// The second half of a round: sending numbered items to the mailboxes, and removing them from the sequence.
+extension GroupRound {
+    /// How many numbers one round handles. Bounds the bodies in memory.
+    private static let chunkMax = 64
+    /// How long delivered numbers may stay in the window, so that several rounds share the two syncs of closing. The
+    /// other owners take over if nothing is closed for twice as long.
+    private static let closeDelay = TimeSpan.milliseconds(700)
+    /// A window with this many numbers is closed at once, because each assignment logs all of it.
+    private static let openNumbersMax = 32
+
+    /// The state of the second half.
+    struct Delivery: Sendable {
+        /// Whether the numbers must leave the window in this round.
+        var closes = false
+        /// The numbers that this round handles: the first ones of the window that are not delivered.
+        var chunk: [GroupOrder.Assignment] = []
+        /// Another sequencer has delivered and finished everything up to this number.
+        var publishedNumber: StreamNumber = 0
+        var bodies: [GroupOrder.Item: GatewayReply.Fetched.Message] = [:]
+        /// The authors of the streams whose bodies were read.
+        var authors: [StreamKey: Address] = [:]
+        /// Which owner to read bodies from, counted from this node.
+        var source = 0
+        var fanOuts: [GroupFanOut] = []
+        /// Finished streams that some owner does not know to be finished.
+        var lagging: [ReplicaRequest.Finish.Stream] = []
+        /// The positions that the owners are told in the step `finishing`.
+        var finished: [ReplicaRequest.Finish.Stream] = []
+    }
+
+    /// The highest number that is in all mailboxes once the chunk is.
+    private var lastNumber: StreamNumber {
+        max(delivery.chunk.last?.number ?? 0, delivery.publishedNumber, progress.storedUpTo)
+    }
+
+    /// Whether the window may have numbers that this round has not delivered.
+    var hasMore: Bool { snapshot.map { $0.order.window.last?.number ?? 0 > lastNumber } ?? true }
+
+    /// Whether a numbered message was already finished before this round.
+    private func isFinished(_ assignment: GroupOrder.Assignment) -> Bool {
+        guard case .message(let key, let number) = assignment.item else { return false }
+        return number <= waiting[key]?.watermark ?? 0
+    }
+
+    // MARK: Bodies
+
+    /// Selects the first numbers that are not delivered.
+    mutating func takeChunk(now: Instant, into actions: inout [Action]) {
+        guard let snapshot else { return }
+        // A published change was delivered to everybody, and so was everything before it. Only its removal from the
+        // sequence is left.
+        let published = snapshot.order.window.last { assignment in
+            guard case .change(let version) = assignment.item else { return false }
+            return version <= snapshot.list.publishedVersion
+        }
+        delivery.publishedNumber = published?.number ?? 0
+        let delivered = lastNumber
+        let next = snapshot.order.window.drop { $0.number <= delivered }.prefix(GroupRound.chunkMax)
+        // The sequence may contain changes that are newer than the member list that was read.
+        delivery.chunk = Array(next.prefix { $0.version <= snapshot.list.version })
+        enter(.fetching)
+        fetchNext(now: now, into: &actions)
+    }
+
+    /// Reads the next bodies, first from this node's own copy.
+    mutating func fetchNext(now: Instant, into actions: inout [Action]) {
+        let missing = delivery.chunk.compactMap { assignment -> (key: StreamKey, number: StreamNumber)? in
+            guard case .message(let key, let number) = assignment.item, delivery.bodies[assignment.item] == nil,
+                !isFinished(assignment)
+            else { return nil }
+            return (key, number)
+        }
+        guard let first = missing.first else { return fanOut(now: now, into: &actions) }
+        let owners = ring.owners(of: slot)
+        let source = owners[((owners.firstIndex(of: node) ?? 0) + delivery.source) % owners.count]
+        retryAt = now + GatewayMachine.retryInterval
+        let fetch = ReplicaRequest.Fetch(
+            token: newToken(), user: group, device: group.group?.asDevice, key: first.key, from: first.number,
+            count: UInt32(missing.count { $0.key == first.key }))
+        actions.append(.send(source, .request(.init(slot: slot, version: ring.version(of: slot), kind: .fetch(fetch)))))
+    }
+
+    mutating func fetched(_ answer: GatewayReply.Fetched, now: Instant, into actions: inout [Action]) {
+        var isNews = false
+        for message in answer.messages where answer.sender != nil {
+            let item = GroupOrder.Item.message(answer.key, message.number)
+            guard delivery.chunk.contains(where: { $0.item == item }) else { continue }
+            delivery.bodies[item] = message
+            delivery.authors[answer.key] = answer.sender
+            isNews = true
+        }
+        // Otherwise this owner lacks them, and another one is asked. Requests go out one at a time.
+        if isNews { fetchNext(now: now, into: &actions) } else { retryAt = now + GatewayMachine.staleRetryInterval }
+    }
+
+    // MARK: Fan-out
+
+    private mutating func fanOut(now: Instant, into actions: inout [Action]) {
+        guard let snapshot else { return }
+        enter(.fanningOut)
+        // Messages finished by an earlier sequencer are in all mailboxes, and their bodies may be gone.
+        var next = delivery.chunk.filter { !isFinished($0) }[...]
+        while let first = next.first {
+            let audience = GroupRound.audience(of: first, in: snapshot.list)
+            var messages: [FanOut.Message] = []
+            var bytes = 0
+            while let assignment = next.first,
+                messages.isEmpty || GroupRound.audience(of: assignment, in: snapshot.list) == audience
+            {
+                guard let message = message(for: assignment, snapshot.list) else { return end(.failed, into: &actions) }
+                bytes += message.body.count
+                guard messages.isEmpty || bytes <= Limits.batchBytesMax else { break }
+                messages.append(message)
+                next.removeFirst()
+            }
+            let token = newToken()
+            delivery.fanOuts.append(
+                GroupFanOut(token: token, messages: messages, audience: audience, order: snapshot.order, ring: ring))
+        }
+        retryAt = now + GatewayMachine.retryInterval
+        sendFanOuts(into: &actions)
+        continueWhenStored(now: now, into: &actions)
+    }
+
+    private static func audience(of assignment: GroupOrder.Assignment, in list: Group) -> [Group.Member] {
+        switch assignment.item {
+        case .message: list.members(at: assignment.version)
+        case .change(let version): list.audience(ofEvent: version)
+        }
+    }
+
+    /// The message for the members; `nil` if the list does not have the change, which means that it was published in
+    /// the meantime.
+    private func message(for assignment: GroupOrder.Assignment, _ list: Group) -> FanOut.Message? {
+        switch assignment.item {
+        case .message:
+            guard let message = delivery.bodies[assignment.item] else { return nil }
+            return .init(number: assignment.number, sentAt: message.sentAt, body: message.body)
+        case .change(let version):
+            guard let event = list.event(version) else { return nil }
+            let origin = MessageOrigin(
+                author: event.author, to: group, key: .ofGroup(group, since: 0),
+                number: StreamNumber(clamping: version.rawValue))
+            let content = MessageContent(MessageHeader(kind: .groupEvent, origin: origin), body: event.body(in: list))
+            return .init(number: assignment.number, sentAt: event.at, body: content.bytes)
+        }
+    }
+
+    func sendFanOuts(into actions: inout [Action]) {
+        for fanOut in delivery.fanOuts {
+            for (peer, request) in fanOut.requests(of: group) { actions.append(.send(peer, .fanOut(request))) }
+        }
+    }
+
+    mutating func continueWhenStored(now: Instant, into actions: inout [Action]) {
+        guard delivery.fanOuts.allSatisfy(\.isDone) else { return }
+        delivery.fanOuts = []
+        for assignment in delivery.chunk {
+            guard case .message(let key, let number) = assignment.item else { continue }
+            guard let author = waiting[key]?.author ?? delivery.authors[key] else {
+                preconditionFailure("a message of \(key) has no author")
+            }
+            progress.positions[key] = .init(key: key, author: author, upTo: number)
+        }
+        // A change does not wait: a later round would not publish it.
+        guard changes.isEmpty, delivery.publishedNumber == 0, delivery.lagging.isEmpty, !delivery.closes,
+            now < progress.closeAt, snapshot?.order.window.count ?? 0 < GroupRound.openNumbersMax
+        else { return finish(now: now, into: &actions) }
+        guard let last = delivery.chunk.last else { return end(.idle, into: &actions) }
+        progress.storedUpTo = last.number
+        progress.closeAt = min(progress.closeAt, now + GroupRound.closeDelay)
+        end(.advanced, into: &actions)
+    }
+
+    // MARK: Closing
+
+    private var changes: [GroupOrder.PublishedChange] {
+        delivery.chunk.compactMap { assignment in
+            guard case .change(let version) = assignment.item else { return nil }
+            return .init(version: version, number: assignment.number)
+        }
+    }
+
+    mutating func finish(now: Instant, into actions: inout [Action]) {
+        delivery.finished = progress.positions.values + delivery.lagging
+        guard !delivery.finished.isEmpty else { return publishChanges(into: &actions) }
+        enter(.finishing)
+        askOwners(now: now, into: &actions)
+    }
+
+    mutating func publishChanges(into actions: inout [Action]) {
+        guard !changes.isEmpty else { return close(into: &actions) }
+        enter(.publishingChanges)
+        snapshot = nil
+        actions.append(.propose(.group(.markPublished(changes)), at: group))
+    }
+
+    mutating func close(into actions: inout [Action]) {
+        progress.positions = [:]
+        guard lastNumber > 0 else { return end(delivery.finished.isEmpty ? .idle : .advanced, into: &actions) }
+        enter(.closing)
+        actions.append(.propose(.order(.finish(upTo: lastNumber)), at: group.part(GroupOrder.part)))
+    }
+
+    mutating func closed(_ order: GroupOrder?, into actions: inout [Action]) {
+        guard let order else { return end(.failed, into: &actions) }
+        snapshot?.order = order
+        progress = Progress(incomplete: progress.incomplete)
+        end(.advanced, into: &actions)
+    }
+}

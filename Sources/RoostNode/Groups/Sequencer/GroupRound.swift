@@ -1,0 +1,305 @@
+import OrderedCollections
+import RoostCore
+import RoostRing
+
+/// One round of a group's sequencer, from reading the current state to removing finished numbers from the sequence. The
+/// page on groups explains the order of the steps.
+///
+/// A round fails if an owner is unreachable or another sequencer is ahead. The next one then starts from the beginning,
+/// because every step may safely be repeated.
+struct GroupRound: Sendable {
+    /// An instruction to the sequencer.
+    enum Action: Sendable {
+        /// Send a request to an owner.
+        case send(NodeID, PeerMessage)
+        /// Read a register and answer with `registerAnswered`.
+        case read(Address)
+        /// Change a register and answer with `registerAnswered`.
+        case propose(StoredChange, at: Address)
+        /// The round is over.
+        case ended(End)
+    }
+
+    /// How a round ends.
+    enum End: Sendable {
+        /// It has delivered or closed numbers.
+        case advanced
+        /// It found nothing to do.
+        case idle
+        /// The sequence or the member list has changed since it was read. The next round can begin at once.
+        case outdated
+        /// No majority answered in time, or another sequencer is active.
+        case failed
+    }
+
+    /// The decided sequence and member list at the end of a round. They spare the next round its two reads.
+    struct Snapshot: Sendable {
+        var order: GroupOrder
+        let list: Group
+        /// The hash of the encoded list.
+        let listHash: UInt64
+    }
+
+    /// What one round leaves to the next.
+    struct Progress: Sendable {
+        /// Streams with a gap, or with messages that too few owners hold. They may be finished already.
+        var incomplete: [StreamKey] = []
+        /// The numbers up to this one are in all mailboxes, but may still be in the window; 0 if there are none.
+        var storedUpTo: StreamNumber = 0
+        /// The positions of the senders' streams at that number.
+        var positions: OrderedDictionary<StreamKey, ReplicaRequest.Finish.Stream> = [:]
+        /// When these numbers must leave the window.
+        var closeAt = Instant.distantFuture
+
+        /// Whether numbers wait to leave the window.
+        var isOpen: Bool { storedUpTo > 0 }
+    }
+
+    /// The steps in their order. Each one can lead to a later one.
+    enum Step: Sendable {
+        case readingOrder
+        case readingList
+        /// Asking the group's owners for waiting messages.
+        case collecting
+        /// Some owners have an older member list: deciding it again, so that they learn of it. Leads to `collecting`.
+        case republishingList
+        case assigning
+        /// Reading message bodies from an owner.
+        case fetching
+        /// Sending messages to the members' mailboxes.
+        case fanningOut
+        /// Telling the group's owners what is finished.
+        case finishing
+        /// Noting in the member list which changes all members have received.
+        case publishingChanges
+        /// Removing finished numbers from the sequence.
+        case closing
+        case over
+    }
+
+    /// How long a round may take.
+    private static let timeout = TimeSpan.seconds(20)
+
+    let group: Address
+    let node: NodeID
+    let slot: Slot
+    private(set) var ring: RingTable
+    private let deadline: Instant
+    var progress: Progress
+    private(set) var step = Step.readingOrder
+    /// The latest token. It identifies the requests of the current step.
+    private(set) var token: GatewayToken
+    /// When to ask silent owners again.
+    var retryAt = Instant.distantFuture
+    /// Owners that have answered in this step, one bit each.
+    private var answered: UInt8 = 0
+    private var orderRead = GroupOrder()
+    /// The sequence and the list; `nil` until both are known, and once the list is changed.
+    var snapshot: Snapshot?
+    /// Whether the snapshot is from an earlier round.
+    private var isInherited = false
+    private var hasRepublishedList = false
+    private var hasOwnAnswer = false
+    private(set) var waiting: [StreamKey: GroupPlan.Waiting] = [:]
+    /// Streams that owners must report even without waiting messages.
+    private var asked: Set<StreamKey> = []
+    /// Whether too few owners have reported some stream's next message.
+    private(set) var isBlocked = false
+    /// Whether the round before could not complete that stream either.
+    private(set) var isStuck = false
+    var delivery = Delivery()
+
+    /// Makes a round. `closes` says that its numbers must leave the window at once.
+    init(
+        group: Address, token: GatewayToken, node: NodeID, ring: RingTable, progress: Progress, closes: Bool,
+        now: Instant
+    ) {
+        (self.group, self.token, self.node, self.ring, self.progress) = (group, token, node, ring, progress)
+        slot = ring.slot(of: group)
+        deadline = now + GroupRound.timeout
+        delivery.closes = closes
+    }
+
+    // MARK: Events
+
+    /// Takes the first step that the snapshot leaves to do.
+    mutating func begin(from snapshot: Snapshot?, hasNewWork: Bool, now: Instant, into actions: inout [Action]) {
+        guard let snapshot else { return actions.append(.read(group.part(GroupOrder.part))) }
+        (self.snapshot, isInherited) = (snapshot, true)
+        if progress.isOpen, delivery.closes, !hasNewWork { return finish(now: now, into: &actions) }
+        collect(now: now, into: &actions)
+    }
+
+    /// Handles the answer to the latest `read` or `propose`.
+    mutating func registerAnswered(_ answer: RegisterAnswer, now: Instant, into actions: inout [Action]) {
+        guard case .value(let value) = answer else {
+            return end(step == .assigning && answer != .unavailable ? .outdated : .failed, into: &actions)
+        }
+        switch step {
+        case .readingOrder:
+            guard let order = GroupOrder(stored: value) else { return end(.failed, into: &actions) }
+            orderRead = order
+            enter(.readingList)
+            actions.append(.read(group))
+        case .readingList, .republishingList:
+            // Another sequencer has published changes that this one still considers new.
+            guard let list = Group(stored: value), list.publishedVersion <= orderRead.version else {
+                return end(.failed, into: &actions)
+            }
+            snapshot = Snapshot(order: orderRead, list: list, listHash: SHA256.hash64(value))
+            collect(now: now, into: &actions)
+        case .assigning:
+            guard let order = GroupOrder(stored: value) else { return end(.failed, into: &actions) }
+            // The first attempt may have succeeded, and another sequencer may have finished and published items before
+            // the second. Items that have left the window are only in a newer list than the one read.
+            guard order.finishCount == snapshot?.order.finishCount else { return end(.outdated, into: &actions) }
+            snapshot?.order = order
+            takeChunk(now: now, into: &actions)
+        case .publishingChanges:
+            close(into: &actions)
+        case .closing:
+            closed(GroupOrder(stored: value), into: &actions)
+        case .collecting, .fetching, .fanningOut, .finishing, .over:
+            break
+        }
+    }
+
+    /// Handles an owner's answer.
+    mutating func replied(_ reply: GatewayReply, from peer: NodeID, now: Instant, into actions: inout [Action]) {
+        guard reply.token == token || step == .fanningOut else { return }
+        switch (step, reply.kind) {
+        case (.collecting, .collected(let reported)):
+            guard let place = ring.owners(of: slot).firstIndex(of: peer) else { return }
+            for stream in reported {
+                waiting[stream.key, default: .init(author: stream.author)].merge(stream, place: place)
+            }
+            hasOwnAnswer = hasOwnAnswer || peer == node
+            // The message that started the round may not have reached the other owners yet.
+            if count(peer), hasOwnAnswer { plan(isLast: false, now: now, into: &actions) }
+        case (.collecting, .behind) where isInherited:
+            end(.outdated, into: &actions)
+        case (.collecting, .behind) where !hasRepublishedList:
+            // Deciding the list again brings it to all owners that answer.
+            hasRepublishedList = true
+            enter(.republishingList)
+            actions.append(.propose(.keep, at: group))
+        case (.fetching, .fetched(let answer)):
+            fetched(answer, now: now, into: &actions)
+        case (.fanningOut, .fanOutStored(let slots)):
+            guard let index = delivery.fanOuts.firstIndex(where: { $0.token == reply.token }) else { return }
+            delivery.fanOuts[index].kept(slots, by: peer)
+            continueWhenStored(now: now, into: &actions)
+        case (.fanningOut, .stale(let epoch)) where epoch < ring.epoch:
+            retryAt = now + GatewayMachine.staleRetryInterval
+        case (.finishing, .finished):
+            if count(peer) { publishChanges(into: &actions) }
+        default:
+            break
+        }
+    }
+
+    /// Repeats the current step's requests to owners that have not answered, or gives up.
+    mutating func timerFired(now: Instant, into actions: inout [Action]) {
+        guard now < deadline else { return end(.failed, into: &actions) }
+        guard now >= retryAt else { return }
+        retryAt = now + GatewayMachine.retryInterval
+        switch step {
+        case .collecting where ring.owners(of: slot).isQuorum(answered):
+            plan(isLast: true, now: now, into: &actions)
+        case .collecting, .finishing:
+            askOwners(now: now, into: &actions)
+        case .fetching:
+            delivery.source += 1
+            fetchNext(now: now, into: &actions)
+        case .fanningOut:
+            sendFanOuts(into: &actions)
+        case .readingOrder, .readingList, .republishingList, .assigning, .publishingChanges, .closing, .over:
+            break
+        }
+    }
+
+    /// Uses a ring in which the group's own slot is unchanged.
+    mutating func adopt(_ ring: RingTable, now: Instant) {
+        self.ring = ring
+        for index in delivery.fanOuts.indices {
+            let token = newToken()
+            delivery.fanOuts[index].adopt(ring, token: token)
+            retryAt = now
+        }
+    }
+
+    // MARK: Steps
+
+    mutating func enter(_ step: Step) {
+        (self.step, answered, retryAt) = (step, 0, .distantFuture)
+        token = token.nextInRound
+    }
+
+    mutating func end(_ end: End, into actions: inout [Action]) {
+        guard step != .over else { return }
+        enter(.over)
+        actions.append(.ended(end))
+    }
+
+    mutating func newToken() -> GatewayToken {
+        token = token.nextInRound
+        return token
+    }
+
+    /// Sends the request of `collecting` or `finishing` to the owners that have not answered.
+    mutating func askOwners(now: Instant, into actions: inout [Action]) {
+        guard let snapshot else { return }
+        retryAt = now + GatewayMachine.retryInterval
+        let kind: ReplicaRequest.Kind =
+            step == .collecting
+            ? .collect(.init(token: token, group: group, listHash: snapshot.listHash, keys: asked.sorted()))
+            : .finish(.init(token: token, group: group, streams: delivery.finished))
+        let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
+        for (place, owner) in ring.owners(of: slot).enumerated() where answered & 1 << UInt8(place) == 0 {
+            actions.append(.send(owner, .request(request)))
+        }
+    }
+
+    /// Counts an owner's answer. Returns whether a majority has answered.
+    private mutating func count(_ peer: NodeID) -> Bool {
+        let owners = ring.owners(of: slot)
+        guard let place = owners.firstIndex(of: peer) else { return false }
+        answered |= 1 << UInt8(place)
+        return owners.isQuorum(answered)
+    }
+
+    private mutating func collect(now: Instant, into actions: inout [Action]) {
+        enter(.collecting)
+        (waiting, hasOwnAnswer) = ([:], false)
+        asked = Set(progress.incomplete)
+        for assignment in snapshot?.order.window ?? [] {
+            if case .message(let key, _) = assignment.item { asked.insert(key) }
+        }
+        askOwners(now: now, into: &actions)
+    }
+
+    /// Plans the next numbers after a majority has answered. A silent owner may hold the copy that completes a
+    /// majority, so wait for it until the retry time.
+    private mutating func plan(isLast: Bool, now: Instant, into actions: inout [Action]) {
+        guard let snapshot else { return }
+        let (order, owners) = (snapshot.order, ring.owners(of: slot))
+        let plan = GroupPlan(order: order, group: snapshot.list, waiting: waiting, asked: asked, owners: owners)
+        isBlocked = plan.blocksChanges
+        isStuck = plan.blocking.contains(where: progress.incomplete.contains)
+        // A message that has only just arrived at one owner does not hold up the others.
+        let canGoOn = !isBlocked || !isStuck && !plan.items.isEmpty && order.version == snapshot.list.version
+        guard canGoOn || isLast || answered.nonzeroBitCount == owners.count else { return }
+        progress.incomplete = Set(plan.blocking + plan.gapped).sorted()
+        // Tell owners again that missed a finished position.
+        delivery.lagging = waiting.filter(\.value.isLagging).sorted { $0.key < $1.key }.map { key, stream in
+            .init(key: key, author: stream.author, upTo: stream.watermark)
+        }
+        guard !plan.items.isEmpty, order.window.count < Limits.groupWindowMax else {
+            return takeChunk(now: now, into: &actions)
+        }
+        enter(.assigning)
+        let assign = GroupOrderChange.assign(
+            Array(plan.items.prefix(Limits.groupWindowMax)), generation: order.generation)
+        actions.append(.propose(.order(assign), at: group.part(GroupOrder.part)))
+    }
+}

@@ -1,0 +1,69 @@
+import RoostCore
+import RoostNode
+import RoostRing
+import RoostSession
+import Testing
+
+/// Rounds that use what the round before has read, and that leave their numbers in the window for a while.
+@Suite("Sequencer of a group")
+struct GroupSequencerTests {
+    private var cluster: PresenceCluster
+    private let group = Address(group: 7)
+    /// The node that sequences the group first.
+    private let first: Int
+    private let people: [PresenceCluster.Session]
+
+    init() throws {
+        var cluster = try PresenceCluster(nodes: 3, shards: 1)
+        let names = ["alice", "bob", "carol"]
+        for name in names { try cluster.register(name) }
+        try cluster.register(group: group, of: names)
+        cluster.begin()
+        let first = try #require(cluster.ids.firstIndex(of: cluster.ring.owners(of: cluster.ring.slot(of: group))[0]))
+        people = try names.map { try cluster.connect($0, node: (first + 1) % 3) }
+        cluster.pass(.seconds(1))
+        for person in people { _ = cluster.numbers(person) }
+        (self.cluster, self.first) = (cluster, first)
+    }
+
+    private mutating func send(_ number: Int) {
+        let send = ClientFrame.Send(to: group.text, stream: 7, number: StreamNumber(clamping: number), body: [1])
+        cluster.say(.send(send), people[0])
+    }
+
+    @Test mutating func `a change right after a message is delivered at once, and ends a membership`() {
+        send(1)
+        let removal = GroupChange.edit(.remove([people[2].user]), by: people[0].user, id: 2, at: 2)
+        cluster.change(group, .group(removal), node: (first + 2) % 3)
+        #expect(cluster.numbers(people[1]) == ["2", "3"])
+        send(2)
+        cluster.pass(.seconds(5))
+        #expect(cluster.numbers(people[1]) == ["4"])
+        #expect(cluster.numbers(people[2]) == ["2", "3"])
+    }
+
+    @Test mutating func `another owner takes over open numbers, and the first one notices when it returns`() {
+        send(1)
+        cluster.setLinks(of: first, areUp: false)
+        send(2)
+        cluster.setLinks(of: first, areUp: true)
+        send(3)
+        cluster.pass(.seconds(10))
+        send(4)
+        #expect(cluster.numbers(people[1]) == ["2", "3", "4", "5"])
+    }
+
+    @Test(arguments: [100, 650, 1400, 2900] as [UInt64])
+    mutating func `no other owner takes over while messages keep coming`(milliseconds: UInt64) {
+        for number in 1...20 {
+            send(number)
+            cluster.pass(.milliseconds(milliseconds))
+        }
+        cluster.pass(.seconds(5))
+        #expect(cluster.numbers(people[1]).count == 20)
+        for case .request(let request) in cluster.messages {
+            if case .prepareRegister(_, group.part(GroupOrder.part), _) = request.kind { Issue.record("a takeover") }
+        }
+        #expect(cluster.messages.count { if case .fanOut = $0 { true } else { false } } == 2 * 20)
+    }
+}
