@@ -32,7 +32,7 @@ public struct ShardMachine: Sendable {
     var wallClocks = WallClocks()
     var nextPresenceTick = Instant.distantFuture
     private var sequencer: GroupSequencer
-    var deletionCheck = DeletionCheck()
+    private var deletionCheck: DeletionCheck
     private var nextAnnouncing = Instant.distantFuture
     private var nextTick = Instant.distantFuture
     private var nextSessionTick = Instant.distantFuture
@@ -60,6 +60,7 @@ public struct ShardMachine: Sendable {
         self.shard = shard
         gateway = GatewayMachine(node: node, nodeName: nodeName, shard: shard, random: random)
         sequencer = GroupSequencer(node: node, token: gateway.nextToken)
+        deletionCheck = DeletionCheck(node: node)
     }
 
     /// Sets the send rate limits of this shard.
@@ -97,7 +98,7 @@ public struct ShardMachine: Sendable {
         let sessions = min(nextTick, nextSessionTick, gateway.nextSweep)
         let presence = min(nextPresenceTick, replica.presence.nextDeadline, gateway.watchers.nextShowing)
         let log = min(nextRetry, nextReceiptLogging, nextExpiry)
-        let copies = min(handoff.nextTick, handoff.nextAntiEntropy, deletionCheck.nextTick)
+        let copies = min(handoff.nextTick, handoff.nextAntiEntropy, deletionCheck.nextDeadline)
         let cluster = min(sequencer.nextDeadline, reach.nextDeadline, wallClocks.nextQuestion)
         let acks = min(gateway.basket.nextDeadline, nextAnnouncing)
         return min(min(sessions, presence, log), min(copies, cluster, acks))
@@ -135,7 +136,7 @@ public struct ShardMachine: Sendable {
             nextReceiptLogging = .distantFuture
             replica.logUnloggedReceipts(into: &actions)
         }
-        tickDeletionCheck(now: now, into: &actions)
+        deletionCheck.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)
         tickExpiry(now: now, wallTime: wallTime, into: &actions)
         tickPresence(now: now, into: &actions)
         tickReach(now: now, into: &actions)
@@ -164,7 +165,7 @@ public struct ShardMachine: Sendable {
         if nextSessionTick == .distantFuture, !gateway.sessions.isEmpty {
             nextSessionTick = now + GatewayMachine.sessionTickInterval
         }
-        scheduleDeletionCheck(now: now)
+        deletionCheck.schedule(hasUncheckedUsers: replica.hasUncheckedUsers, now: now)
         if nextExpiry == .distantFuture, !replica.expiryQueue.isEmpty { nextExpiry = now + ShardMachine.expiryInterval }
         schedulePresence(now: now)
     }
@@ -275,7 +276,7 @@ public struct ShardMachine: Sendable {
         if old == nil { handoff.nextAntiEntropy = now + SlotHandoff.timeout }
         sequencer.adopt(ring, now: now)
         replica.noteUnsequencedGroups()
-        adoptRingForDeletionCheck(from: old, to: ring)
+        deletionCheck.adopt(ring, replica: &replica)
         updateReachability(now: now)
         sequenceGroups(now: now, into: &actions)
         schedule(now: now)
@@ -448,7 +449,8 @@ public struct ShardMachine: Sendable {
             // Only the rounds of groups ask for these.
             break
         case .accountsChecked(let mismatches):
-            accountsChecked(mismatches, token: token, by: peer, now: now, into: &actions)
+            deletionCheck.answered(
+                token, by: peer, mismatches, gateway: &gateway, replica: &replica, now: now, into: &actions)
         case .registerRead(let promised, let accepted, let value):
             gateway.registerRead(
                 token, by: peer, promised: promised, accepted: accepted, value: value, now: now, into: &actions)

@@ -2,17 +2,17 @@ import OrderedCollections
 import RoostCore
 import RoostRing
 
-/// The deletion checks of one shard.
+/// Asks the other owners whether they have the same accounts, before messages that all devices have stored are deleted.
 struct DeletionCheck: Sendable {
     /// How often new checks are started. Runs only while there are any.
-    static let interval = TimeSpan.seconds(1)
+    private static let interval = TimeSpan.seconds(1)
     /// How long to wait for answers. Then the question is repeated, together with new accounts.
-    static let retryInterval = TimeSpan.seconds(2)
+    private static let retryInterval = TimeSpan.seconds(2)
     /// Maximum number of accounts in one question.
-    static let accountsMax = 1024
+    private static let accountsMax = 1024
 
     /// A question in progress. There is at most one per slot.
-    struct Question: Sendable {
+    private struct Question: Sendable {
         let slot: Slot
         let owners: Owners
         let accounts: [ReplicaRequest.AccountCheck.Account]
@@ -21,10 +21,13 @@ struct DeletionCheck: Sendable {
         /// Owners that have answered, one bit each.
         var answered: UInt8
         let until: Instant
+
+        /// The indices of the accounts that no majority has confirmed yet.
+        var unconfirmed: [Int] { accounts.indices.filter { !owners.isQuorum(agreeing[$0]) } }
     }
 
     /// An account on which the owners disagree, although a majority answers.
-    struct AccountMismatch: Sendable {
+    private struct Mismatch: Sendable {
         /// The number of failed checks since the account was last decided again.
         var count = 0
         /// The number of failed checks before the account is decided again. It doubles each time, so that owners that
@@ -34,7 +37,128 @@ struct DeletionCheck: Sendable {
         var isDeciding = false
     }
 
-    var questions: OrderedDictionary<GatewayToken, Question> = [:]
-    var mismatches: [Address: AccountMismatch] = [:]
-    var nextTick = Instant.distantFuture
+    private let node: NodeID
+    private var ring: RingTable?
+    private var questions: OrderedDictionary<GatewayToken, Question> = [:]
+    private var mismatches: [Address: Mismatch] = [:]
+    /// When to call `timerFired` next.
+    private(set) var nextDeadline = Instant.distantFuture
+
+    init(node: NodeID) {
+        self.node = node
+    }
+
+    // MARK: Events
+
+    /// Sets the next deadline if there is work.
+    mutating func schedule(hasUncheckedUsers: Bool, now: Instant) {
+        guard nextDeadline == .distantFuture, hasUncheckedUsers || !questions.isEmpty else { return }
+        nextDeadline = now + DeletionCheck.interval
+    }
+
+    /// Starts checks for everything that the replica has queued, if that is due.
+    mutating func timerFired(
+        gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        guard now >= nextDeadline else { return }
+        nextDeadline = .distantFuture
+        // Before the first ring there is nobody to ask.
+        guard let ring else { return }
+        for user in gateway.takeDecidedAccounts() { mismatches[user]?.isDeciding = false }
+        for (token, question) in questions where now >= question.until {
+            giveUp(token, &gateway, &replica, now: now, into: &actions)
+        }
+        let asked = Set(questions.values.map(\.slot))
+        for slot in replica.slotsToCheck where !asked.contains(slot) && ring.contains(slot) {
+            ask(about: slot, ring, &gateway, &replica, now: now, into: &actions)
+        }
+        if !replica.hasUncheckedUsers, questions.isEmpty { mismatches = [:] }
+    }
+
+    /// Handles an owner's answer, which lists the accounts that differ there.
+    mutating func answered(
+        _ token: GatewayToken, by peer: NodeID, _ differing: [GatewayReply.AccountMismatch],
+        gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        guard var question = questions[token], let place = question.owners.firstIndex(of: peer) else { return }
+        question.answered |= 1 << UInt8(place)
+        let others = Set(differing.map(\.user))
+        for index in question.unconfirmed where !others.contains(question.accounts[index].user) {
+            question.agreeing[index] |= 1 << UInt8(place)
+            guard question.owners.isQuorum(question.agreeing[index]) else { continue }
+            replica.confirmed(question.accounts[index], into: &actions)
+            mismatches.removeValue(forKey: question.accounts[index].user)
+        }
+        questions[token] = question.unconfirmed.isEmpty ? nil : question
+        if question.answered.nonzeroBitCount == question.owners.count {
+            giveUp(token, &gateway, &replica, now: now, into: &actions)
+        }
+        let newer = differing.compactMap { account in account.newer.map { CopyItem.register(account.user, $0) } }
+        guard !newer.isEmpty else { return }
+        _ = replica.merge(CopyPage(items: newer, next: nil), of: question.slot, into: &actions)
+    }
+
+    /// Restarts questions about slots whose owners have changed.
+    mutating func adopt(_ ring: RingTable, replica: inout ReplicaMachine) {
+        let old = exchange(&self.ring, with: ring)
+        for (token, question) in questions where old?.version(of: question.slot) != ring.version(of: question.slot) {
+            questions.removeValue(forKey: token)
+            for account in question.accounts { replica.notConfirmed(account.user) }
+        }
+    }
+
+    // MARK: Questions
+
+    private mutating func ask(
+        about slot: Slot, _ ring: RingTable, _ gateway: inout GatewayMachine, _ replica: inout ReplicaMachine,
+        now: Instant, into actions: inout [ShardAction]
+    ) {
+        let owners = ring.owners(of: slot)
+        guard let place = owners.firstIndex(of: node) else { return }
+        let (accounts, unsure) = replica.takeUncheckedUsers(of: slot, atMost: DeletionCheck.accountsMax) { user in
+            mismatches[user]?.isDeciding != true
+        }
+        for user in unsure { noteMismatch(user, place: place, &gateway, now: now, into: &actions) }
+        guard !accounts.isEmpty else { return }
+        let own: UInt8 = 1 << UInt8(place)
+        guard !owners.isQuorum(own) else {
+            for account in accounts { replica.confirmed(account, into: &actions) }
+            return
+        }
+        let token = gateway.newToken()
+        questions[token] = Question(
+            slot: slot, owners: owners, accounts: accounts, agreeing: accounts.map { _ in own }, answered: own,
+            until: now + DeletionCheck.retryInterval)
+        let kind = ReplicaRequest.Kind.accountCheck(.init(token: token, accounts: accounts))
+        let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
+        for owner in owners where owner != node { actions.append(.send(owner, .request(request))) }
+    }
+
+    /// Ends a question and queues its unconfirmed accounts again. If a majority has answered but disagrees, the account
+    /// may have to be decided again: its last change may have been abandoned halfway.
+    private mutating func giveUp(
+        _ token: GatewayToken, _ gateway: inout GatewayMachine, _ replica: inout ReplicaMachine, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        guard let question = questions.removeValue(forKey: token) else { return }
+        let place = question.owners.firstIndex(of: node) ?? 0
+        for user in question.unconfirmed.map({ question.accounts[$0].user }) {
+            replica.notConfirmed(user)
+            guard question.owners.isQuorum(question.answered) else { continue }
+            noteMismatch(user, place: place, &gateway, now: now, into: &actions)
+        }
+    }
+
+    private mutating func noteMismatch(
+        _ user: Address, place: Int, _ gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        // The owners get different limits, so that they do not all start at once.
+        var mismatch = mismatches[user] ?? Mismatch(limit: 2 + 2 * place)
+        mismatch.count += 1
+        if mismatch.count >= mismatch.limit {
+            mismatch = Mismatch(limit: mismatch.limit * 2, isDeciding: true)
+            gateway.propose(.keep, key: user, for: .deletionCheck(user), now: now, into: &actions)
+        }
+        mismatches[user] = mismatch
+    }
 }

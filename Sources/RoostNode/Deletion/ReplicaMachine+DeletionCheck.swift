@@ -7,6 +7,12 @@ import RoostMailbox
 /// confirmed the account's device list. A decided list is known to a majority, so at least one of them would know of a
 /// device that this replica has missed.
 extension ReplicaMachine {
+    /// Whether a user waits for a deletion check.
+    var hasUncheckedUsers: Bool { !uncheckedUsers.isEmpty }
+
+    /// The slots of these users. A damaged slot is left out: the lost part may contain a newer device list.
+    var slotsToCheck: [Slot] { uncheckedUsers.keys.filter { !quarantined.contains($0) } }
+
     /// Queues a user for a deletion check.
     mutating func noteFullyAcked(at index: Int) {
         guard entries.values[index].mailbox.hasUncheckedStreams, !entries.values[index].isUnchecked else { return }

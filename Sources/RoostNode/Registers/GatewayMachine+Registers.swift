@@ -19,6 +19,9 @@ extension GatewayMachine {
         }
     }
 
+    /// Removes and returns the accounts that a deletion check wanted decided again, successfully or not.
+    mutating func takeDecidedAccounts() -> [Address] { exchange(&registers.decidedAccounts, with: []) }
+
     mutating func authenticate(
         _ session: GatewayToken, token text: String, now: Instant, into actions: inout [ShardAction]
     ) {
