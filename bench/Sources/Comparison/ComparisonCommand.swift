@@ -6,7 +6,8 @@ struct ComparisonCommand: AsyncParsableCommand {
         commandName: "comparison", abstract: "Combine the reports of ./bench/compare into one table.",
         discussion: """
             The directory contains ROUND.SUBJECT.full.json, ROUND.SUBJECT.paced.json and, if idle sockets were \
-            measured, ROUND.SUBJECT.idle.json. If a round of a server is incomplete, it is left out.
+            measured, ROUND.SUBJECT.idle.json. Each fixed rate adds ROUND.SUBJECT.rate-RATE.json. If a round of a \
+            server is incomplete, it is left out.
             """,
         shouldDisplay: false)
 
@@ -28,7 +29,7 @@ struct ComparisonCommand: AsyncParsableCommand {
                 let prefix = "\(round).\(server.rawValue)"
                 guard names.isSuperset(of: ["\(prefix).full.json", "\(prefix).paced.json"]) else { continue }
                 rounds[server, default: []].append(
-                    try self.round(prefix, hasIdle: names.contains("\(prefix).idle.json")))
+                    try self.round(prefix, among: names))
             }
         }
         let report = try ComparisonReport(rounds, versions: version)
@@ -36,10 +37,11 @@ struct ComparisonCommand: AsyncParsableCommand {
         for path in json { try report.write(to: path) }
     }
 
-    private func round(_ prefix: String, hasIdle: Bool) throws -> ComparisonRound {
+    private func round(_ prefix: String, among names: Set<String>) throws -> ComparisonRound {
         try ComparisonRound(
             full: read("\(prefix).full.json"), paced: read("\(prefix).paced.json"),
-            idle: hasIdle ? read("\(prefix).idle.json") : nil)
+            idle: names.contains("\(prefix).idle.json") ? read("\(prefix).idle.json") : nil,
+            atRates: names.filter { $0.hasPrefix("\(prefix).rate-") }.map { try read($0) })
     }
 
     private func files() throws -> [String] {

@@ -20,6 +20,8 @@ struct ComparisonReport: Report, Codable {
         var pacedP99Microseconds: Spread
         /// Growth of resident memory for each connected, authenticated socket; `nil` if not measured.
         var idleBytesPerSocket: Spread?
+        /// The figures at fixed rates; `nil` in older reports.
+        var atRates: [RateFigures]?
         var promise: String
 
         init(_ server: ComparedServer, _ rounds: [ComparisonRound]) {
@@ -34,6 +36,7 @@ struct ComparisonReport: Report, Codable {
             pacedP99Microseconds = Spread(rounds.map { Double($0.paced.delivered.p99Microseconds) })
             let idle = rounds.compactMap(\.idle).map { Double($0.residentBytesPerSocket) }
             idleBytesPerSocket = idle.isEmpty ? nil : Spread(idle)
+            atRates = RateFigures.all(of: rounds.flatMap(\.atRates))
             promise = server.promise
         }
     }
@@ -117,4 +120,5 @@ struct ComparisonRound {
     var full: LoadReport
     var paced: LoadReport
     var idle: IdleReport?
+    var atRates: [LoadReport]
 }

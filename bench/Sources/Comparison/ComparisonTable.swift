@@ -21,7 +21,28 @@ struct ComparisonTable {
                 row.promise,
             ]
         }
-        lines = ComparisonTable.aligned([head] + rows)
+        lines = ComparisonTable.aligned([head] + rows) + ComparisonTable.atRates(report)
+    }
+
+    /// A second table, with all servers at each fixed rate.
+    private static func atRates(_ report: ComparisonReport) -> [String] {
+        let rates = Set(report.rows.flatMap { $0.atRates ?? [] }.map(\.rate)).sorted()
+        let rows = rates.flatMap { rate in
+            let base = report.row(.oneNode)?.atRates?.first { $0.rate == rate }
+            return report.rows.compactMap { row -> [String]? in
+                guard let figures = row.atRates?.first(where: { $0.rate == rate }) else { return nil }
+                let reached = figures.messagesPerSecond.median
+                return [
+                    row.server.name, "\(rate)/s",
+                    cell(figures.cpuMicrosecondsPerMessage, base?.cpuMicrosecondsPerMessage, digits: 0),
+                    decimal(figures.p50Microseconds.median / 1000, 1),
+                    decimal(figures.p99Microseconds.median / 1000, 1),
+                    reached < 0.95 * Double(rate) ? "no: \(Int(reached))/s" : "yes",
+                ]
+            }
+        }
+        guard !rows.isEmpty else { return [] }
+        return [""] + aligned([["at equal rates", "rate", "CPU µs each", "p50 ms", "p99 ms", "kept up"]] + rows)
     }
 
     /// The median, and its ratio to one node of Roost.
