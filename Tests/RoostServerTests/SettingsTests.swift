@@ -99,6 +99,10 @@ import Testing
         }
     }
 
+    @Test func `a node uses half of its cores for event loops, one to eight`() {
+        #expect([1, 2, 3, 4, 16, 128].map(NodeSettings.defaultLoops) == [1, 1, 1, 2, 8, 8])
+    }
+
     @Test func `the file may contain numbers, truth values and lists`() async throws {
         let file = FileManager.default.temporaryDirectory.appending(path: "roost-\(UUID().uuidString).json")
         try Data(#"{"loops": 2, "no-web": true, "seeds": ["10.0.0.1:7401", "10.0.0.2:7401"], "zone": "b"}"#.utf8)
