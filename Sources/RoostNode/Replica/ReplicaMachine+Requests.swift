@@ -19,10 +19,7 @@ extension ReplicaMachine {
         for place in entries.values[index].subscriptions.indices {
             let device = entries.values[index].subscriptions[place].device
             let backlog = entries.values[index].mailbox.backlog(of: device).compactMap { key, stream in
-                released.contains(key)
-                    ? GatewayReply.Backlog(
-                        key: key, sender: stream.sender, watermark: stream.watermark(of: device),
-                        top: stream.lastReadable) : nil
+                released.contains(key) ? stream.backlog(key, of: device) : nil
             }
             guard !backlog.isEmpty else { continue }
             // The cursor has passed these messages, so it starts over. `flows` prevents pushing anything twice.

@@ -44,11 +44,7 @@ extension ReplicaMachine {
         }
         entry.mailbox.subscribed(request.device, freed: &freed)
         entry.subscriptions.append(subscription)
-        let backlog = entry.mailbox.backlog(of: request.device).map { key, stream in
-            GatewayReply.Backlog(
-                key: key, sender: stream.sender, watermark: stream.watermark(of: request.device),
-                top: stream.lastReadable)
-        }
+        let backlog = entry.mailbox.backlog(of: request.device).map { $1.backlog($0, of: request.device) }
         // A session's number is the time when it began. The gateway may die before it reports when the device was last
         // active.
         if entry.lastSeen.merge(request.sessionNumber.startedAt) { presence.unlogged[request.user] = () }
@@ -267,5 +263,15 @@ extension ReplicaMachine {
                     sentAt: message.sentAt, body: body))
         }
         actions.append(.send(gateway, .reply(GatewayReply(token: token, kind: .fetched(answer)))))
+    }
+}
+
+extension InboundStream {
+    /// The stream's entry in a device's backlog.
+    func backlog(_ key: StreamKey, of device: DeviceID) -> GatewayReply.Backlog {
+        let watermark = watermark(of: device)
+        // A device that missed the last messages cannot get them, so its backlog must not wait for them.
+        let top = hasMissed(device) && pending.isEmpty ? watermark : lastReadable
+        return GatewayReply.Backlog(key: key, sender: sender, watermark: watermark, top: top)
     }
 }
