@@ -151,10 +151,11 @@ public final class ClientConnection {
 
     // MARK: Calls from the handler
 
-    /// Returns the work to count, whom it counts against, and how long it may wait. Then starts from zero.
-    func takeWork() -> (units: Int, key: UInt64, waitMax: TimeSpan) {
+    /// Returns the work to count, whom it counts against, how long it may wait, and whether it ended in a login. Then
+    /// starts from zero.
+    func takeWork() -> (units: Int, key: UInt64, waitMax: TimeSpan, isOfLogin: Bool) {
         defer { chargeAccountFromNow() }
-        return (exchange(&uncountedWork, with: 0), workKey, shareWaitMax)
+        return (exchange(&uncountedWork, with: 0), workKey, shareWaitMax, nextWorkKey != nil)
     }
 
     /// Stops reading until the client may cause more work.

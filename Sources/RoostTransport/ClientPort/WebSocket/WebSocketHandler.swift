@@ -101,6 +101,11 @@ final class WebSocketHandler: ChannelInboundHandler {
     private func mustWait(_ connection: ClientConnection) -> Bool {
         let work = connection.takeWork()
         guard work.units > 0 else { return false }
+        guard !work.isOfLogin else {
+            // The address pays with its next connections. A client that was welcomed does not wait behind them.
+            _ = loop.scheduler?.charge(work.units, to: work.key, waitMax: work.waitMax, resume: {})
+            return false
+        }
         ticket = loop.scheduler?.charge(work.units, to: work.key, waitMax: work.waitMax, resume: goOn)
         guard ticket != nil else { return false }
         connection.pauseForShare(true)
