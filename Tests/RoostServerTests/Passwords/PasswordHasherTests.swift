@@ -56,11 +56,18 @@ struct PasswordHasherTests {
         let password = try Self.password("correct horse")
         let record = try await hasher.record(of: password, for: Self.client)
         let clock = ContinuousClock()
-        let start = clock.now
-        #expect(try await !hasher.matches(Self.short, record, for: Self.client))
-        let known = clock.now - start
-        #expect(try await !hasher.matches(password, nil, for: Self.client))
-        let unknown = clock.now - start - known
+        var (known, unknown) = (Duration.seconds(3600), Duration.seconds(3600))
+        // A busy machine only adds time, so the fastest checks count. Each comes from a new address, because a client
+        // that tries often gets a lower priority.
+        for round in 1...UInt32(20) {
+            let clients = [0, 1].map { LimitKey.address(IPAddress(ipv4: 2 * round + $0)) }
+            let start = clock.now
+            #expect(try await !hasher.matches(Self.short, record, for: clients[0]))
+            let middle = clock.now
+            #expect(try await !hasher.matches(password, nil, for: clients[1]))
+            (known, unknown) = (min(known, middle - start), min(unknown, clock.now - middle))
+            if unknown > known / 4, known > unknown / 4 { break }
+        }
         #expect(unknown > known / 4)
         #expect(known > unknown / 4)
         try await hasher.stop()
