@@ -24,7 +24,7 @@ import Testing
         event(&calls, &actions)
         for action in actions {
             switch action {
-            case .send(let call, _, let owner): sent.append((call, owner))
+            case .send(let call, _, let owner), .resend(let call, _, let owner): sent.append((call, owner))
             case .finished(let caller, let result): ended.append((caller, result))
             }
         }

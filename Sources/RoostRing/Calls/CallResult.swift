@@ -6,9 +6,12 @@ public struct CallID: Hashable, Comparable, Sendable {
     public let number: UInt64
 
     /// Wraps a number that a peer has sent back.
-    public init(number: UInt64) {
+    @inlinable public init(number: UInt64) {
         self.number = number
     }
+
+    /// Compares the numbers.
+    @inlinable public static func == (left: CallID, right: CallID) -> Bool { left.number == right.number }
 
     /// Sorts by age.
     public static func < (left: CallID, right: CallID) -> Bool {
@@ -29,48 +32,56 @@ public enum CallGoal: Equatable, Sendable {
     case answers(grace: TimeSpan)
 }
 
+/// Why a call has ended.
+public enum CallEnd: Equatable, Sendable {
+    /// Enough owners have accepted.
+    case reached
+    /// Too many owners have refused.
+    case refused
+    /// Too few owners have answered in time.
+    case timedOut
+    /// The node has no ring yet.
+    case noRing
+    /// Too many calls are open.
+    case overloaded
+}
+
 /// How a call to the owners of a slot has ended.
 public struct CallResult<Answer: Sendable>: Sendable {
-    /// Why a call has ended.
-    public enum End: Equatable, Sendable {
-        /// Enough owners have accepted.
-        case reached
-        /// Too many owners have refused.
-        case refused
-        /// Too few owners have answered in time.
-        case timedOut
-        /// The node has no ring yet.
-        case noRing
-        /// Too many calls are open.
-        case overloaded
-    }
-
     /// An owner and its answer.
     public typealias Vote = (owner: NodeID, answer: Answer)
 
     /// Why the call has ended.
-    public let end: End
+    public let end: CallEnd
     /// The owners that have accepted, in the order of their answers.
     public let accepted: [Vote]
     /// The owners that have refused, in the order of their answers.
     public let refused: [Vote]
-    /// The owners that were asked and have not answered.
-    public let silent: [NodeID]
+    /// The owners that were not asked.
+    public let excluded: [NodeID]
     /// The owners of the slot; `nil` without a ring.
     public let owners: Owners?
 
     /// Creates a result.
+    @inlinable
     public init(
-        _ end: End, of owners: Owners? = nil, accepted: [Vote] = [], refused: [Vote] = [], silent: [NodeID] = []
+        _ end: CallEnd, of owners: Owners? = nil, accepted: [Vote] = [], refused: [Vote] = [], excluded: [NodeID] = []
     ) {
         self.end = end
         self.owners = owners
         self.accepted = accepted
         self.refused = refused
-        self.silent = silent
+        self.excluded = excluded
+    }
+
+    /// The owners that were asked and have not answered.
+    public var silent: [NodeID] {
+        let others = excluded + (accepted + refused).map(\.owner)
+        return owners?.filter { !others.contains($0) } ?? []
     }
 
     /// Whether the owners whose acceptance meets a condition form a quorum.
+    @inlinable
     public func isQuorum(_ condition: (Answer) -> Bool) -> Bool {
         guard let owners else { return false }
         var places: UInt8 = 0

@@ -270,12 +270,12 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         switch action {
         case .finished(let caller, let result):
             caller.resume(returning: result)
-        case .send(let call, let request, let owner) where owner == node:
-            store.perform(request.head, body: request.body) { [self] answer, body in
-                loop.execute { [self] in answered(call.number, by: node, answer, body) }
-            }
-        case .send(let call, let request, let owner):
-            if links[owner]?.send(call.number, request.head, request.body) != true {
+        case .send(let call, let request, let owner), .resend(let call, let request, let owner):
+            if owner == node {
+                store.perform(request.head, body: request.body) { [self] answer, body in
+                    loop.execute { [self] in answered(call.number, by: node, answer, body) }
+                }
+            } else if links[owner]?.send(call.number, request.head, request.body) != true {
                 calls.failed(call, at: owner, now: Clock.now, into: &actions)
             }
         }
@@ -376,6 +376,6 @@ extension CallResult<MediaReply> {
     fileprivate func adding(_ former: CallResult<MediaReply>) -> CallResult<MediaReply> {
         CallResult(
             end, of: owners, accepted: accepted + former.accepted,
-            refused: refused + former.refused.filter { $0.answer.answer != .refused(.gone) }, silent: silent)
+            refused: refused + former.refused.filter { $0.answer.answer != .refused(.gone) }, excluded: excluded)
     }
 }

@@ -72,18 +72,14 @@ final class MemoryMedia: MediaService {
         with { owners in
             var accepted: [CallResult<MediaReply>.Vote] = []
             var refused: [CallResult<MediaReply>.Vote] = []
-            var silent: [NodeID] = []
             for index in owners.indices where !owners[index].isFormer && !excluded.contains(owners[index].id) {
                 if goal == .one, !accepted.isEmpty { break }
-                guard !owners[index].isAway else {
-                    silent.append(owners[index].id)
-                    continue
-                }
+                if owners[index].isAway { continue }
                 let reply = owners[index].answer(request, Array(body.readableBytesView))
                 let vote = (owner: owners[index].id, answer: reply)
                 if reply.answer.isAccepted { accepted.append(vote) } else { refused.append(vote) }
             }
-            var end: CallResult<MediaReply>.End =
+            var end: CallEnd =
                 accepted.count >= (goal == .one ? 1 : 2)
                 ? .reached : refused.count + excluded.count >= 2 ? .refused : .timedOut
             if case .answers = goal, accepted.count + refused.count >= 2 { end = .reached }
@@ -97,13 +93,13 @@ final class MemoryMedia: MediaService {
             }
             return CallResult(
                 end, of: Owners(owners.filter { !$0.isFormer }.map(\.id)), accepted: accepted, refused: refused,
-                silent: silent)
+                excluded: excluded)
         }
     }
 }
 
 extension MediaRequest {
-    fileprivate func isForFormerOwners(after end: CallResult<MediaReply>.End) -> Bool {
+    fileprivate func isForFormerOwners(after end: CallEnd) -> Bool {
         switch self {
         case .claim: true
         case .find, .read, .readUpload: end == .refused
