@@ -21,7 +21,6 @@ public struct ShardMachine: Sendable {
     public private(set) var ring: RingTable?
     var gateway: GatewayMachine
     var replica = ReplicaMachine()
-    var handoff = SlotHandoff()
     /// Clock offsets of other nodes, to compute how old their presence messages are.
     var clocks = PeerClocks()
     /// Whether the node can serve its clients.
@@ -31,6 +30,7 @@ public struct ShardMachine: Sendable {
     /// The cluster's time of day, derived from the clocks of several nodes.
     var wallClocks = WallClocks()
     var nextPresenceTick = Instant.distantFuture
+    private var handoff: SlotHandoff
     private var sequencer: GroupSequencer
     private var deletionCheck: DeletionCheck
     private var nextAnnouncing = Instant.distantFuture
@@ -59,6 +59,7 @@ public struct ShardMachine: Sendable {
         self.node = node
         self.shard = shard
         gateway = GatewayMachine(node: node, nodeName: nodeName, shard: shard, random: random)
+        handoff = SlotHandoff(node: node, shard: shard, shardCount: shardCount, token: gateway.nextToken)
         sequencer = GroupSequencer(node: node, token: gateway.nextToken)
         deletionCheck = DeletionCheck(node: node)
     }
@@ -98,7 +99,7 @@ public struct ShardMachine: Sendable {
         let sessions = min(nextTick, nextSessionTick, gateway.nextSweep)
         let presence = min(nextPresenceTick, replica.presence.nextDeadline, gateway.watchers.nextShowing)
         let log = min(nextRetry, nextReceiptLogging, nextExpiry)
-        let copies = min(handoff.nextTick, handoff.nextAntiEntropy, deletionCheck.nextDeadline)
+        let copies = min(handoff.nextDeadline, deletionCheck.nextDeadline)
         let cluster = min(sequencer.nextDeadline, reach.nextDeadline, wallClocks.nextQuestion)
         let acks = min(gateway.basket.nextDeadline, nextAnnouncing)
         return min(min(sessions, presence, log), min(copies, cluster, acks))
@@ -127,7 +128,7 @@ public struct ShardMachine: Sendable {
             gateway.tickSessions(now: now, into: &actions)
         }
         gateway.sweepSessions(now: now, into: &actions)
-        tickHandoffs(now: now, into: &actions)
+        handoff.timerFired(replica: &replica, now: now, into: &actions)
         if now >= nextRetry {
             nextRetry = .distantFuture
             replica.logStalled(into: &actions)
@@ -258,7 +259,7 @@ public struct ShardMachine: Sendable {
     public mutating func mailboxRequested(
         _ request: MailboxRequest, token: UInt64, now: Instant, into actions: inout [ShardAction]
     ) {
-        gateway.request(request, caller: token, now: now, into: &actions)
+        gateway.ask(MailboxQuestion(request), token: token, now: now, into: &actions)
         schedule(now: now)
     }
 
@@ -268,12 +269,11 @@ public struct ShardMachine: Sendable {
     public mutating func ringAdopted(_ ring: RingTable, now: Instant, into actions: inout [ShardAction]) {
         let old = self.ring
         self.ring = ring
-        replica.ring = ring
+        replica.adopt(ring, into: &actions)
         wallClocks.adopt(ring.members.map(\.id), of: node, now: now)
-        beginHandoffs(from: old, to: ring, now: now, into: &actions)
+        handoff.adopt(ring, replica: &replica, now: now, into: &actions)
         gateway.adopt(ring, now: now, into: &actions)
         replica.presenceAdopted(ring, after: old, of: node, now: now)
-        if old == nil { handoff.nextAntiEntropy = now + SlotHandoff.timeout }
         sequencer.adopt(ring, now: now)
         replica.noteUnsequencedGroups()
         deletionCheck.adopt(ring, replica: &replica)
@@ -286,7 +286,7 @@ public struct ShardMachine: Sendable {
     public mutating func nodeReachable(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         gateway.nodeReachable(peer, now: now, into: &actions)
         actions.append(.send(peer, .subscribeAgain))
-        compareAll(with: peer, now: now)
+        handoff.reachable(peer, replica: &replica, now: now)
         presenceReachable(peer, now: now, into: &actions)
         linked.insert(peer)
         updateReachability(now: now)
@@ -296,6 +296,7 @@ public struct ShardMachine: Sendable {
     /// Handles a broken link to a node.
     public mutating func nodeUnreachable(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         gateway.nodeUnreachable(peer, now: now, into: &actions)
+        handoff.unreachable(peer)
         presenceUnreachable(peer, now: now, into: &actions)
         linked.remove(peer)
         updateReachability(now: now)
@@ -320,7 +321,8 @@ public struct ShardMachine: Sendable {
         switch message {
         case .subscribeAgain:
             gateway.resubscribe(at: peer, now: now, into: &actions)
-            compareAll(with: nil, now: now)
+            // What the peer sent to any slot may be lost, while other owners received it.
+            handoff.compareAll(with: nil, replica: &replica, now: now)
             presenceResubscribed(by: peer, now: now, into: &actions)
         case .presence(let message):
             presenceSent(message, from: peer, now: now, into: &actions)
@@ -351,7 +353,8 @@ public struct ShardMachine: Sendable {
             return
         }
         if case .compare(let token, let digest) = request.kind {
-            return compare(request.slot, with: digest, of: peer, token: token, now: now, into: &actions)
+            return handoff.answer(
+                digest, of: request.slot, from: peer, token: token, replica: &replica, now: now, into: &actions)
         }
         replica.handle(request, from: peer, into: &actions)
         for notice in replica.takeNotices() { gateway.forward(notice, into: &actions) }
@@ -376,96 +379,19 @@ public struct ShardMachine: Sendable {
         _ reply: GatewayReply, from peer: NodeID, now: Instant, into actions: inout [ShardAction]
     ) {
         guard reply.kind.namesOnly({ ring?.contains($0) == true }) else { return }
-        let token = reply.token
-        guard !token.isOfRound else { return sequencer.replied(reply, from: peer, now: now) }
-        switch reply.kind {
-        case .replicated:
-            gateway.replicated(token, by: peer, now: now, into: &actions)
-        case .replicatedNewStream:
-            gateway.replicated(token, by: peer, isNewStream: true, now: now, into: &actions)
-        case .refused(let refusal, let number):
-            gateway.refused(token, by: peer, refusal, at: number, now: now, into: &actions)
-        case .stale(let epoch):
-            gateway.stale(token, epoch: epoch, now: now)
-            gateway.receiptRefused(token, by: peer)
-            copyRefused(token, now: now)
-        case .facts(let facts):
-            gateway.answered(token, by: peer, facts, now: now, into: &actions)
-            gateway.factsAnswered(token, by: peer, facts, now: now, into: &actions)
-        case .readers(let readers):
-            gateway.readersAnswered(token, by: peer, readers, now: now, into: &actions)
-        case .unread(let reported):
-            gateway.unreadAnswered(token, by: peer, reported, now: now, into: &actions)
-        case .requests(let requests):
-            gateway.requestsAnswered(token, by: peer, requests, now: now, into: &actions)
-        case .requested(let slot, let sender, let group):
-            gateway.requested(token, slot: slot, by: sender, group: group, owner: peer, into: &actions)
-        case .erased(let places):
-            gateway.erased(token, by: peer, places, now: now, into: &actions)
-        case .subscribed(let backlog):
-            gateway.subscribed(token, by: peer, backlog, now: now, into: &actions)
-        case .superseded(let number):
-            gateway.superseded(token, by: peer, sessionNumber: number, now: now, into: &actions)
-        case .deviceRemoved:
-            gateway.step(token, now: now, into: &actions) { machine, output in
-                machine.expel(
-                    .deviceRemoved, .init(.deviceRemoved, "this device was removed from the account: log in again"),
-                    into: &output)
+        switch reply.token.part {
+        case .calls:
+            gateway.answered(reply, by: peer, now: now, into: &actions)
+        case .sequencer:
+            sequencer.replied(reply, from: peer, now: now)
+        case .handoff:
+            handoff.replied(reply, from: peer, replica: &replica, now: now, into: &actions)
+        case .gateway:
+            guard case .accountsChecked(let mismatches) = reply.kind else {
+                return gateway.replied(reply, from: peer, now: now, into: &actions)
             }
-        case .tokenChanged:
-            gateway.tokenChanged(token, now: now, into: &actions)
-        case .devicesChanged(let count):
-            gateway.devicesChanged(token, count: count)
-        case .keysChanged(let length): gateway.keysChanged(token, length: length)
-        case .accountDisabled:
-            gateway.step(token, now: now, into: &actions) { machine, output in
-                machine.expel(.accountDisabled, .init(.accountDisabled, GatewayMachine.disabledText), into: &output)
-            }
-        case .push(let push):
-            gateway.pushed(token, push, by: peer, now: now, into: &actions)
-        case .announce(let slot, let key, let sender, let number, let watermark):
-            gateway.announced(
-                token, slot: slot, key: key, sender: sender, number: number, watermark: watermark, by: peer, now: now,
-                into: &actions)
-        case .receipt(let slot, let receipt):
-            gateway.receiptReported(token, slot: slot, receipt, by: peer, now: now, into: &actions)
-        case .seen(let slot, let key, let sender, let upTo):
-            gateway.seenElsewhere(
-                token, slot: slot, key, sender: sender, upTo: upTo, by: peer, now: now, into: &actions)
-        case .settingsChanged(let sharesReads, let isOpen):
-            gateway.settingsChanged(token, sharesReads: sharesReads, now: now, into: &actions)
-            gateway.opennessChanged(token, isOpen: isOpen, into: &actions)
-        case .fetched(let answer):
-            guard !copied(answer, token: token, from: peer, now: now, into: &actions) else { return }
-            gateway.fetched(token, answer, by: peer, now: now, into: &actions)
-            gateway.requestFetched(token, answer, by: peer, now: now, into: &actions)
-        case .page(let page):
-            copied(page, token: token, from: peer, now: now, into: &actions)
-        case .compared(let slot, let isEqual):
-            if !isEqual { repair(slot, from: peer, now: now) }
-        case .confirmed:
-            confirmed(token, by: peer, into: &actions)
-        case .collected, .behind, .finished, .fanOutStored:
-            // Only the rounds of groups ask for these.
-            break
-        case .accountsChecked(let mismatches):
             deletionCheck.answered(
-                token, by: peer, mismatches, gateway: &gateway, replica: &replica, now: now, into: &actions)
-        case .registerRead(let promised, let accepted, let value):
-            gateway.registerRead(
-                token, by: peer, promised: promised, accepted: accepted, value: value, now: now, into: &actions)
-        case .registerPromised(let ballot, let accepted, let value):
-            gateway.roundAnswered(token, now: now, into: &actions) { proposer, output in
-                proposer.promised(by: peer, ballot: ballot, accepted: accepted, value: value, into: &output)
-            }
-        case .registerAccepted(let ballot):
-            gateway.roundAnswered(token, now: now, into: &actions) { proposer, output in
-                proposer.accepted(by: peer, ballot: ballot, into: &output)
-            }
-        case .registerConflict(let ballot, let promised):
-            gateway.roundAnswered(token, now: now, into: &actions) { proposer, output in
-                proposer.conflicted(with: promised, ballot: ballot, now: now, into: &output)
-            }
+                reply.token, by: peer, mismatches, gateway: &gateway, replica: &replica, now: now, into: &actions)
         }
     }
 
@@ -477,7 +403,7 @@ public struct ShardMachine: Sendable {
     ) {
         replica.appended(token, locations: locations, into: &actions)
         for expired in replica.takeExpired() { gateway.reportExpired(expired, into: &actions) }
-        endMerges(now: now, into: &actions)
+        handoff.logAnswered(replica: &replica, now: now, into: &actions)
         sequenceGroups(now: now, into: &actions)
         // Must come last: the end of a merge must log all waiting marks. It would miss those that are appended here,
         // and the log may still refuse them.
@@ -488,7 +414,7 @@ public struct ShardMachine: Sendable {
     /// Handles a refused append: the log's queue is full. Must be called right after the step that appended.
     public mutating func appendRefused(_ token: UInt64, now: Instant, into actions: inout [ShardAction]) {
         replica.appendRefused(token, into: &actions)
-        endMerges(now: now, into: &actions)
+        handoff.logAnswered(replica: &replica, now: now, into: &actions)
         schedule(now: now)
     }
 
@@ -501,7 +427,7 @@ public struct ShardMachine: Sendable {
 
     /// Quarantines damaged slots: they accept messages, but report nothing until merged with other owners' copies.
     public mutating func slotsDamaged(_ slots: [SlotDamage], now: Instant, into actions: inout [ShardAction]) {
-        quarantine(slots, now: now, into: &actions)
+        handoff.damaged(slots, replica: &replica, now: now, into: &actions)
     }
 
     /// Sets whether new messages are refused because the disk is full.
@@ -558,9 +484,7 @@ public struct ShardMachine: Sendable {
     public var counts: Counts {
         var counts = Counts()
         counts.sessions = gateway.sessions.count
-        counts.operations =
-            gateway.replications.count + gateway.questions.count + gateway.fetches.count
-            + gateway.mailboxOperations.count + gateway.registers.reads.count + gateway.registers.rounds.count
+        counts.operations = gateway.calls.count + gateway.registers.reads.count + gateway.registers.rounds.count
         for entry in replica.entries.values {
             counts.pendingMessages += entry.mailbox.pendingMessages
             counts.pendingBytes += entry.mailbox.pendingBytes
@@ -568,10 +492,8 @@ public struct ShardMachine: Sendable {
         }
         counts.strayMessages = replica.strayMessages
         counts.mailboxes = replica.entries.count
-        counts.slotsArriving = handoff.merges.values.count { $0.purpose == .move }
         counts.slotsQuarantined = replica.quarantined.count
-        counts.obsoleteSlots = handoff.obsoleteCopies.count
-        counts.bytesCopied = handoff.bytesCopied
+        handoff.count(into: &counts)
         return counts
     }
 }

@@ -185,72 +185,37 @@ extension GatewayMachine {
         _ key: StreamKey, from: StreamNumber, count: Int, session: GatewayToken, user: Address, device: DeviceID,
         now: Instant, into actions: inout [ShardAction]
     ) {
-        guard let ring else { return }
-        let slot = ring.slot(of: user)
-        let token = newToken()
         let fetch = ReplicaRequest.Fetch(
-            token: token, user: user, device: device, key: key, from: from, count: UInt32(count))
-        let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: .fetch(fetch))
-        let owners = ring.owners(of: slot)
-        fetches[token] = FetchOperation(
-            session: session, key: key, from: from, request: request, owners: owners,
-            deadline: now + GatewayMachine.operationDeadline)
-        for owner in owners { actions.append(.send(owner, .request(request))) }
-    }
-
-    mutating func fetched(
-        _ token: GatewayToken, _ answer: GatewayReply.Fetched, by owner: NodeID, now: Instant,
-        into actions: inout [ShardAction]
-    ) {
-        guard let index = fetches.index(forKey: token),
-            let place = fetches.values[index].owners.firstIndex(of: owner)
-        else { return }
-        fetches.values[index].answered |= 1 << UInt8(place)
-        fetches.values[index].watermark = max(fetches.values[index].watermark, answer.watermark)
-        fetches.values[index].sender = fetches.values[index].sender ?? answer.sender
-        let known = Set(fetches.values[index].messages.map(\.number))
-        fetches.values[index].messages.append(contentsOf: answer.messages.filter { !known.contains($0.number) })
-        let operation = fetches.values[index]
-        guard operation.owners.isQuorum(operation.answered) else { return }
+            token: nextCallToken, user: user, device: device, key: key, from: from, count: UInt32(count))
         // A single owner may hold a message that the others refused. It answers last, because it reads its log first.
-        let expectsMore = operation.owners.enumerated().contains { place, owner in
-            operation.answered & 1 << UInt8(place) == 0 && !unreachable.contains(owner)
-        }
-        if operation.isEmpty, expectsMore {
-            fetches.values[index].deadline = min(operation.deadline, now + GatewayMachine.retryInterval)
-            return
-        }
-        finishFetch(token, now: now, into: &actions)
+        // So the call waits for all owners until one of them has news.
+        call(
+            .fetch(fetch), at: user, goal: .all(grace: GatewayMachine.retryInterval),
+            for: .fetch(key, from: from, session: session), now: now, into: &actions)
     }
 
     /// Gives the session what the owners have answered, or a failure if they are not a majority.
-    mutating func finishFetch(_ token: GatewayToken, now: Instant, into actions: inout [ShardAction]) {
-        guard let operation = fetches[token] else { return }
-        fetches.removeValue(forKey: token)
-        guard operation.owners.isQuorum(operation.answered) else {
-            return step(operation.session, now: now, into: &actions) { machine, _ in
-                machine.fetchFailed(operation.key, now: now)
-            }
+    mutating func fetched(
+        _ key: StreamKey, from: StreamNumber, for session: GatewayToken, _ answers: Answers, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        guard let owners = answers.owners, answers.isQuorum({ _ in true }) else {
+            return step(session, now: now, into: &actions) { machine, _ in machine.fetchFailed(key, now: now) }
         }
+        let answer = answers.accepted.map(\.answer).fetched(of: key)
         // An owner announced a message that the device stored long ago, because it missed the ack.
-        if operation.watermark >= operation.from {
-            for owner in operation.owners {
-                repairWatermark(
-                    operation.key, of: operation.session, sender: operation.sender, upTo: operation.watermark,
-                    at: owner, into: &actions)
+        for owner in owners where answer.watermark >= from {
+            repairWatermark(key, of: session, sender: answer.sender, upTo: answer.watermark, at: owner, into: &actions)
+        }
+        let frames = answer.messages.compactMap { message in
+            answer.sender.map {
+                ServerFrame.Message(
+                    from: $0, key: key, number: message.number, content: MessageContent(bytes: message.body),
+                    lostFrom: message.lostFrom, sentAt: message.sentAt)
             }
         }
-        let messages = operation.messages.sorted { $0.number < $1.number }
-        step(operation.session, now: now, into: &actions) { machine, output in
-            let frames = messages.compactMap { message in
-                operation.sender.map {
-                    ServerFrame.Message(
-                        from: $0, key: operation.key, number: message.number,
-                        content: MessageContent(bytes: message.body), lostFrom: message.lostFrom,
-                        sentAt: message.sentAt)
-                }
-            }
-            machine.fetched(operation.key, frames, watermark: operation.watermark, now: now, into: &output)
+        step(session, now: now, into: &actions) { machine, output in
+            machine.fetched(key, frames, watermark: answer.watermark, now: now, into: &output)
         }
     }
 
@@ -261,11 +226,8 @@ extension GatewayMachine {
         unreachable.remove(owner)
         resubscribe(at: owner, now: now, into: &actions)
         resendReceipts(to: owner, into: &actions)
-        for token in replications.keys {
-            guard let operation = replications[token], let place = operation.owners.firstIndex(of: owner),
-                operation.durable & 1 << UInt8(place) == 0
-            else { continue }
-            retrySubscription(token, owner: owner, into: &actions)
+        stepCalls(now: now, into: &actions) { calls, output in
+            calls.reachable(owner, hasLostRequests: true, now: now, into: &output)
         }
     }
 
@@ -310,13 +272,5 @@ extension GatewayMachine {
             subscribed.retryAt > now ? min(subscribed.retryAt, soon) : soon
         unsubscribedSessions.append(token)
         sendSubscribe(token, to: ring.owners(of: subscribed.slot)[place], into: &actions)
-    }
-
-    /// Sends a batch to one owner again. It is marked as a retry, because the owner may have kept, delivered and
-    /// dropped it already.
-    mutating func retrySubscription(_ token: GatewayToken, owner: NodeID, into actions: inout [ShardAction]) {
-        guard let index = replications.index(forKey: token) else { return }
-        replications.values[index].request.markAsRetry()
-        actions.append(.send(owner, .request(replications.values[index].request)))
     }
 }

@@ -14,15 +14,15 @@ extension GatewayMachine {
         // Behind a load balancer, all nodes share one address.
         let addresses = ring.members.filter { $0.standing != .leaving }.map(\.clientAddress)
         clientAddresses = Array(OrderedSet(addresses))
-        // First ring: send the expiry notices that the log replay found.
-        guard let old else { return resendReceipts(where: { _ in true }, into: &actions) }
+        guard let old else {
+            stepCalls(now: now, into: &actions) { calls, output in calls.adopt(ring, now: now, into: &output) }
+            // The log replay may have found expired messages.
+            return resendReceipts(where: { _ in true }, into: &actions)
+        }
         func hasChanged(_ slot: Slot) -> Bool { old.version(of: slot) != ring.version(of: slot) }
         func hasLostMajority(_ slot: Slot) -> Bool { old.lossVersion(of: slot) != ring.lossVersion(of: slot) }
         forgetPlaces(where: hasLostMajority, ring, now: now, into: &actions)
-        restart(\.replications, where: hasChanged, ring, now: now, into: &actions)
-        restart(\.questions, where: hasChanged, ring, now: now, into: &actions)
-        restart(\.fetches, where: hasChanged, ring, now: now, into: &actions)
-        restart(\.mailboxOperations, where: hasChanged, ring, now: now, into: &actions)
+        stepCalls(now: now, into: &actions) { calls, output in calls.adopt(ring, now: now, into: &output) }
         restartRegisters(where: hasChanged, ring, now: now, into: &actions)
         resubscribe(where: hasChanged, ring, now: now, into: &actions)
         resendReceipts(where: hasChanged, into: &actions)
@@ -44,12 +44,13 @@ extension GatewayMachine {
         where hasLostMajority: (Slot) -> Bool, _ ring: RingTable, now: Instant, into actions: inout [ShardAction]
     ) {
         guard ring.slotCount.slots.contains(where: hasLostMajority) else { return }
-        for token in Array(replications.keys) {
-            guard let operation = replications[token], hasLostMajority(operation.request.slot) else { continue }
-            replications.removeValue(forKey: token)
-            failed(
-                operation.key, session: operation.session, now: now,
-                "the recipient's nodes were lost: resend the message as a retry", into: &actions)
+        let lost = calls.ids { call in
+            if case .batch(let batch) = call { hasLostMajority(ring.slot(of: batch.request.recipient)) } else { false }
+        }
+        for id in lost {
+            guard case .batch(let batch) = calls.cancel(id) else { continue }
+            let text = "the recipient's nodes were lost: resend the message as a retry"
+            failed(batch.key, session: batch.session, now: now, text, into: &actions)
         }
         for token in sessions.keys.sorted() {
             guard let index = sessions.index(forKey: token) else { continue }
@@ -58,20 +59,6 @@ extension GatewayMachine {
             sessions.values[index].machine.forgetBacklog()
             sessions.values[index].subscription?.isLive = false
             sessions.values[index].subscription?.backlog = [:]
-        }
-    }
-
-    private mutating func restart<Operation: OwnerOperation>(
-        _ operations: WritableKeyPath<GatewayMachine, DenseTable<GatewayToken, Operation>>,
-        where hasChanged: (Slot) -> Bool, _ ring: RingTable, now: Instant, into actions: inout [ShardAction]
-    ) {
-        for token in Array(self[keyPath: operations].keys) {
-            guard var operation = self[keyPath: operations][token], hasChanged(operation.request.slot) else { continue }
-            self[keyPath: operations].removeValue(forKey: token)
-            let fresh = newToken()
-            operation.begin(again: fresh, under: ring, retryAt: now + GatewayMachine.retryInterval)
-            self[keyPath: operations][fresh] = operation
-            for owner in operation.owners { actions.append(.send(owner, .request(operation.request))) }
         }
     }
 
@@ -93,18 +80,11 @@ extension GatewayMachine {
         }
     }
 
-    /// Handles an owner that uses another version of the slot. If this node's ring is newer, the owner will have it in
-    /// a moment, so the retry comes soon. If it is older, the operation restarts when the newer ring arrives.
-    mutating func stale(_ token: GatewayToken, epoch: Epoch, now: Instant) {
-        guard let ring, epoch < ring.epoch else { return }
-        let soon = now + GatewayMachine.staleRetryInterval
-        if let time = replications[token]?.retryAt { replications[token]?.retryAt = min(time, soon) }
-        if let time = questions[token]?.retryAt { questions[token]?.retryAt = min(time, soon) }
-        if let time = mailboxOperations[token]?.retryAt {
-            mailboxOperations[token]?.retryAt = min(time, soon)
-        }
-        if let time = sessions[token]?.subscription?.retryAt {
-            sessions[token]?.subscription?.retryAt = min(time, soon)
-        }
+    /// Handles an owner that refused a subscription or a receipt because it uses another version of the slot.
+    mutating func stale(_ token: GatewayToken, by owner: NodeID, epoch: Epoch, now: Instant) {
+        receiptRefused(token, by: owner)
+        guard let soon = retryTime(afterStale: epoch, now: now), let time = sessions[token]?.subscription?.retryAt
+        else { return }
+        sessions[token]?.subscription?.retryAt = min(time, soon)
     }
 }

@@ -11,19 +11,15 @@ extension GatewayMachine {
 
     /// Whether any operation is in progress that may time out.
     var isBusy: Bool {
-        !replications.isEmpty || !questions.isEmpty || !fetches.isEmpty || !sessionsWithGaps.isEmpty
-            || !unsubscribedSessions.isEmpty || registers.isBusy || !mailboxOperations.isEmpty
+        calls.count > 0 || !sessionsWithGaps.isEmpty || !unsubscribedSessions.isEmpty || registers.isBusy
     }
 
     /// Retries what has not been answered, and fails what is past its deadline.
     mutating func tick(now: Instant, into actions: inout [ShardAction]) {
-        tickReplications(now: now, into: &actions)
-        tickQuestions(now: now, into: &actions)
-        tickFetches(now: now, into: &actions)
+        stepCalls(now: now, into: &actions) { calls, output in calls.timerFired(now: now, into: &output) }
         tickSubscriptions(now: now, into: &actions)
         tickGaps(now: now, into: &actions)
         tickRegisters(now: now, into: &actions)
-        tickMailboxes(now: now, into: &actions)
     }
 
     /// Starts the regular work for all sessions.
@@ -42,49 +38,6 @@ extension GatewayMachine {
             step(token, now: now, into: &actions) { machine, output in machine.tick(now: now, into: &output) }
         }
         if now >= watchers.nextSeenReport { reportLastSeen(now: now, into: &actions) }
-    }
-
-    private mutating func tickReplications(now: Instant, into actions: inout [ShardAction]) {
-        for token in Array(replications.keys) {
-            guard let operation = replications[token] else { continue }
-            if now >= operation.deadline {
-                replications.removeValue(forKey: token)
-                let stored = "\(operation.durable.nonzeroBitCount) of \(operation.owners.count) nodes"
-                let text = "only \(stored) stored the message in time: resend it as a retry"
-                failed(operation.key, session: operation.session, now: now, text, into: &actions)
-            } else if now >= operation.retryAt {
-                replications[token]?.retryAt = now + GatewayMachine.retryInterval
-                for (place, owner) in operation.owners.enumerated()
-                where (operation.durable | operation.refused) & 1 << UInt8(place) == 0 {
-                    retrySubscription(token, owner: owner, into: &actions)
-                }
-            }
-        }
-    }
-
-    private mutating func tickQuestions(now: Instant, into actions: inout [ShardAction]) {
-        for token in Array(questions.keys) {
-            guard let operation = questions[token] else { continue }
-            if now >= operation.deadline {
-                questions.removeValue(forKey: token)
-                let answered = "\(operation.answered.nonzeroBitCount) of \(operation.owners.count) nodes"
-                let text = "only \(answered) answered in time: try again"
-                failed(operation.purpose, session: operation.session, text, now: now, into: &actions)
-            } else if now >= operation.retryAt {
-                questions[token]?.retryAt = now + GatewayMachine.retryInterval
-                for (place, owner) in operation.owners.enumerated()
-                where operation.answered & 1 << UInt8(place) == 0 {
-                    actions.append(.send(owner, .request(operation.request)))
-                }
-            }
-        }
-    }
-
-    private mutating func tickFetches(now: Instant, into actions: inout [ShardAction]) {
-        for token in Array(fetches.keys) {
-            guard let operation = fetches[token], now >= operation.deadline else { continue }
-            finishFetch(token, now: now, into: &actions)
-        }
     }
 
     private mutating func tickSubscriptions(now: Instant, into actions: inout [ShardAction]) {

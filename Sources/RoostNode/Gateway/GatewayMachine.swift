@@ -18,6 +18,8 @@ struct GatewayMachine: Sendable {
     static let operationDeadline = TimeSpan.seconds(5)
     /// How long a change to a register may take. Longer, because conflicting rounds need several tries.
     static let registerDeadline = TimeSpan.seconds(15)
+    /// The limits of the sessions keep the number of calls far below this.
+    private static let callsMax = 1 << 20
 
     let node: NodeID
     let shard: Int
@@ -26,11 +28,11 @@ struct GatewayMachine: Sendable {
     /// The client addresses of the ring members that are not leaving.
     var clientAddresses: [String] = []
     var sessions = DenseTable<GatewayToken, GatewaySession>()
-    var replications = DenseTable<GatewayToken, ReplicationOperation>()
-    var questions = DenseTable<GatewayToken, QuestionOperation>()
-    var fetches = DenseTable<GatewayToken, FetchOperation>()
-    /// Questions about mailboxes whose users need not be connected here.
-    var mailboxOperations = DenseTable<GatewayToken, MailboxOperation>()
+    var calls: Calls
+    /// A buffer that is reused for every event of the calls.
+    var callActions: [Calls.Action] = []
+    /// The batches whose recipient's block list is being read.
+    var blockChecks: Set<CallID> = []
     /// Checks the deadlines of the sessions.
     var sessionSweep = Sweep(portion: 256)
     /// Acks and reads that wait for others.
@@ -81,6 +83,9 @@ struct GatewayMachine: Sendable {
         self.nodeName = nodeName
         // Tokens from before a restart must not match, because replicas identify sessions by them.
         nextToken = GatewayToken.first(shard: shard, start: random.next())
+        calls = Calls(
+            retryInterval: GatewayMachine.retryInterval, callsMax: GatewayMachine.callsMax,
+            firstID: CallID(number: nextToken.first(of: .calls).rawValue))
         sentReceipts = SentReceipts(token: nextToken)
         nextToken = nextToken.next
         registers = RegisterOperations(random: SeededRandom(seed: random.next()))
@@ -218,9 +223,7 @@ struct GatewayMachine: Sendable {
         case .query(let id, let key) where key.to.isGroup:
             read(key.to, for: .sender(session, key, query: id), now: now, into: &actions)
         case .open(let key):
-            let question = ReplicaRequest.Question(
-                token: newToken(), mailbox: key.to, key: StreamKey(device: device, stream: key.stream))
-            ask(question, session: session, purpose: .open(key), now: now, into: &actions)
+            ask(.open(key), of: session, user: user, device: device, now: now, into: &actions)
         case .replicate(let key, let batch):
             replicate(key, batch, session: session, user: user, device: device, now: now, into: &actions)
         case .acknowledge(let key, let upTo, let sender):
@@ -233,14 +236,10 @@ struct GatewayMachine: Sendable {
             let known = ReplicaRequest.ReceiptsKnown(user: user, device: device, receipts: receipts)
             sendToOwners(of: user, .receiptsKnown(known), into: &actions)
         case .checkRead(let key, let upTo, let sender):
-            let question = ReplicaRequest.Question(token: newToken(), mailbox: user, key: key, device: device)
-            ask(
-                question, session: session, purpose: .checkRead(key, upTo: upTo, sender: sender), now: now,
-                into: &actions)
+            let purpose = GatewayCall.Purpose.checkRead(key, upTo: upTo, sender: sender)
+            ask(purpose, of: session, user: user, device: device, now: now, into: &actions)
         case .query(let id, let key):
-            let question = ReplicaRequest.Question(
-                token: newToken(), mailbox: key.to, key: StreamKey(device: device, stream: key.stream))
-            ask(question, session: session, purpose: .queryHeld(id: id, key), now: now, into: &actions)
+            ask(.queryHeld(id: id, key), of: session, user: user, device: device, now: now, into: &actions)
         case .fetch(let key, let from, let count):
             fetch(key, from: from, count: count, session: session, user: user, device: device, now: now, into: &actions)
         case .watch(let users):

@@ -27,37 +27,17 @@ extension GatewayMachine {
         into actions: inout [ShardAction]
     ) {
         guard let machine = sessions[session]?.machine, let user = machine.user else { return }
-        switch answer {
-        case .value(let value):
-            guard let group = Group(stored: value), group.contains(user) else {
-                return fail(
-                    key, session: session, query: query, .notAMember, "you are not in the group \(key.to)", now: now,
-                    into: &actions)
-            }
-            sessions[session]?.listVersions[key.to] = group.version
-            let stream = StreamKey(device: machine.device, stream: key.stream)
-            let question = ReplicaRequest.Question(token: newToken(), mailbox: key.to, key: stream)
-            ask(
-                question, session: session, purpose: query.map { .queryHeld(id: $0, key) } ?? .open(key), now: now,
-                into: &actions)
-        case .refused, .unavailable, .outcomeUnknown:
-            fail(
-                key, session: session, query: query, .unavailable,
-                "this node cannot reach the group: try again, here or through another node", now: now, into: &actions)
+        let purpose: GatewayCall.Purpose = query.map { .queryHeld(id: $0, key) } ?? .open(key)
+        guard case .value(let value) = answer else {
+            let text = "this node cannot reach the group: try again, here or through another node"
+            return failed(purpose, of: session, .init(.unavailable, text), now: now, into: &actions)
         }
-    }
-
-    private mutating func fail(
-        _ key: OutboundKey, session: GatewayToken, query: UInt64?, _ code: ErrorCode, _ text: String, now: Instant,
-        into actions: inout [ShardAction]
-    ) {
-        step(session, now: now, into: &actions) { machine, output in
-            if let query {
-                machine.queryFailed(id: query, key, code, text, into: &output)
-            } else {
-                machine.streamFailed(key, code, text, into: &output)
-            }
+        guard let group = Group(stored: value), group.contains(user) else {
+            let error = ErrorFrame(.notAMember, "you are not in the group \(key.to)")
+            return failed(purpose, of: session, error, now: now, into: &actions)
         }
+        sessions[session]?.listVersions[key.to] = group.version
+        ask(purpose, of: session, user: user, device: machine.device, now: now, into: &actions)
     }
 
     /// Sends a batch to the owners of a group. Each message gets its origin in the header, because the members,
@@ -67,9 +47,7 @@ extension GatewayMachine {
         now: Instant, into actions: inout [ShardAction]
     ) {
         guard let version = sessions[session]?.listVersions[key.to] else {
-            return fail(
-                key, session: session, query: nil, .unavailable, "the stream was closed: open it again", now: now,
-                into: &actions)
+            return failed(key, session: session, now: now, "the stream was closed: open it again", into: &actions)
         }
         let stream = StreamKey(device: device, stream: key.stream)
         let messages = batch.map { $0.withOrigin(from: user, to: key.to, on: stream) }

@@ -1,89 +1,211 @@
-import OrderedCollections
 import RoostCore
 import RoostRing
 
-/// The slots that one shard is copying, comparing or dropping.
+/// Keeps a shard's copies of slots right: it copies slots that arrive or are damaged, compares them with those of the
+/// other owners, and drops slots that have left.
 struct SlotHandoff: Sendable {
-    /// Maximum number of concurrent merges: enough to keep a link busy, few enough not to slow down messages.
-    static let mergesAtOnce = 8
-    /// How long to wait for a source's answer.
-    static let timeout = TimeSpan.seconds(2)
-    /// How long a source that was late is avoided if there are others.
-    static let silence = TimeSpan.seconds(30)
     /// How often pending work is checked.
-    static let tickInterval = TimeSpan.milliseconds(50)
-    /// Maximum number of comparisons started per check.
-    static let comparisonsAtOnce = 64
-    /// How often each slot is compared with its other owners.
-    static let comparisonPeriod = TimeSpan.seconds(600)
-    /// Maximum number of steps in that period. Each one wakes this node and the other owners.
-    static let comparisonStepsMax = 512
-    /// How often owners are asked whether a slot may be dropped.
-    static let dropRetryInterval = TimeSpan.seconds(1)
+    private static let tickInterval = TimeSpan.milliseconds(50)
 
-    /// Pending and active merges, in the order of their creation.
-    var merges: OrderedDictionary<Slot, SlotMerge> = [:]
-    /// The copies to compare.
-    var comparisons: OrderedSet<Comparison> = []
-    /// Slots that are held here but owned by other nodes.
-    var obsoleteCopies: OrderedDictionary<Slot, ObsoleteCopy> = [:]
-    /// How many bytes may still be requested. Each merge can overdraw it by at most one answer.
-    var allowance = 0
-    var allowanceAt = Instant.zero
-    var nextTick = Instant.distantFuture
-    /// The index of the slot that anti-entropy compares next.
-    var nextCompared = 0
-    /// When anti-entropy compares that slot.
-    var nextAntiEntropy = Instant.distantFuture
-    /// Sources that did not answer in time, and until when they are avoided.
-    var silentUntil: [NodeID: Instant] = [:]
-    /// Bytes received in slot copies since the start.
-    var bytesCopied = 0
+    private let node: NodeID
+    private let shard: Int
+    private let shardCount: Int
+    private var ring: RingTable?
+    private var copier: SlotCopier
+    private var comparer: SlotComparer
+    private var obsolete: ObsoleteCopies
+    private var nextTick = Instant.distantFuture
 
-    /// A slot and the node to compare it with.
-    struct Comparison: Hashable, Sendable {
-        let slot: Slot
-        let peer: NodeID
+    /// Makes a handoff whose tokens belong to the same shard and the same start as `token`.
+    init(node: NodeID, shard: Int, shardCount: Int, token: GatewayToken) {
+        (self.node, self.shard, self.shardCount) = (node, shard, shardCount)
+        let token = token.first(of: .handoff)
+        copier = SlotCopier(node: node, token: token.next)
+        comparer = SlotComparer(node: node, shard: shard, shardCount: shardCount, token: token)
+        obsolete = ObsoleteCopies(token: GatewayToken(token.rawValue | 1 << 50))
     }
 
-    /// A copy to drop, and the owners that have confirmed that it may go.
-    struct ObsoleteCopy: Sendable {
-        var token: GatewayToken = 0
-        var confirmed: Set<NodeID> = []
-        var retryAt = Instant.zero
+    /// When to call ``timerFired(replica:now:into:)`` next.
+    var nextDeadline: Instant { min(nextTick, comparer.nextDeadline) }
+
+    /// Adds the numbers for `status`.
+    func count(into counts: inout ShardMachine.Counts) {
+        counts.slotsArriving = copier.slotsArriving
+        counts.bytesCopied = copier.bytesCopied
+        counts.obsoleteSlots = obsolete.count
     }
 
-    var isBusy: Bool { !merges.isEmpty || !comparisons.isEmpty || !obsoleteCopies.isEmpty }
+    // MARK: The ring and the log
 
-    /// Sets the next tick if there is work.
-    mutating func schedule(now: Instant) {
-        if nextTick == .distantFuture, isBusy { nextTick = now + SlotHandoff.tickInterval }
+    /// Starts what a new ring requires of this shard: copying slots, and dropping copies.
+    mutating func adopt(
+        _ ring: RingTable, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        let old = exchange(&self.ring, with: ring)
+        if old == nil { comparer.begin(now: now) }
+        var loss = Loss()
+        for slot in ring.slots(ofShard: shard, of: shardCount) where old?.version(of: slot) != ring.version(of: slot) {
+            copier.cancel(slot)
+            obsolete.cancel(slot)
+            if ring.owners(of: slot).contains(node) {
+                let hasLostMajority = ring.lossVersion(of: slot) != old?.lossVersion(of: slot) ?? 0
+                start(slot, in: ring, hasLostMajority: hasLostMajority, &loss, replica: &replica, into: &actions)
+            } else {
+                replica.liftQuarantine(of: slot, into: &actions)
+                if replica.holdsAnything(of: slot) { obsolete.add(slot) }
+            }
+        }
+        loss.report(into: &actions)
+        schedule(now: now)
     }
 
-    /// Makes this node compare its copy of a slot with those of the other owners.
-    mutating func compare(_ slot: Slot, in ring: RingTable, on node: NodeID, now: Instant) {
-        for peer in ring.owners(of: slot).current where peer != node {
-            comparisons.append(.init(slot: slot, peer: peer))
+    /// Quarantines slots with unreadable parts: they report nothing until they are merged again.
+    mutating func damaged(
+        _ slots: [SlotDamage], replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        var loss = Loss()
+        for damage in slots where damage.slot.shard(of: shardCount) == shard {
+            guard replica.quarantine(damage, on: node, into: &actions), let ring else { continue }
+            // A future owner may already have reported that it holds everything, and may become an owner at any moment.
+            // It merges again.
+            start(damage.slot, in: ring, hasLostMajority: false, &loss, replica: &replica, into: &actions)
+        }
+        loss.report(into: &actions)
+        schedule(now: now)
+    }
+
+    /// Handles the log's answers to merges. Call it after each answer of the log.
+    mutating func logAnswered(replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]) {
+        guard let results = replica.takeMergeResults(), let ring else { return }
+        for result in results { copier.logAnswered(result, in: ring, replica: &replica, now: now, into: &actions) }
+        schedule(now: now)
+    }
+
+    /// Data that no other node has.
+    private struct Loss {
+        var damagedSlots = 0
+        var messages: UInt64 = 0
+
+        func report(into actions: inout [ShardAction]) {
+            if damagedSlots > 0 || messages > 0 {
+                actions.append(.lost(damagedSlots: damagedSlots, messages: messages))
+            }
+        }
+    }
+
+    /// Starts the work on a slot that this node owns or will own: repairing lost log data, or copying the owners' data.
+    /// A single owner has nobody to copy from, so it continues with what it has.
+    private mutating func start(
+        _ slot: Slot, in ring: RingTable, hasLostMajority: Bool, _ loss: inout Loss, replica: inout ReplicaMachine,
+        into actions: inout [ShardAction]
+    ) {
+        let (owners, version) = (ring.owners(of: slot), ring.version(of: slot))
+        if owners.isCurrent(node), owners.currentCount == 1, hasLostMajority || replica.isQuarantined(slot) {
+            loss.messages += replica.closeGaps(of: slot, into: &actions)
+            if replica.liftQuarantine(of: slot, into: &actions) { loss.damagedSlots += 1 }
+        }
+        if replica.isQuarantined(slot), owners.isCurrent(node) {
+            copier.start(slot, .restore, in: ring, replica: &replica)
+        } else if owners.isNext(node), replica.isMerged(slot, at: version) {
+            actions.append(.merged(slot, version: version))
+        } else if owners.isNext(node) {
+            copier.start(slot, .move, in: ring, replica: &replica)
+        }
+    }
+
+    // MARK: Time
+
+    /// Continues all copies, comparisons and drops that are due.
+    mutating func timerFired(replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]) {
+        guard now >= nextDeadline, let ring else { return }
+        comparer.timerFired(in: ring, now: now)
+        if now >= nextTick {
+            nextTick = .distantFuture
+            let limit = ring.bytesPerSecondMax
+            let share = limit == 0 ? 0 : max(1, limit / UInt64(shardCount))
+            copier.tick(bytesPerSecond: share, replica: &replica, now: now, into: &actions)
+            comparer.askNext(in: ring, except: copier.isCopying, replica: &replica, into: &actions)
+            obsolete.ask(in: ring, now: now, into: &actions)
         }
         schedule(now: now)
     }
 
-    /// How many owners' copies together contain everything that a majority of owners has stored: enough to overlap with
-    /// every possible majority.
-    static func copiesNeeded(of owners: Int) -> Int {
-        owners - (owners / 2 + 1) + 1
+    private mutating func schedule(now: Instant) {
+        guard nextTick == .distantFuture, copier.isBusy || comparer.isBusy || obsolete.count > 0 else { return }
+        nextTick = now + SlotHandoff.tickInterval
     }
 
-    /// Refills the allowance with this shard's part of the node's limit.
-    mutating func refill(bytesPerSecond: UInt64, now: Instant) {
-        guard bytesPerSecond > 0 else {
-            allowance = .max / 2
-            return
+    // MARK: Peers
+
+    /// Handles a restored link to a node. Messages to it may be lost, so its copies are compared.
+    mutating func reachable(_ peer: NodeID, replica: inout ReplicaMachine, now: Instant) {
+        copier.setReachable(peer, true)
+        compareAll(with: peer, replica: &replica, now: now)
+    }
+
+    mutating func unreachable(_ peer: NodeID) { copier.setReachable(peer, false) }
+
+    /// Compares this shard's slots with one node, or with all owners. Empty slots are left to the owners that hold
+    /// something, and to anti-entropy.
+    mutating func compareAll(with one: NodeID?, replica: inout ReplicaMachine, now: Instant) {
+        guard let ring else { return }
+        for slot in ring.slots(ofShard: shard, of: shardCount)
+        where replica.holdsAnything(of: slot) && ring.owners(of: slot).isCurrent(node) {
+            comparer.add(slot, in: ring) { one == nil || $0 == one }
         }
-        let elapsed = min(now.since(allowanceAt).nanoseconds, 1_000_000_000)
-        allowanceAt = now
-        let rate = Int(clamping: bytesPerSecond)
-        let added = Int(Double(rate) * Double(elapsed) / 1e9)
-        allowance = min(allowance.addingReportingOverflow(added).partialValue, rate)
+        schedule(now: now)
+    }
+
+    /// Compares a slot with all other owners.
+    mutating func compare(_ slot: Slot, now: Instant) {
+        guard let ring else { return }
+        comparer.add(slot, in: ring) { _ in true }
+        schedule(now: now)
+    }
+
+    /// Answers another owner's digest of a slot. If the copies differ, both owners copy from each other.
+    mutating func answer(
+        _ digest: UInt64, of slot: Slot, from peer: NodeID, token: GatewayToken, replica: inout ReplicaMachine,
+        now: Instant, into actions: inout [ShardAction]
+    ) {
+        guard !replica.isQuarantined(slot) else { return }
+        let isEqual = digest == replica.digest(of: slot)
+        actions.append(.send(peer, .reply(.init(token: token, kind: .compared(slot, isEqual: isEqual)))))
+        if !isEqual { repair(slot, from: peer, now: now) }
+    }
+
+    /// Handles an owner's answer.
+    mutating func replied(
+        _ reply: GatewayReply, from peer: NodeID, replica: inout ReplicaMachine, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        switch reply.kind {
+        case .compared(let slot, let isEqual):
+            if !isEqual { repair(slot, from: peer, now: now) }
+        case .confirmed:
+            guard let ring, let slot = obsolete.confirmed(reply.token, by: peer, in: ring) else { return }
+            replica.drop(slot, into: &actions)
+        default:
+            copier.replied(reply, from: peer, replica: &replica, now: now, into: &actions)
+        }
+    }
+
+    /// Copies what is missing here from another owner whose copy differs.
+    private mutating func repair(_ slot: Slot, from peer: NodeID, now: Instant) {
+        guard let ring, slot.shard(of: shardCount) == shard else { return }
+        let owners = ring.owners(of: slot)
+        guard owners.isCurrent(node), owners.isCurrent(peer), peer != node else { return }
+        if copier.isCopying(slot) {
+            comparer.add(slot, in: ring) { $0 == peer }
+        } else {
+            copier.repair(slot, at: ring.version(of: slot), from: peer)
+        }
+        schedule(now: now)
+    }
+}
+
+extension RingTable {
+    fileprivate func slots(ofShard shard: Int, of shardCount: Int) -> some Sequence<Slot> {
+        stride(from: shard, to: slotCount.value, by: shardCount).lazy.map { Slot($0) }
     }
 }

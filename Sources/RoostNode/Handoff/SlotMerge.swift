@@ -16,10 +16,8 @@ struct SlotMerge: Sendable {
     enum Step: Equatable, Sendable {
         /// The next request is sent at this time.
         case waiting(until: Instant)
-        /// Waiting for a page.
-        case pulling(GatewayToken, until: Instant)
-        /// Waiting for message bodies.
-        case reading(GatewayToken, until: Instant)
+        /// Waiting for a page or for message bodies.
+        case asking(GatewayToken, until: Instant)
         /// Everything is copied, but the log has not answered all appends and may still refuse some.
         case logging
         /// Everything is on disk, and the record that says so is being written.
@@ -30,18 +28,16 @@ struct SlotMerge: Sendable {
     let version: SlotVersion
     let purpose: Purpose
     /// The owners that can still be copied from, the current one first.
-    var sources: [NodeID]
+    private(set) var sources: [NodeID]
     /// How many more sources are required.
-    var needed: Int
+    private(set) var needed: Int
     /// The position in each source's copy, once it has begun.
-    var cursors: [NodeID: CopyCursor] = [:]
+    private var cursors: [NodeID: CopyCursor] = [:]
     var step = Step.waiting(until: .zero)
     /// Messages of the last page whose bodies are still missing.
-    var runs: [ReplicaMachine.MissingRun] = []
+    private(set) var runs: [ReplicaMachine.MissingRun] = []
     /// Where the next page begins; `nil` after the last one.
-    var next: CopyCursor?
-    /// Whether the current page still has unread messages.
-    var isInPage = false
+    private var next: CopyCursor?
 
     init(slot: Slot, version: SlotVersion, purpose: Purpose, sources: [NodeID], needed: Int) {
         self.slot = slot
@@ -53,17 +49,44 @@ struct SlotMerge: Sendable {
 
     /// The operation that the merge waits for.
     var token: GatewayToken? {
-        switch step {
-        case .pulling(let token, _), .reading(let token, _): token
-        case .waiting, .logging, .ending: nil
+        if case .asking(let token, _) = step { token } else { nil }
+    }
+
+    /// The next request: for missing bodies, or else for the next page.
+    func request(to source: NodeID, token: GatewayToken) -> ReplicaRequest {
+        let fetch = runs.first.map { run in
+            ReplicaRequest.Kind.fetch(
+                .init(token: token, user: run.user, device: nil, key: run.key, from: run.from, count: UInt32(run.count))
+            )
         }
+        return ReplicaRequest(slot: slot, version: version, kind: fetch ?? .pull(token: token, after: cursors[source]))
+    }
+
+    /// Notes a page, and its messages whose bodies are missing here.
+    mutating func began(_ page: CopyPage, missing: [ReplicaMachine.MissingRun]) {
+        (runs, next) = (missing, page.next)
+    }
+
+    /// Notes bodies of the first run. Missing ones were stored by their devices meanwhile. A full answer is continued.
+    mutating func read(_ messages: [GatewayReply.Fetched.Message]) {
+        guard let last = messages.last?.number, last < runs[0].upTo else { return runs.removeFirst(1) }
+        runs[0].from = last.next
+        runs[0].count = max(1, runs[0].count - messages.count)
+    }
+
+    /// Goes on after an answer: once a page is complete, to the next page or to the next source.
+    mutating func advance(now: Instant) {
+        step = .waiting(until: now)
+        guard runs.isEmpty else { return }
+        guard next == nil else { return cursors[sources[0]] = next }
+        sources.removeFirst()
+        needed -= 1
     }
 
     /// Switches to the next source, because this one does not answer or cannot read its data.
     mutating func turnToNextSource(at time: Instant) {
         if sources.count > 1 { sources.append(sources.removeFirst()) }
         runs = []
-        isInPage = false
         step = .waiting(until: time)
     }
 }

@@ -18,9 +18,24 @@ public struct GatewayToken: OpaqueID {
     /// Set in the tokens of a group sequencer. Each of its rounds has a block of 65,536 of them.
     private static let roundBit: UInt64 = 1 << 55
     private static let inRound: UInt64 = 0xFFFF
+    private static let partShift: UInt64 = 52
 
-    /// Whether the token belongs to a round of a group sequencer.
-    var isOfRound: Bool { rawValue & GatewayToken.roundBit != 0 }
+    /// The part of a shard that gets the answers to a token.
+    enum Part: UInt64 {
+        /// Sessions, registers and deletion checks.
+        case gateway
+        case calls
+        case handoff
+        case sequencer = 8
+    }
+
+    var part: Part {
+        guard rawValue & GatewayToken.roundBit == 0 else { return .sequencer }
+        return Part(rawValue: rawValue >> GatewayToken.partShift & 7) ?? .gateway
+    }
+
+    /// The first token of a part, given that of the gateway.
+    func first(of part: Part) -> GatewayToken { GatewayToken(rawValue | part.rawValue << GatewayToken.partShift) }
 
     /// The first token of this token's round.
     var round: GatewayToken { GatewayToken(rawValue & ~GatewayToken.inRound) }

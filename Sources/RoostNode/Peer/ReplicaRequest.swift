@@ -342,13 +342,12 @@ extension ReplicaRequest.Kind {
 }
 
 extension ReplicaRequest {
-    /// The same request with a new token and version. Requests without an answer by token only get the new version.
-    func renewed(token: GatewayToken, version: SlotVersion) -> ReplicaRequest {
+    /// A call's request for a later attempt.
+    func repeated(_ token: GatewayToken, version: SlotVersion) -> ReplicaRequest {
         var kind = kind
         switch kind {
-        case .replicate(var batch):
-            batch.token = token
-            kind = .replicate(batch)
+        case .replicate(let batch):
+            kind = .replicate(batch.repeated(token))
         case .ask(var question):
             question.token = token
             kind = .ask(question)
@@ -370,11 +369,14 @@ extension ReplicaRequest {
         }
         return ReplicaRequest(slot: slot, version: version, kind: kind)
     }
+}
 
-    /// Marks all messages as retries, because they may have been stored, delivered and dropped already.
-    mutating func markAsRetry() {
-        guard case .replicate(var batch) = kind else { return }
+extension ReplicaRequest.Replicate {
+    /// The batch with its messages marked as retries, because owners may have stored, delivered and dropped them.
+    func repeated(_ token: GatewayToken) -> Self {
+        var batch = self
+        batch.token = token
         for index in batch.messages.indices { batch.messages[index].isRetry = true }
-        kind = .replicate(batch)
+        return batch
     }
 }

@@ -175,8 +175,8 @@ extension GatewayMachine {
             settingsRead(session, answer, now: now, into: &actions)
         case .token(let session):
             tokenRead(session, answer, now: now, into: &actions)
-        case .block(let token):
-            blockKnown(token, answer, now: now, into: &actions)
+        case .block(let call):
+            blockKnown(call, answer, now: now, into: &actions)
         case .acceptance(let session, let other):
             acceptanceAnswered(answer, session: session, of: other, now: now, into: &actions)
         case .sequencer(let round):

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostConsensus
 import RoostCore
+import RoostRing
 import RoostSession
 
 /// The register operations in progress on one shard, by token.
@@ -16,7 +17,7 @@ struct RegisterOperations: Sendable {
         /// A session whose device may have a new token.
         case token(GatewayToken)
         /// A batch whose sender may be blocked, according to an owner.
-        case block(GatewayToken)
+        case block(CallID)
         /// A session whose user writes to this person and thereby accepts them.
         case acceptance(GatewayToken, of: Address)
         /// A group's sequencer, in the round with this token.

@@ -102,7 +102,7 @@ struct GroupSequencer: Sendable {
                 case .ended(let end):
                     let group = rounds.values[index].group
                     guard ended(token, end, replica: &replica, now: now) else { continue }
-                    handoff.compare(ring.slot(of: group), in: ring, on: node, now: now)
+                    handoff.compare(ring.slot(of: group), now: now)
                 }
             }
         }

@@ -1,0 +1,128 @@
+import RoostCore
+import RoostRing
+import RoostSession
+
+/// A session's questions about a stream. A majority of the owners answers them.
+extension GatewayMachine {
+    mutating func ask(
+        _ purpose: GatewayCall.Purpose, of session: GatewayToken, user: Address, device: DeviceID, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        let token = nextCallToken
+        let question: ReplicaRequest.Question =
+            switch purpose {
+            case .open(let key), .queryHeld(_, let key):
+                .init(token: token, mailbox: key.to, key: StreamKey(device: device, stream: key.stream))
+            case .checkRead(let key, _, _):
+                .init(token: token, mailbox: user, key: key, device: device)
+            case .queryRead(let state):
+                .init(
+                    token: token, mailbox: user, key: StreamKey(device: device, stream: state.stream), reader: state.to)
+            case .copyTop(let key, _):
+                .init(token: token, mailbox: user, key: .copy(of: device, to: key.to, stream: key.stream))
+            }
+        call(.ask(question), at: question.mailbox, for: .question(purpose, session: session), now: now, into: &actions)
+    }
+
+    /// Handles the end of a question's call.
+    mutating func answered(
+        _ purpose: GatewayCall.Purpose, of session: GatewayToken, _ answers: Answers, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        guard let index = sessions.index(forKey: session), let user = sessions.values[index].machine.user else {
+            return
+        }
+        let device = sessions.values[index].machine.device
+        let facts = answers.accepted.map(\.answer).facts
+        let error =
+            answers.end == .reached
+            ? refusal(of: purpose, facts, by: user, now: now)
+            : ErrorFrame(.unavailable, "only \(answers.tally) answered in time: try again")
+        if let error { return failed(purpose, of: session, error, now: now, into: &actions) }
+        switch purpose {
+        case .open(let key):
+            step(session, now: now, into: &actions) { machine, output in
+                machine.streamOpened(key, top: facts.top, keys: facts.keys, into: &output)
+            }
+            // On a stream with earlier messages the sender was already accepted.
+            if facts.top == 0, key.to.kind == .user { accept(key.to, by: session, now: now, into: &actions) }
+        case .checkRead(let key, let upTo, let sender):
+            step(session, now: now, into: &actions) { machine, output in
+                // The client claims who sent the stream. The owners know, and a receipt goes only to the real sender.
+                guard facts.sender == sender else { return machine.readRefused(key, upTo: upTo, into: &output) }
+                if upTo > 0, upTo <= facts.watermark {
+                    output.append(.read(key, upTo: upTo, sender: sender))
+                } else if upTo == 0 || upTo > facts.top {
+                    machine.readRefused(key, upTo: upTo, into: &output)
+                }
+                // Otherwise a crash made the owners forget what the device has stored. They send it again, and the
+                // client then repeats what the person has seen.
+            }
+        case .queryHeld(let id, let key):
+            let state = ServerFrame.StreamState(
+                id: id, to: key.to, stream: key.stream, heldUpTo: facts.top, deliveredUpTo: facts.deliveredUpTo,
+                readUpTo: 0)
+            ask(.queryRead(state), of: session, user: user, device: device, now: now, into: &actions)
+        case .queryRead(var state):
+            state.readUpTo = sessions.values[index].sharesReads ? facts.receipt.readUpTo : 0
+            state.deliveredUpTo = max(state.deliveredUpTo, facts.receipt.deliveredUpTo)
+            step(session, now: now, into: &actions) { machine, output in machine.stateKnown(state, into: &output) }
+        case .copyTop(let key, let batch):
+            guard sessions.values[index].mailboxesLeft[key] != nil else { return }
+            sessions.values[index].copiedUpTo[key] = facts.top
+            replicateCopy(key, batch, session: session, user: user, device: device, now: now, into: &actions)
+        }
+    }
+
+    /// The error for a question about a recipient who does not exist. To stop clients that guess names, an account that
+    /// names too many of them cannot contact anybody new for a while, whether that user exists or not.
+    private mutating func refusal(
+        of purpose: GatewayCall.Purpose, _ facts: GatewayReply.StreamFacts, by user: Address, now: Instant
+    ) -> ErrorFrame? {
+        switch purpose {
+        case .checkRead, .queryRead, .copyTop:
+            return nil
+        case .open(let key), .queryHeld(_, let key):
+            // Only now, because any number of parallel guesses would pass a check before the question. A stream with
+            // earlier messages is no guess.
+            if facts.top == 0, !key.to.isGroup, let wait = unknownRecipientLimit?.wait(user, now: now) {
+                return .rateLimited(for: wait) { "too many unknown recipients: retry in \($0) ms" }
+            }
+            guard !facts.exists else { return nil }
+            _ = unknownRecipientLimit?.take(user, now: now)
+            return ErrorFrame(.unknownUser, "no account named \(key.to)")
+        }
+    }
+
+    /// Tells the session that its question has no answer.
+    mutating func failed(
+        _ purpose: GatewayCall.Purpose, of session: GatewayToken, _ error: ErrorFrame, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        if case .copyTop(let key, _) = purpose, sessions[session]?.mailboxesLeft[key] != nil {
+            return failed(key, session: session, now: now, error.text, into: &actions)
+        }
+        let (code, text, wait) = (error.code, error.text, error.retryAfterMilliseconds)
+        step(session, now: now, into: &actions) { machine, output in
+            switch purpose {
+            case .open(let key):
+                machine.streamFailed(key, code, text, retryAfterMilliseconds: wait, into: &output)
+            case .queryHeld(let id, let key):
+                machine.queryFailed(id: id, key, code, text, retryAfterMilliseconds: wait, into: &output)
+            case .queryRead(let state):
+                machine.queryFailed(id: state.id, .init(to: state.to, stream: state.stream), code, text, into: &output)
+            case .checkRead, .copyTop:
+                // A read is lost as if the client had never sent it. The next one covers it: receipts are maxima.
+                break
+            }
+        }
+    }
+}
+
+extension ErrorFrame {
+    /// `RATE_LIMITED`, with a text that names the wait in milliseconds.
+    static func rateLimited(for wait: TimeSpan, _ text: (UInt64) -> String) -> ErrorFrame {
+        let milliseconds = wait.nanoseconds / 1_000_000 + 1
+        return ErrorFrame(.rateLimited, text(milliseconds), retryAfterMilliseconds: milliseconds)
+    }
+}

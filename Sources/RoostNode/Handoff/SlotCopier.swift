@@ -1,0 +1,168 @@
+import OrderedCollections
+import RoostCore
+import RoostRing
+
+/// Copies slots from other owners and merges them into this node's replica, a few at a time and at a limited rate.
+struct SlotCopier: Sendable {
+    /// Maximum number of concurrent merges: enough to keep a link busy, few enough not to slow down messages.
+    private static let atOnce = 8
+    /// How long to wait for a source's answer.
+    private static let timeout = TimeSpan.seconds(2)
+    /// How long a source that was late is avoided if there are others.
+    private static let silence = TimeSpan.seconds(30)
+    /// How long to wait after a source had another version of the slot. One of the two will learn the newer one soon.
+    private static let stalePause = TimeSpan.milliseconds(100)
+
+    private let node: NodeID
+    private var lastToken: GatewayToken
+    /// Pending and active merges, in the order of their creation.
+    private var merges: OrderedDictionary<Slot, SlotMerge> = [:]
+    /// How many bytes may still be requested. Each merge can overdraw it by at most one answer.
+    private var allowance = 0
+    private var allowanceAt = Instant.zero
+    /// Sources that did not answer in time, and until when they are avoided.
+    private var silentUntil: [NodeID: Instant] = [:]
+    private var unreachable: Set<NodeID> = []
+    /// Bytes received in slot copies since the start.
+    private(set) var bytesCopied = 0
+
+    init(node: NodeID, token: GatewayToken) {
+        (self.node, lastToken) = (node, token)
+    }
+
+    var isBusy: Bool { !merges.isEmpty }
+
+    var slotsArriving: Int { merges.values.count { $0.purpose == .move } }
+
+    func isCopying(_ slot: Slot) -> Bool { merges.index(forKey: slot) != nil }
+
+    // MARK: Events
+
+    /// Starts to copy a slot from enough owners to overlap with every possible majority. Together they have everything
+    /// that a majority has stored.
+    mutating func start(_ slot: Slot, _ purpose: SlotMerge.Purpose, in ring: RingTable, replica: inout ReplicaMachine) {
+        let owners = ring.owners(of: slot)
+        let ownCopy = owners.isCurrent(node) && !replica.isQuarantined(slot) ? 1 : 0
+        merges[slot] = SlotMerge(
+            slot: slot, version: ring.version(of: slot), purpose: purpose,
+            sources: owners.current.filter { $0 != node }, needed: (owners.currentCount + 1) / 2 - ownCopy)
+    }
+
+    /// Starts to copy a slot from one owner.
+    mutating func repair(_ slot: Slot, at version: SlotVersion, from peer: NodeID) {
+        merges[slot] = SlotMerge(slot: slot, version: version, purpose: .repair, sources: [peer], needed: 1)
+    }
+
+    mutating func cancel(_ slot: Slot) { merges.removeValue(forKey: slot) }
+
+    mutating func setReachable(_ peer: NodeID, _ isReachable: Bool) {
+        if isReachable { unreachable.remove(peer) } else { unreachable.insert(peer) }
+    }
+
+    /// Continues the first merges. A rate of 0 means no limit.
+    mutating func tick(
+        bytesPerSecond: UInt64, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        refill(bytesPerSecond: bytesPerSecond, now: now)
+        for index in merges.keys.indices.prefix(SlotCopier.atOnce) {
+            resume(at: index, replica: &replica, now: now, into: &actions)
+        }
+    }
+
+    /// Handles a source's answer: a page of its copy, message bodies, or another version of the slot.
+    mutating func replied(
+        _ reply: GatewayReply, from peer: NodeID, replica: inout ReplicaMachine, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        guard let index = merges.values.prefix(SlotCopier.atOnce).firstIndex(where: { $0.token == reply.token }),
+            merges.values[index].sources.first == peer
+        else { return }
+        let slot = merges.keys[index]
+        switch reply.kind {
+        case .page(let page):
+            spend(page.items.count * 64)
+            merges.values[index].began(page, missing: replica.merge(page, of: slot, into: &actions))
+        case .fetched(let answer):
+            guard let run = merges.values[index].runs.first else { return }
+            spend(answer.messages.reduce(0) { $0 + $1.body.count + 32 })
+            replica.merge(answer.messages, of: run, slot: slot, into: &actions)
+            guard !answer.isDamaged else { return merges.values[index].turnToNextSource(at: now + SlotCopier.timeout) }
+            merges.values[index].read(answer.messages)
+        case .stale:
+            return merges.values[index].turnToNextSource(at: now + SlotCopier.stalePause)
+        default:
+            return
+        }
+        merges.values[index].advance(now: now)
+        resume(at: index, replica: &replica, now: now, into: &actions)
+    }
+
+    /// Handles the log's answer to the records of a merge.
+    mutating func logAnswered(
+        _ result: ReplicaMachine.MergeResult, in ring: RingTable, replica: inout ReplicaMachine, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        switch result {
+        case .refused(let slot):
+            guard let purpose = merges[slot]?.purpose else { return }
+            start(slot, purpose, in: ring, replica: &replica)
+            merges[slot]?.step = .waiting(until: now + SlotCopier.timeout)
+        case .copied(let slot):
+            guard let index = merges.index(forKey: slot), merges.values[index].step == .logging else { return }
+            resume(at: index, replica: &replica, now: now, into: &actions)
+        case .merged(let slot, let version):
+            guard let merge = merges[slot], merge.version == version, merge.step == .ending else { return }
+            merges.removeValue(forKey: slot)
+            replica.noteMerged(slot, at: version)
+            if merge.purpose == .restore { replica.liftQuarantine(of: slot, into: &actions) }
+            if ring.owners(of: slot).isMoving { actions.append(.merged(slot, version: version)) }
+        }
+    }
+
+    // MARK: Requests
+
+    /// Sends a merge's next request, unless it still waits for an answer in time.
+    private mutating func resume(
+        at index: Int, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        var merge = merges.values[index]
+        defer { merges.values[index] = merge }
+        switch merge.step {
+        case .waiting(let until): guard now >= until else { return }
+        case .asking(_, let until):
+            guard now >= until else { return }
+            if let source = merge.sources.first { silentUntil[source] = now + SlotCopier.silence }
+            merge.turnToNextSource(at: now)
+        case .logging: break
+        case .ending: return
+        }
+        guard merge.needed > 0 else {
+            merge.step = replica.isLoggingCopies(of: merge.slot) ? .logging : .ending
+            if merge.step == .ending { replica.endMerge(of: merge.slot, version: merge.version, into: &actions) }
+            return
+        }
+        guard allowance > 0, replica.acceptsCopies else { return }
+        for source in merge.sources.dropLast() {
+            guard unreachable.contains(source) || now < silentUntil[source] ?? .zero else { break }
+            merge.turnToNextSource(at: now)
+        }
+        guard let source = merge.sources.first else { return }
+        lastToken = lastToken.next
+        merge.step = .asking(lastToken, until: now + SlotCopier.timeout)
+        actions.append(.send(source, .request(merge.request(to: source, token: lastToken))))
+    }
+
+    private mutating func spend(_ bytes: Int) {
+        allowance -= bytes
+        bytesCopied += bytes
+    }
+
+    private mutating func refill(bytesPerSecond: UInt64, now: Instant) {
+        guard bytesPerSecond > 0 else { return allowance = .max / 2 }
+        let elapsed = min(now.since(allowanceAt).nanoseconds, 1_000_000_000)
+        allowanceAt = now
+        let rate = Int(clamping: bytesPerSecond)
+        let added = Int(Double(rate) * Double(elapsed) / 1e9)
+        allowance = min(allowance.addingReportingOverflow(added).partialValue, rate)
+    }
+}

@@ -1,0 +1,90 @@
+import RoostCore
+
+/// A step of a ``MailboxRequest``: one question that a majority of a mailbox's owners answers.
+enum MailboxQuestion: Sendable {
+    case unread(Address)
+    /// Lists the waiting message requests. Nobody else learns that the user has looked.
+    case requests(Address)
+    /// First half of showing a request: find the sender's streams.
+    case streams(Address, of: Address)
+    /// Second half of showing a request: read the first messages.
+    case messages(Address, of: MessageRequest)
+    /// Reports the progress of a group's members.
+    case readers(Address)
+    /// First half of a message's status: ask the recipient's owners.
+    case held(MessageName)
+    /// Second half of a message's status: ask the sender's owners for the receipt.
+    case receipts(MessageName, deliveredUpTo: StreamNumber)
+    case erasing(Erasing)
+
+    /// What follows from the owners' answers.
+    enum Outcome {
+        case answer(MailboxAnswer)
+        case ask(MailboxQuestion)
+    }
+
+    /// The first step of a request.
+    init(_ request: MailboxRequest) {
+        self =
+            switch request {
+            case .unread(let user): .unread(user)
+            case .requests(let user): .requests(user)
+            case .request(let user, let sender): .streams(user, of: sender)
+            case .readers(let group): .readers(group)
+            case .status(let name): .held(name)
+            case .erase(let user, let other): .erasing(Erasing(user: user, other: other))
+            case .drop(let user, let other): .erasing(Erasing(user: user, other: other, isOneSided: true))
+            }
+    }
+
+    /// The mailbox whose owners are asked, and their request.
+    func request(token: GatewayToken) -> (mailbox: Address, kind: ReplicaRequest.Kind) {
+        switch self {
+        case .unread(let user):
+            return (user, .askUnread(token: token, user: user))
+        case .requests(let user), .streams(let user, _):
+            return (user, .askRequests(token: token, user: user))
+        case .messages(let user, let request):
+            let fetch = ReplicaRequest.Fetch(
+                token: token, user: user, device: nil, key: request.key, from: request.first,
+                count: UInt32(Limits.requestMessagesShown))
+            return (user, .fetch(fetch))
+        case .readers(let group):
+            return (group, .askReaders(token: token, group: group))
+        case .held(let name):
+            return (name.to, .ask(.init(token: token, mailbox: name.to, key: name.key)))
+        case .receipts(let name, _):
+            return (name.sender, .ask(.init(token: token, mailbox: name.sender, key: name.key, reader: name.to)))
+        case .erasing(let erasing):
+            let erase = erasing.request(token: token)
+            return (erase.user, .erase(erase))
+        }
+    }
+
+    func outcome(of answers: [GatewayReply.Kind]) -> Outcome {
+        switch self {
+        case .unread:
+            return .answer(.unread(answers.conversations))
+        case .requests:
+            return .answer(.requests(answers.requests))
+        case .streams(let user, let sender):
+            let request = answers.requests.first { $0.sender == sender }
+            return request.map { .ask(.messages(user, of: $0)) } ?? .answer(.request(nil, []))
+        case .messages(_, let request):
+            return .answer(.request(request, answers.fetched(of: request.key).messages))
+        case .readers:
+            return .answer(.readers(answers.readers))
+        case .held(let name):
+            let facts = answers.facts
+            guard facts.exists, name.number <= facts.top else { return .answer(.status(nil)) }
+            return .ask(.receipts(name, deliveredUpTo: facts.deliveredUpTo))
+        case .receipts(let name, let deliveredUpTo):
+            let receipt = answers.facts.receipt
+            guard name.number > receipt.erasedUpTo else { return .answer(.status(nil)) }
+            let reader = MessageStatus.Reader(name.to, number: name.number, receipt, deliveredUpTo: deliveredUpTo)
+            return .answer(.status(.init(readers: [reader])))
+        case .erasing(let erasing):
+            return erasing.next(after: answers.places).map { .ask(.erasing($0)) } ?? .answer(.erased)
+        }
+    }
+}
