@@ -10,6 +10,7 @@ import Testing
     private let owners: [NodeID]
     private var calls = Calls(retryInterval: .seconds(1), callsMax: 2)
     private var sent: [(call: CallID, owner: NodeID)] = []
+    private var resent: [NodeID] = []
     private var ended: [(caller: String, result: CallResult<Int>)] = []
 
     init() throws {
@@ -24,7 +25,10 @@ import Testing
         event(&calls, &actions)
         for action in actions {
             switch action {
-            case .send(let call, _, let owner), .resend(let call, _, let owner): sent.append((call, owner))
+            case .send(let call, _, let owner): sent.append((call, owner))
+            case .resend(let call, _, let owner):
+                sent.append((call, owner))
+                resent.append(owner)
             case .finished(let caller, let result): ended.append((caller, result))
             }
         }
@@ -49,6 +53,44 @@ import Testing
 
     private func wait(_ milliseconds: UInt64) {
         step { calls, actions in calls.timerFired(now: .zero + .milliseconds(milliseconds), into: &actions) }
+    }
+
+    @Test func `a restored link gets the unanswered requests again, marked as repeated`() {
+        start(.quorum)
+        answer(0)
+        #expect(resent.isEmpty)
+        for owner in owners.prefix(2) {
+            step { calls, actions in calls.reachable(owner, hasLostRequests: true, now: .zero, into: &actions) }
+        }
+        #expect(resent == [owners[1]])
+    }
+
+    @Test func `a retry can be brought forward`() {
+        start(.quorum)
+        calls.retry(sent[0].call, by: .zero + .milliseconds(20))
+        wait(19)
+        #expect(resent.isEmpty)
+        wait(20)
+        #expect(resent == owners)
+    }
+
+    @Test func `a call for all owners can settle for a quorum`() {
+        start(.all(grace: .seconds(1)))
+        answer(0)
+        calls.settleForQuorum(sent[0].call)
+        #expect(ended.isEmpty)
+        answer(1)
+        #expect(ended.map(\.result.end) == [.reached])
+    }
+
+    @Test func `a cancelled call has no result and no retries`() {
+        start(.quorum)
+        #expect(calls.ids { $0 == "caller" } == [sent[0].call])
+        let caller = calls.cancel(sent[0].call)
+        answer(0)
+        answer(1)
+        wait(6000)
+        #expect(caller == "caller" && ended.isEmpty && resent.isEmpty)
     }
 
     @Test func `a quorum of acceptances ends a call`() {
