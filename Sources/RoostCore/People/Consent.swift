@@ -27,7 +27,7 @@ public struct Consent: Equatable, Sendable {
 
     /// Whether everybody can write, so that no sender needs a lookup.
     public var isOpen: Bool {
-        firstMessages == .everyone && people.blocked.isEmpty && people.declined.isEmpty
+        firstMessages == .everyone && people.refusesNobody
     }
 
     /// A sender's relation to the owner. The result does not depend on the time.

@@ -59,6 +59,9 @@ public struct People: Equatable, Sendable {
         }
     }
 
+    /// Whether nobody is blocked and no request is declined.
+    public var refusesNobody: Bool { blocked.isEmpty && declined.isEmpty }
+
     /// Whether a message that this user wrote at this time is dropped.
     public func refuses(_ name: UserName, at: WallTime) -> Bool {
         has(name, on: .blocked) || declined.time(of: name).map { at < $0 } ?? false

@@ -43,7 +43,7 @@ extension GatewayMachine {
         let subscribe = ReplicaRequest.Subscribe(
             session: token, sessionNumber: subscribed.sessionNumber, user: user, device: session.machine.device,
             mode: place == subscribed.pusher ? .full : .numbers, window: UInt32(session.machine.window),
-            resume: resume, sharesReads: session.sharesReads, wallTime: wallTime,
+            resume: resume, sharesReads: session.privacy.settings.sharesReads, wallTime: wallTime,
             tokenMark: session.tokenMark)
         let request = ReplicaRequest(
             slot: subscribed.slot, version: ring.version(of: subscribed.slot), kind: .subscribe(subscribe))

@@ -64,7 +64,7 @@ extension GatewayMachine {
                 readUpTo: 0)
             ask(.queryRead(state), of: session, user: user, device: device, now: now, into: &actions)
         case .queryRead(var state):
-            state.readUpTo = sessions.values[index].sharesReads ? facts.receipt.readUpTo : 0
+            state.readUpTo = sessions.values[index].privacy.settings.sharesReads ? facts.receipt.readUpTo : 0
             state.deliveredUpTo = max(state.deliveredUpTo, facts.receipt.deliveredUpTo)
             step(session, now: now, into: &actions) { machine, output in machine.stateKnown(state, into: &output) }
         case .copyTop(let key, let batch):

@@ -15,7 +15,8 @@ extension GatewayMachine {
     ) {
         var report = report
         // A hidden read must not make the delivery receipt leave earlier: the sender could tell from that.
-        report.isPrompt = !report.sender.isGroup || report.readUpTo > 0 && sessions[session]?.sharesReads == true
+        report.isPrompt =
+            !report.sender.isGroup || report.readUpTo > 0 && sessions[session]?.privacy.settings.sharesReads == true
         // Prompt reports wait only to share packets, and a single node sends none.
         if isAlone, report.isPrompt { return send(report, of: session, into: &actions) }
         if !basket.add(report, of: session, now: now) { reportAcks(of: session, into: &actions) }
@@ -53,10 +54,10 @@ extension GatewayMachine {
             sendToOwners(of: slot, seen, into: &actions)
         }
         // A sender needs no delivery receipt for copies of its own messages.
-        guard !key.isCopy, !hiddenSessions.contains(session) else { return }
+        guard !key.isCopy, sessions.values[index].privacy.settings.isOpen else { return }
         notifySender(
             sender, key: key, reader: user, deliveredUpTo: max(report.storedUpTo, report.readUpTo),
-            readUpTo: sessions.values[index].sharesReads ? report.readUpTo : 0, into: &actions)
+            readUpTo: sessions.values[index].privacy.settings.sharesReads ? report.readUpTo : 0, into: &actions)
     }
 
     mutating func notifySender(
@@ -89,18 +90,13 @@ extension GatewayMachine {
             readUpTo: notice.readUpTo, into: &actions)
     }
 
-    /// Handles a change of the user's privacy: whether everybody may learn at once when a device stores a message.
-    mutating func opennessChanged(_ session: GatewayToken, isOpen: Bool, into actions: inout [ShardAction]) {
-        guard isOpen else {
-            if sessions.index(forKey: session) != nil { hiddenSessions.insert(session) }
-            return
-        }
-        guard hiddenSessions.remove(session) != nil, let state = sessions[session], let user = state.machine.user
-        else { return }
-        // Owners that knew of the change before this gateway reported no deliveries and no reads in the meantime.
+    /// Sends a session's receipts after its user has stopped hiding. Owners that knew this before the gateway did have
+    /// sent none in the meantime.
+    mutating func reportWithheld(by state: GatewaySession, into actions: inout [ShardAction]) {
+        guard let user = state.machine.user else { return }
         for (key, sender, upTo) in state.machine.stored where !key.isCopy {
             var readUpTo: StreamNumber = 0
-            if state.sharesReads,
+            if state.privacy.settings.sharesReads,
                 case .acknowledge(let seen) = sentReceipts.last(.init(mailbox: user, key: key, reader: nil))
             {
                 readUpTo = seen.upTo
@@ -165,7 +161,9 @@ extension GatewayMachine {
         guard isKnown(token, slot: slot, owner: owner, into: &actions) else { return }
         var receipt = receipt
         // People who hide their own reads do not see those of others.
-        if let index = sessions.index(forKey: token), !sessions.values[index].sharesReads { receipt.readUpTo = 0 }
+        if let index = sessions.index(forKey: token), !sessions.values[index].privacy.settings.sharesReads {
+            receipt.readUpTo = 0
+        }
         step(token, now: now, into: &actions) { machine, output in machine.receipt(receipt, into: &output) }
     }
 
@@ -178,28 +176,5 @@ extension GatewayMachine {
         step(token, now: now, into: &actions) { machine, output in
             machine.seenElsewhere(key, from: sender, upTo: upTo, into: &output)
         }
-    }
-
-    // MARK: Whether reads are shared
-
-    /// An owner's account settings differ from the session's. The change may not have been decided, so this reads the
-    /// account.
-    mutating func settingsChanged(
-        _ session: GatewayToken, sharesReads: Bool, now: Instant, into actions: inout [ShardAction]
-    ) {
-        guard let index = sessions.index(forKey: session), let user = sessions.values[index].machine.user,
-            sessions.values[index].sharesReads != sharesReads, !sessions.values[index].isReadingSettings
-        else { return }
-        sessions.values[index].isReadingSettings = true
-        read(user, for: .settings(session), now: now, into: &actions)
-    }
-
-    mutating func settingsRead(
-        _ session: GatewayToken, _ answer: RegisterAnswer, now: Instant, into actions: inout [ShardAction]
-    ) {
-        guard let index = sessions.index(forKey: session) else { return }
-        sessions.values[index].isReadingSettings = false
-        guard case .value(let value) = answer, let account = GatewayMachine.account(in: value) else { return }
-        sessions.values[index].sharesReads = account.profile.privacy.readReceipts
     }
 }

@@ -42,8 +42,7 @@ extension GatewayMachine {
             seenElsewhere(
                 token, slot: slot, key, sender: sender, upTo: upTo, by: peer, now: now, into: &actions)
         case .settingsChanged(let sharesReads, let isOpen):
-            settingsChanged(token, sharesReads: sharesReads, now: now, into: &actions)
-            opennessChanged(token, isOpen: isOpen, into: &actions)
+            settingsHinted(token, .init(sharesReads: sharesReads, isOpen: isOpen), now: now, into: &actions)
         case .registerRead(let promised, let accepted, let value):
             registerRead(
                 token, by: peer, promised: promised, accepted: accepted, value: value, now: now, into: &actions)

@@ -51,8 +51,6 @@ struct GatewayMachine: Sendable {
     var random: SeededRandom
     /// The wall clock at the latest client input. Numbers sessions, so that a later connection outranks an earlier one.
     var wallTime: WallTime = 0
-    /// Sessions of people who hide their presence from some others. Their owners decide who learns of deliveries.
-    var hiddenSessions: Set<GatewayToken> = []
     /// A buffer that is reused for every session event.
     var sessionActions: [SessionAction] = []
     /// Reads and changes of registers, including the token look-ups of new sessions.
@@ -150,7 +148,6 @@ struct GatewayMachine: Sendable {
         reportAcks(of: token, into: &actions)
         guard let session = sessions.removeValue(forKey: token) else { return }
         sessionsWithGaps.remove(token)
-        hiddenSessions.remove(token)
         unsubscribedSessions.remove(token)
         unwatchAll(session: token, into: &actions)
         reportLastSeen(session, into: &actions)

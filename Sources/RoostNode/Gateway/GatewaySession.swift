@@ -7,12 +7,9 @@ struct GatewaySession: Sendable {
     var machine: SessionMachine
     /// The subscription to the user's mailbox.
     var subscription: Subscribed?
-    /// Whether the person shares read receipts. If not, they do not see those of others either.
-    var sharesReads = true
+    var privacy = SessionPrivacy()
     /// Identifies the token that the session logged in with, see ``Account/tokenMark(of:)``.
     var tokenMark: UInt64 = 0
-    /// Whether the account is being read because its settings may have changed.
-    var isReadingSettings = false
     /// Whether the account has other devices, which get a copy of each message sent here.
     var hasOtherDevices = false
     /// How far each stream has been copied to the other devices, for the streams that the session has asked about.

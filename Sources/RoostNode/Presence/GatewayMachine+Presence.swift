@@ -121,7 +121,7 @@ extension GatewayMachine {
                 continue
             }
             watchers.watched.values[index].unchecked.remove(token)
-            state = state.shown(sharesReads: sessions[token]?.sharesReads == true)
+            state = state.shown(sharesReads: sessions[token]?.privacy.settings.sharesReads == true)
             guard shown != state else { continue }
             watchers.watched.values[index].sessions[token] = state
             actions.append(.frame(token, state.frame(of: user)))

@@ -172,7 +172,9 @@ extension GatewayMachine {
         case .session(let session, let token):
             authenticated(session, token, answer, now: now, into: &actions)
         case .settings(let session):
-            settingsRead(session, answer, now: now, into: &actions)
+            accountRead(for: session, answer, now: now, into: &actions)
+        case .people(let session, let settings):
+            peopleRead(for: session, settings, answer, now: now, into: &actions)
         case .token(let session):
             tokenRead(session, answer, now: now, into: &actions)
         case .block(let call):
@@ -196,9 +198,11 @@ extension GatewayMachine {
     ) {
         var account: Account?
         if case .value(let value) = answer { account = GatewayMachine.account(in: value) }
-        sessions[session]?.sharesReads = account?.profile.privacy.readReceipts ?? true
+        if let privacy = account?.profile.privacy {
+            sessions[session]?.privacy = .init(
+                .init(sharesReads: privacy.readReceipts, isOpen: privacy.presence == .everyone))
+        }
         sessions[session]?.tokenMark = account?.tokenMark(of: token.device) ?? 0
-        if let audience = account?.profile.privacy.presence, audience != .everyone { hiddenSessions.insert(session) }
         sessions[session]?.hasOtherDevices = account?.devices.count ?? 0 > 1
         let nodes = nodesToTell(session)
         if let known = account, known.allows(token) {

@@ -14,6 +14,8 @@ struct RegisterOperations: Sendable {
         case session(GatewayToken, AccessToken)
         /// A session whose privacy settings may have changed.
         case settings(GatewayToken)
+        /// The same, after the account has said this.
+        case people(GatewayToken, SessionPrivacy.Settings)
         /// A session whose device may have a new token.
         case token(GatewayToken)
         /// A batch whose sender may be blocked, according to an owner.

@@ -53,7 +53,8 @@ extension ReplicaMachine {
         note(.connected(request.device), of: request.user)
         sessionUsers[SessionName(node: gateway, session: request.session)] = request.user
         actions.append(.send(gateway, .reply(GatewayReply(token: request.session, kind: .subscribed(backlog)))))
-        if entry.sharesReads != request.sharesReads || entry.presence != nil && !entry.isOpen {
+        // An earlier hint may have been lost, and the gateway does not say whether it hides the user.
+        if entry.presence != nil {
             reply(
                 .settingsChanged(sharesReads: entry.sharesReads, isOpen: entry.isOpen), token: request.session,
                 to: gateway, into: &actions)

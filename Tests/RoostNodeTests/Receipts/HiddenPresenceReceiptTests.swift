@@ -35,12 +35,30 @@ import Testing
         return [stored, read].map { receipt in receipt.map { [$0.deliveredUpTo, $0.readUpTo] } ?? [] }
     }
 
-    @Test mutating func `a read is reported if the owners learn before the gateway that nothing is hidden`() {
+    /// Regression: seed 6058.
+    @Test mutating func `an owner that wrongly says to hide stops no receipts`() {
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
         cluster.reply(.settingsChanged(sharesReads: true, isOpen: false), by: 0, to: reader)
-        #expect(reported(1, one, reader) == [[], []])
+        #expect(reported(1, one, reader) == [[1, 0], [1, 1]])
+    }
+
+    @Test(arguments: [false, true]) mutating func `an owner that is out of date cannot end the hiding`(blocks: Bool) {
+        let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        cluster.send(1, to: "bob", from: one)
+        if blocks { cluster.change(bob, .add(alice, .blocked)) } else { show(to: .nobody) }
         cluster.reply(.settingsChanged(sharesReads: true, isOpen: true), by: 0, to: reader)
-        #expect(cluster.receipts(one).map(\.readUpTo) == [1])
+        cluster.say(.ack(fromAlice, upTo: 1), reader)
+        #expect(cluster.receipts(one).isEmpty)
+    }
+
+    @Test mutating func `withheld receipts are sent when the person stops hiding`() {
+        show(to: .nobody)
+        let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        cluster.send(1, to: "bob", from: one)
+        cluster.say(.ack(fromAlice, upTo: 1), reader)
+        #expect(cluster.receipts(one).isEmpty)
+        show(to: .everyone)
+        #expect(cluster.receipts(one).map(\.deliveredUpTo) == [1])
     }
 
     @Test mutating func `a stranger gets no receipt until the person reads the message and shares reads`() {
