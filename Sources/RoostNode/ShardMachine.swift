@@ -21,6 +21,7 @@ public struct ShardMachine: Sendable {
     public private(set) var ring: RingTable?
     var gateway: GatewayMachine
     var replica = ReplicaMachine()
+    var hub: PresenceHub
     /// Clock offsets of other nodes, to compute how old their presence messages are.
     var clocks = PeerClocks()
     /// Whether the node can serve its clients.
@@ -59,6 +60,7 @@ public struct ShardMachine: Sendable {
         self.node = node
         self.shard = shard
         gateway = GatewayMachine(node: node, nodeName: nodeName, shard: shard, random: random)
+        hub = PresenceHub(node: node, shard: shard)
         handoff = SlotHandoff(node: node, shard: shard, shardCount: shardCount, token: gateway.nextToken)
         sequencer = GroupSequencer(node: node, token: gateway.nextToken)
         deletionCheck = DeletionCheck(node: node)
@@ -72,7 +74,7 @@ public struct ShardMachine: Sendable {
     public mutating func limitSends(device: Rate?, account: Rate?, unknownRecipients: Rate? = nil) {
         gateway.deviceRate = device
         gateway.unknownRecipientLimit = unknownRecipients.map { KeyedBuckets($0) }
-        gateway.watchers.guessLimit = gateway.unknownRecipientLimit
+        gateway.watchers.limitGuesses(to: unknownRecipients)
         gateway.accountSends = account.map { KeyedBuckets($0) }
     }
 
@@ -273,7 +275,7 @@ public struct ShardMachine: Sendable {
         wallClocks.adopt(ring.members.map(\.id), of: node, now: now)
         handoff.adopt(ring, replica: &replica, now: now, into: &actions)
         gateway.adopt(ring, now: now, into: &actions)
-        replica.presenceAdopted(ring, after: old, of: node, now: now)
+        presenceAdopted(ring, after: old, now: now, into: &actions)
         sequencer.adopt(ring, now: now)
         replica.noteUnsequencedGroups()
         deletionCheck.adopt(ring, replica: &replica)

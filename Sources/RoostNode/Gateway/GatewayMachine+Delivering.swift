@@ -13,24 +13,12 @@ extension GatewayMachine {
         guard let ring, let index = sessions.index(forKey: token) else { return }
         let slot = ring.slot(of: user)
         sessions.values[index].subscription = GatewaySession.Subscribed(
-            slot: slot, sessionNumber: SessionNumber(startedAt: wallTime), pusher: choosePusher(slot, in: ring),
+            slot: slot, sessionNumber: SessionNumber(startedAt: wallTime),
+            pusher: routes(in: ring).preferredPlace(of: slot),
             retryAt: now + GatewayMachine.retryInterval, deadline: now + GatewayMachine.operationDeadline)
         unsubscribedSessions.append(token)
-        watchers.fresh.append(token)
+        lastSeen.add(token)
         for owner in ring.owners(of: slot) { sendSubscribe(token, to: owner, into: &actions) }
-    }
-
-    /// Chooses the owner that pushes: this node if it owns the slot, otherwise a reachable owner, spread by slot.
-    func choosePusher(_ slot: Slot, in ring: RingTable) -> Int {
-        // Only current owners: a future owner that is still copying the slot may lack earlier messages.
-        let owners = ring.owners(of: slot).current
-        if let own = owners.firstIndex(of: node) { return own }
-        let start = Int(slot.index) / 7 % owners.count
-        for step in 0..<owners.count {
-            let place = (start + step) % owners.count
-            if !unreachable.contains(owners[place]) { return place }
-        }
-        return start
     }
 
     func sendSubscribe(_ token: GatewayToken, to owner: NodeID, into actions: inout [ShardAction]) {
@@ -241,7 +229,7 @@ extension GatewayMachine {
             }
             let owners = ring.owners(of: subscribed.slot)
             guard owners[subscribed.pusher] == owner else { continue }
-            let pusher = choosePusher(subscribed.slot, in: ring)
+            let pusher = routes(in: ring).preferredPlace(of: subscribed.slot)
             guard pusher != subscribed.pusher else { continue }
             sessions.values[index].subscription?.pusher = pusher
             subscribeAgain(token, at: pusher, now: now, into: &actions)

@@ -16,7 +16,7 @@ extension GatewayMachine {
         var report = report
         // A hidden read must not make the delivery receipt leave earlier: the sender could tell from that.
         report.isPrompt =
-            !report.sender.isGroup || report.readUpTo > 0 && sessions[session]?.privacy.settings.sharesReads == true
+            !report.sender.isGroup || report.readUpTo > 0 && sessions.sharesReads(session)
         // Prompt reports wait only to share packets, and a single node sends none.
         if isAlone, report.isPrompt { return send(report, of: session, into: &actions) }
         if !basket.add(report, of: session, now: now) { reportAcks(of: session, into: &actions) }

@@ -10,6 +10,7 @@ extension GatewayMachine {
     mutating func adopt(_ ring: RingTable, now: Instant, into actions: inout [ShardAction]) {
         let old = self.ring
         self.ring = ring
+        watchers.adopt(ring)
         isAlone = ring.members.count == 1
         // Behind a load balancer, all nodes share one address.
         let addresses = ring.members.filter { $0.standing != .leaving }.map(\.clientAddress)
@@ -26,7 +27,6 @@ extension GatewayMachine {
         restartRegisters(where: hasChanged, ring, now: now, into: &actions)
         resubscribe(where: hasChanged, ring, now: now, into: &actions)
         resendReceipts(where: hasChanged, into: &actions)
-        rehomeInterests(where: hasChanged, ring, now: now, into: &actions)
     }
 
     /// The node addresses for a client's `welcome`. Each session's list starts at a different address, to spread the
@@ -71,7 +71,7 @@ extension GatewayMachine {
             else { continue }
             sessions.values[index].subscription?.answered = 0
             sessions.values[index].subscription?.unconfirmed = 0
-            let pusher = choosePusher(subscribed.slot, in: ring)
+            let pusher = routes(in: ring).preferredPlace(of: subscribed.slot)
             sessions.values[index].subscription?.pusher = pusher
             sessions.values[index].subscription?.retryAt = now + GatewayMachine.retryInterval
             sessions.values[index].subscription?.deadline = now + GatewayMachine.operationDeadline

@@ -26,18 +26,18 @@ extension GatewayMachine {
     mutating func tickSessions(now: Instant, into actions: inout [ShardAction]) {
         tickReceipts(now: now, into: &actions)
         sessionSweep.begin(now: now)
-        watchers.nextSeenReport = now
+        lastSeen.begin(now: now)
     }
 
     /// When to call `sweepSessions` next.
-    var nextSweep: Instant { min(sessionSweep.nextDeadline, watchers.nextSeenReport) }
+    var nextSweep: Instant { min(sessionSweep.nextDeadline, lastSeen.nextDeadline) }
 
     /// Checks the deadlines and reports the activity of the next portion of sessions, if that is due.
     mutating func sweepSessions(now: Instant, into actions: inout [ShardAction]) {
         for token in sessionSweep.take(from: sessions.keys, now: now) {
             step(token, now: now, into: &actions) { machine, output in machine.tick(now: now, into: &output) }
         }
-        if now >= watchers.nextSeenReport { reportLastSeen(now: now, into: &actions) }
+        lastSeen.report(sessions, in: ring, now: now, into: &actions)
     }
 
     private mutating func tickSubscriptions(now: Instant, into actions: inout [ShardAction]) {

@@ -27,7 +27,7 @@ struct GatewayMachine: Sendable {
     var ring: RingTable?
     /// The client addresses of the ring members that are not leaving.
     var clientAddresses: [String] = []
-    var sessions = DenseTable<GatewayToken, GatewaySession>()
+    var sessions = Sessions()
     var calls: Calls
     /// A buffer that is reused for every event of the calls.
     var callActions: [Calls.Action] = []
@@ -68,17 +68,15 @@ struct GatewayMachine: Sendable {
     /// Limits how often an account's lists are read and changed because it writes to somebody new.
     var acceptances = KeyedBuckets<Address>(Limits.acceptanceRate)
     /// The users that sessions here watch.
-    var watchers = PresenceWatchers()
-    /// The users on this shard's slots that any session of this node watches.
-    var hub = PresenceHub()
-    /// The wall clock when the monotonic clock was zero, milliseconds since 1970.
-    var wallOrigin: UInt64 = 0
+    var watchers: PresenceWatchers
+    var lastSeen = LastSeenReporter()
 
     init(node: NodeID, nodeName: String, shard: Int, random: SeededRandom) {
         var random = random
         self.node = node
         self.shard = shard
         self.nodeName = nodeName
+        watchers = PresenceWatchers(node: node, shard: shard)
         // Tokens from before a restart must not match, because replicas identify sessions by them.
         nextToken = GatewayToken.first(shard: shard, start: random.next())
         calls = Calls(
@@ -114,7 +112,7 @@ struct GatewayMachine: Sendable {
         into actions: inout [ShardAction]
     ) {
         self.wallTime = max(self.wallTime, wallTime)
-        wallOrigin = wallTime.milliseconds &- now.nanoseconds / 1_000_000
+        lastSeen.setClock(wallTime, now: now)
         // Moved into a local while the session's machine runs: the closure cannot access this struct.
         var limit = accountSends.take()
         var (before, after, window) = (DeliveryLoad(), DeliveryLoad(), 0)
@@ -149,8 +147,8 @@ struct GatewayMachine: Sendable {
         guard let session = sessions.removeValue(forKey: token) else { return }
         sessionsWithGaps.remove(token)
         unsubscribedSessions.remove(token)
-        unwatchAll(session: token, into: &actions)
-        reportLastSeen(session, into: &actions)
+        watchers.unwatchAll(session: token, into: &actions)
+        lastSeen.report([session], in: ring, into: &actions)
         guard let user = session.machine.user, let subscribed = session.subscription, let ring else { return }
         let request = ReplicaRequest(
             slot: subscribed.slot, version: ring.version(of: subscribed.slot),
@@ -240,13 +238,15 @@ struct GatewayMachine: Sendable {
         case .fetch(let key, let from, let count):
             fetch(key, from: from, count: count, session: session, user: user, device: device, now: now, into: &actions)
         case .watch(let users):
-            watch(users, session: session, now: now, into: &actions)
+            watchers.watch(users, session: session, sessions: sessions, now: now, into: &actions)
         case .typing(let to, let isRecording):
             sendTyping(to: to, isRecording: isRecording, by: user, now: now, into: &actions)
         }
     }
 
     // MARK: Owners
+
+    func routes(in ring: RingTable) -> Routes { Routes(node: node, ring: ring, unreachable: unreachable) }
 
     /// Sends a request to every owner of the slot of a user or account name.
     func sendToOwners(of name: Address, _ kind: ReplicaRequest.Kind, into actions: inout [ShardAction]) {

@@ -46,3 +46,16 @@ struct GatewaySession: Sendable {
         func isTaken(by place: Int) -> Bool { answered & ~unconfirmed & 1 << UInt8(place) != 0 }
     }
 }
+
+/// The sessions of a gateway.
+typealias Sessions = DenseTable<GatewayToken, GatewaySession>
+
+/// Single fields of a session. The table's subscript would copy all of it.
+extension Sessions {
+    /// The session's user; `nil` before the login and after the end.
+    func user(of token: GatewayToken) -> Address? { index(forKey: token).flatMap { values[$0].machine.user } }
+
+    func sharesReads(_ token: GatewayToken) -> Bool {
+        index(forKey: token).map { values[$0].privacy.settings.sharesReads } ?? false
+    }
+}

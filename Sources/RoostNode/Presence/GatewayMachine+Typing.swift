@@ -16,7 +16,7 @@ extension GatewayMachine {
     func send(_ notice: TypingNotice, into actions: inout [ShardAction]) {
         guard let ring else { return }
         let slot = ring.slot(of: notice.to)
-        let owner = ring.owners(of: slot)[choosePusher(slot, in: ring)]
+        let owner = routes(in: ring).preferredOwner(of: slot)
         let message = PresenceMessage.typing(slot: slot, version: ring.version(of: slot), notice)
         actions.append(.send(owner, .presence(message)))
     }

@@ -7,14 +7,14 @@ import RoostRing
 /// forward the reports to each other.
 struct PresenceHub: Sendable {
     /// How long to wait before asking an owner again, or another one.
-    static let retryInterval = TimeSpan.milliseconds(500)
+    private static let retryInterval = TimeSpan.milliseconds(500)
     /// Maximum number of questions repeated per check, to avoid a burst when many owners are gone.
-    static let asksAtOnce = 1024
+    private static let asksAtOnce = 1024
     /// After this long without an answer from any owner, the last report no longer counts.
-    static let staleness = TimeSpan.seconds(10)
+    private static let staleness = TimeSpan.seconds(10)
 
     /// A watched user.
-    struct Interest: Sendable {
+    private struct Interest: Sendable {
         let slot: Slot
         /// The shards whose sessions watch the user, in order.
         var shards: [GatewayToken] = []
@@ -24,11 +24,133 @@ struct PresenceHub: Sendable {
         var attempts = 0
         /// Since when no owner has answered; `nil` after an answer.
         var unansweredSince: Instant?
-        var retryAt: Instant
+        var retryAt = Instant.zero
         var report: PresenceMessage.Report?
     }
 
-    var interests: [Address: Interest] = [:]
+    private let node: NodeID
+    private let shard: Int
+    private var interests: [Address: Interest] = [:]
     /// Users for which an answer is pending.
-    var unanswered: Set<Address> = []
+    private var unanswered: Set<Address> = []
+
+    init(node: NodeID, shard: Int) {
+        (self.node, self.shard) = (node, shard)
+    }
+
+    var awaitsReply: Bool { !unanswered.isEmpty }
+
+    /// Handles a shard of this node that starts watching a user.
+    mutating func want(
+        _ user: Address, of slot: Slot, shard: GatewayToken, _ routes: Routes, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        guard var interest = interests[user] else {
+            guard interests.count < Limits.presenceInterestsMax else { return }
+            interests[user] = Interest(slot: slot, shards: [shard], source: routes.preferredOwner(of: slot))
+            return ask(about: user, routes, now: now, into: &actions)
+        }
+        interest.shards = Set(interest.shards + [shard]).sorted()
+        interests[user] = interest
+        if let report = interest.report { hand(report, from: interest.source, to: [shard], into: &actions) }
+    }
+
+    /// Handles a shard of this node that stops watching a user.
+    mutating func unwant(_ user: Address, shard: GatewayToken, _ routes: Routes, into actions: inout [ShardAction]) {
+        interests[user]?.shards.removeAll { $0 == shard }
+        guard let interest = interests[user], interest.shards.isEmpty else { return }
+        interests[user] = nil
+        unanswered.remove(user)
+        sendWatch(user, of: interest.slot, to: interest.source, isWatched: false, routes, into: &actions)
+    }
+
+    /// Handles presence reports from an owner.
+    mutating func reported(
+        _ reports: [PresenceMessage.Report], by owner: NodeID, _ routes: Routes, into actions: inout [ShardAction]
+    ) {
+        for report in reports {
+            let user = report.user
+            guard var interest = interests[user], interest.source == owner else {
+                // This node does not watch the user, or uses another owner for it.
+                sendWatch(user, of: routes.ring.slot(of: user), to: owner, isWatched: false, routes, into: &actions)
+                continue
+            }
+            // The owner has moved on to another version and sends no more reports. It is asked again when this node has
+            // that version too.
+            guard report.version == routes.ring.version(of: interest.slot) else { continue }
+            unanswered.remove(user)
+            (interest.unansweredSince, interest.attempts, interest.report) = (nil, 0, report)
+            interests[user] = interest
+            hand(report, from: owner, to: interest.shards, into: &actions)
+        }
+    }
+
+    // MARK: Rings, links and time
+
+    /// Chooses the owners again for some slots and sources, and subscribes there.
+    mutating func rehome(
+        where isAffected: (Slot, _ source: NodeID) -> Bool, _ routes: Routes, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        for (user, interest) in interests.filter({ isAffected($1.slot, $1.source) }).sorted(by: { $0.key < $1.key }) {
+            interests[user]?.source = routes.preferredOwner(of: interest.slot)
+            interests[user]?.attempts = 0
+            ask(about: user, routes, now: now, into: &actions)
+        }
+    }
+
+    /// Subscribes again at a node, because messages in either direction may have been lost.
+    mutating func renew(at owner: NodeID, _ routes: Routes, now: Instant, into actions: inout [ShardAction]) {
+        for user in interests.compactMap({ $1.source == owner ? $0 : nil }).sorted() {
+            ask(about: user, routes, now: now, into: &actions)
+        }
+    }
+
+    /// Repeats unanswered questions, each time at the next owner.
+    mutating func tick(_ routes: Routes, now: Instant, into actions: inout [ShardAction]) {
+        let late = unanswered.filter { user in interests[user].map { now >= $0.retryAt } ?? true }
+        for user in late.sorted().prefix(PresenceHub.asksAtOnce) {
+            guard let interest = interests[user] else { continue }
+            let next = routes.preferredOwner(of: interest.slot, skipping: interest.attempts + 1)
+            interests[user]?.attempts += 1
+            if next != interest.source {
+                sendWatch(user, of: interest.slot, to: interest.source, isWatched: false, routes, into: &actions)
+                interests[user]?.source = next
+            }
+            ask(about: user, routes, now: now, into: &actions)
+            guard let since = interest.unansweredSince, now.since(since) >= PresenceHub.staleness,
+                let report = interest.report, report.state != .unknown
+            else { continue }
+            let unknown = PresenceMessage.Report(user: user, version: report.version, state: .unknown, rule: nil)
+            interests[user]?.report = unknown
+            hand(unknown, from: next, to: interest.shards, into: &actions)
+        }
+    }
+
+    // MARK: Messages
+
+    /// Asks the chosen owner. Until it answers, the last report may be outdated.
+    private mutating func ask(about user: Address, _ routes: Routes, now: Instant, into actions: inout [ShardAction]) {
+        guard let interest = interests[user] else { return }
+        interests[user]?.unansweredSince = interest.unansweredSince ?? now
+        interests[user]?.retryAt = now + PresenceHub.retryInterval
+        unanswered.insert(user)
+        sendWatch(user, of: interest.slot, to: interest.source, isWatched: true, routes, into: &actions)
+    }
+
+    private func sendWatch(
+        _ user: Address, of slot: Slot, to owner: NodeID, isWatched: Bool, _ routes: Routes,
+        into actions: inout [ShardAction]
+    ) {
+        let watch = PresenceMessage.watch(
+            slot: slot, version: routes.ring.version(of: slot), user: user, hub: .shard(shard), isWatched: isWatched)
+        actions.append(.send(owner, .presence(watch)))
+    }
+
+    private func hand(
+        _ report: PresenceMessage.Report, from source: NodeID, to shards: [GatewayToken],
+        into actions: inout [ShardAction]
+    ) {
+        for shard in shards { actions.append(.send(node, .presence(.handed(shard, report, source: source)))) }
+    }
 }

@@ -11,23 +11,28 @@ extension ShardMachine {
     ) {
         switch message {
         case .want(let slot, let user, let shard, let isWanted):
-            guard peer == node, ring?.contains(slot) == true else { return }
-            gateway.want(user, of: slot, shard: shard, isWanted: isWanted, now: now, into: &actions)
+            guard peer == node, let routes, routes.ring.contains(slot) else { return }
+            guard isWanted else { return hub.unwant(user, shard: shard, routes, into: &actions) }
+            hub.want(user, of: slot, shard: shard, routes, now: now, into: &actions)
         case .handed(_, let report, let source):
             guard peer == node else { return }
-            gateway.handed(report, source: source, now: now, into: &actions)
-        case .report(_, let report):
-            gateway.report(report, by: peer, now: now, into: &actions)
+            gateway.watchers.handed(report, source: source, sessions: gateway.sessions, now: now, into: &actions)
+        case .report(_, let reports):
+            if let routes { hub.reported(reports, by: peer, routes, into: &actions) }
         case .visibility(_, let user, let rule, let permissions):
-            gateway.visibility(user, rule: rule, permissions, now: now, into: &actions)
-        case .sessionAudit(_, let calls):
-            gateway.auditSessions(calls, by: peer, into: &actions)
+            gateway.watchers.visibility(
+                user, rule: rule, permissions, sessions: gateway.sessions, now: now, into: &actions)
+        case .sessionAudit(_, let audited):
+            // The owner is told to forget the sessions that are over.
+            for one in audited where ring?.contains(one.slot) == true {
+                _ = gateway.isKnown(one.session, slot: one.slot, owner: peer, into: &actions)
+            }
         case .watch(let slot, let version, let user, let hub, let isWatched):
             guard isServed(slot, version) else { return }
             replica.watch(
                 user, of: slot, version: version, hub: hub, isWatched: isWatched, by: peer, now: now, into: &actions)
         case .askVisibility(let slot, let version, let token, let user, let watchers):
-            guard isServed(slot, version), !replica.quarantined.contains(slot) else { return }
+            guard isServed(slot, version), !replica.isQuarantined(slot) else { return }
             replica.askVisibility(watchers, of: user, token: token, for: peer, into: &actions)
         case .seen(let slot, let version, let seen):
             guard isServed(slot, version) else { return }
@@ -85,20 +90,32 @@ extension ShardMachine {
 
     // MARK: Links and rings
 
+    /// `mutating` avoids a copy of the gateway.
+    private var routes: Routes? { mutating get { ring.map { gateway.routes(in: $0) } } }
+
+    mutating func presenceAdopted(
+        _ ring: RingTable, after old: RingTable?, now: Instant, into actions: inout [ShardAction]
+    ) {
+        replica.presenceAdopted(ring, after: old, of: node, now: now)
+        hub.rehome(
+            where: { slot, _ in old?.version(of: slot) != ring.version(of: slot) }, gateway.routes(in: ring), now: now,
+            into: &actions)
+    }
+
     mutating func presenceReachable(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         replica.presenceFound(peer)
-        gateway.renewInterests(at: peer, now: now, into: &actions)
+        if let routes { hub.renew(at: peer, routes, now: now, into: &actions) }
     }
 
     mutating func presenceUnreachable(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         clocks.forget(peer)
         replica.presenceLost(peer, now: now)
-        gateway.moveInterests(from: peer, now: now, into: &actions)
+        if let routes { hub.rehome(where: { $1 == peer }, routes, now: now, into: &actions) }
     }
 
     /// Handles a restored link from a peer. Whatever it sent before may be lost, including session ends.
     mutating func presenceResubscribed(by peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
-        gateway.renewInterests(at: peer, now: now, into: &actions)
+        if let routes { hub.renew(at: peer, routes, now: now, into: &actions) }
         replica.auditSessionsSoon(now: now)
     }
 
@@ -119,24 +136,23 @@ extension ShardMachine {
             nextPresenceTick = .distantFuture
             replica.tickPresence(now: now, into: &actions)
             forwardGroupTypings(now: now, into: &actions)
-            gateway.tickInterests(now: now, into: &actions)
-            gateway.tickVisibilityRequests(now: now, into: &actions)
+            if let routes { hub.tick(routes, now: now, into: &actions) }
+            gateway.watchers.tick(sessions: gateway.sessions, now: now, into: &actions)
         }
-        if now >= gateway.watchers.nextShowing { gateway.showMore(now: now, into: &actions) }
+        if now >= gateway.watchers.nextShowing {
+            gateway.watchers.showMore(sessions: gateway.sessions, now: now, into: &actions)
+        }
         if now >= replica.presence.nextDeadline { replica.keepUpPresence(now: now, into: &actions) }
     }
 
     mutating func schedulePresence(now: Instant) {
-        if nextPresenceTick == .distantFuture, replica.presence.hasNews || gateway.awaitsPresenceReply {
+        if nextPresenceTick == .distantFuture,
+            replica.presence.hasNews || hub.awaitsReply || gateway.watchers.awaitsReply
+        {
             nextPresenceTick = now + ShardMachine.presenceTick
         }
         if replica.presence.nextUpkeep == .distantFuture, replica.needsUpkeep {
             replica.presence.nextUpkeep = now + PresenceRegistry.sessionAuditInterval
         }
     }
-}
-
-extension GatewayMachine {
-    /// Whether answers about presence are pending.
-    fileprivate var awaitsPresenceReply: Bool { !hub.unanswered.isEmpty || !watchers.visibilityRequests.isEmpty }
 }

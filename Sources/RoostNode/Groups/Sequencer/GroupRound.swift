@@ -99,7 +99,6 @@ struct GroupRound: Sendable {
     /// Whether the snapshot is from an earlier round.
     private var isInherited = false
     private var hasRepublishedList = false
-    private var hasOwnAnswer = false
     private(set) var waiting: [StreamKey: GroupPlan.Waiting] = [:]
     /// Streams that owners must report even without waiting messages.
     private var asked: Set<StreamKey> = []
@@ -173,7 +172,6 @@ struct GroupRound: Sendable {
             for stream in reported {
                 waiting[stream.key, default: .init(author: stream.author)].merge(stream, place: place)
             }
-            hasOwnAnswer = hasOwnAnswer || peer == node
             // The message that started the round may not have reached the other owners yet.
             if count(peer), hasOwnAnswer { plan(isLast: false, now: now, into: &actions) }
         case (.collecting, .behind) where isInherited:
@@ -268,9 +266,13 @@ struct GroupRound: Sendable {
         return owners.isQuorum(answered)
     }
 
+    private var hasOwnAnswer: Bool {
+        ring.owners(of: slot).firstIndex(of: node).map { answered & 1 << UInt8($0) != 0 } ?? false
+    }
+
     private mutating func collect(now: Instant, into actions: inout [Action]) {
         enter(.collecting)
-        (waiting, hasOwnAnswer) = ([:], false)
+        waiting = [:]
         asked = Set(progress.incomplete)
         for assignment in snapshot?.order.window ?? [] {
             if case .message(let key, _) = assignment.item { asked.insert(key) }
