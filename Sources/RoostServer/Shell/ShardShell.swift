@@ -42,6 +42,9 @@ final class ShardShell: @unchecked Sendable {
     private var encoded = ByteWriter(capacity: 4096)
     /// Bytes written to clients since the last check of how much they have not read.
     private var writtenToClients = 0
+    /// The clients that may have unread data, and how many of them had some at the last check.
+    private var writtenClients: [GatewayToken] = []
+    private var backloggedCount = 0
     private var isTickEnding = false
     private var hasLogged = false
     private var links: [NodeID: PeerLink] = [:]
@@ -58,7 +61,12 @@ final class ShardShell: @unchecked Sendable {
         let encoding: ClientEncoding
         /// Bytes written to the client since its socket became full; `nil` while the socket accepts data.
         var excess: Int?
+        /// Whether it is in `writtenClients`.
+        var isWritten = false
     }
+
+    /// Unread data is counted after writes to this many more clients, so that no count stalls the loop.
+    private static let uncountedClientsMax = 512
 
     /// The frames that one read brought from one client.
     private struct InboundBatch {
@@ -391,7 +399,12 @@ final class ShardShell: @unchecked Sendable {
         }
         counters.sent(frame)
         writtenToClients += encoded.bytes.count
-        if writtenToClients >= Limits.clientsCountingBytes { boundOutbound() }
+        if !client.isWritten {
+            clients[token]?.isWritten = true
+            writtenClients.append(token)
+        }
+        let hasManyClients = writtenClients.count > 2 * backloggedCount + ShardShell.uncountedClientsMax
+        if writtenToClients >= Limits.clientsCountingBytes || hasManyClients { boundOutbound() }
         guard let excess = client.excess else { return }
         clients[token]?.excess = excess + encoded.bytes.count
         if excess + encoded.bytes.count > Limits.clientExcessBytesMax { closeForNotReading(client.connection) }
@@ -400,7 +413,14 @@ final class ShardShell: @unchecked Sendable {
     /// Disconnects the clients with the most unread data until the total is within the limit.
     private func boundOutbound() {
         writtenToClients = 0
-        var held = clients.values.map { (connection: $0.connection, bytes: $0.connection.outboundBytes) }
+        var held: [(connection: ClientConnection, bytes: Int)] = []
+        writtenClients = writtenClients.filter { token in
+            guard let connection = clients[token]?.connection else { return false }
+            let bytes = connection.outboundBytes
+            if bytes > 0 { held.append((connection, bytes)) } else { clients[token]?.isWritten = false }
+            return bytes > 0
+        }
+        backloggedCount = held.count
         var sum = held.reduce(0) { $0 + $1.bytes }
         guard sum > Limits.clientsOutboundBytesMax else { return }
         held.sort { ($0.bytes, $0.connection.label) > ($1.bytes, $1.connection.label) }
