@@ -1,3 +1,4 @@
+import Glibc
 import RoostConsensus
 import RoostCore
 import RoostNode
@@ -20,6 +21,9 @@ final class ConnectedNodes {
     /// The messages that bob has got and not acked.
     private var unacknowledged: (key: StreamKey, upTo: StreamNumber)?
     private var blockOffset: UInt32 = 0
+    private var idle: [GatewayToken] = []
+    /// The processor time of each timer event in nanoseconds, while that is measured.
+    private var timerSteps: [Int]?
 
     private static let wall: WallTime = 1_700_000_000_000
 
@@ -34,12 +38,14 @@ final class ConnectedNodes {
 
     static func ring(nodes: Int) throws -> RingTable { RingTable(try record(nodes: nodes)) }
 
-    init(nodes: Int) throws {
+    /// Starts the nodes. `idleClients` more people connect to the first one.
+    init(nodes: Int, idleClients: Int = 0) throws {
         let ring = try ConnectedNodes.ring(nodes: nodes)
         ids = (1...nodes).map { UniqueID(high: 1, low: UInt64($0)) }
         machines = ids.map { ShardMachine(node: $0, nodeName: "n", shard: 0, random: SeededRandom(seed: $0.low)) }
         bobsNode = nodes - 1
-        for name in ["alice", "bob"] { try createUser(name, in: ring) }
+        let idleNames = (0..<idleClients).map { "idle-\($0)" }
+        for name in ["alice", "bob"] + idleNames { try createUser(name, in: ring) }
         for node in ids.indices {
             act(node) { machine, now, actions in
                 machine.replayed(into: &actions)
@@ -47,6 +53,11 @@ final class ConnectedNodes {
             }
         }
         pass(.seconds(10))
+        for name in idleNames {
+            idle.append(try connect(name, to: 0))
+            // Each minute of reports begins with the login, so logins are spread as they are in real life.
+            pass(.milliseconds(1))
+        }
         alice = try connect("alice", to: 0)
         bob = try connect("bob", to: bobsNode)
         // The first message opens the stream.
@@ -100,6 +111,24 @@ final class ConnectedNodes {
         pass(.milliseconds(1))
     }
 
+    /// Lets time pass while the clients only show signs of life. Returns the processor time of each timer event with
+    /// all that follows from it, in nanoseconds.
+    func idle(seconds: Int) -> [Int] {
+        timerSteps = []
+        for _ in 0..<seconds {
+            for session in idle + [alice] { machines[0].clientWasActive(session: session, now: now) }
+            pass(.seconds(1))
+        }
+        precondition(machines[0].counts.sessions > idle.count, "idle clients were disconnected")
+        return timerSteps.take() ?? []
+    }
+
+    private static var processorTime: Int {
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        return time.tv_sec * 1_000_000_000 + time.tv_nsec
+    }
+
     private func say(_ frames: [ClientFrame], _ session: GatewayToken, at node: Int) {
         act(node) { machine, now, actions in
             machine.clientSent(
@@ -115,9 +144,11 @@ final class ConnectedNodes {
             guard next <= end else { break }
             now = max(now, next)
             for node in machines.indices where ConnectedNodes.nextDeadline(of: &machines[node]) <= now {
+                let start = timerSteps == nil ? 0 : ConnectedNodes.processorTime
                 act(node) { machine, now, actions in
                     machine.timerFired(now: now, wallTime: ConnectedNodes.wall, into: &actions)
                 }
+                timerSteps?.append(ConnectedNodes.processorTime - start)
             }
         }
         now = end

@@ -14,10 +14,14 @@ struct RoostCounts: ParsableCommand {
     @Option(help: "Number of repetitions of each operation.")
     var rounds = 20_000
 
+    @Option(help: "Instead, time the timer events of one event loop with this many idle clients, at most 70,000.")
+    var idleClients: Int?
+
     @Argument(help: "Operations to run; all by default.")
     var names: [String] = []
 
     func run() throws {
+        if let idleClients { return try timeSteps(idleClients: idleClients) }
         let all = try Operation.all()
         guard names.allSatisfy({ name in all.contains { $0.name == name } }) else {
             throw ValidationError("there are: \(all.map(\.name).joined(separator: ", "))")
@@ -33,6 +37,18 @@ struct RoostCounts: ParsableCommand {
             let ratio = (time / reference * 100).rounded() / 100
             print("\(operation.name) \(rounds) \(ratio)")
         }
+    }
+
+    /// A message waits for the step that is running, so the longest one is the delay that idle clients cause.
+    private func timeSteps(idleClients: Int) throws {
+        guard (0...70_000).contains(idleClients) else { throw ValidationError("--idle-clients must be 0 to 70000") }
+        let seconds = 180
+        let steps = try ConnectedNodes(nodes: 1, idleClients: idleClients).idle(seconds: seconds).sorted()
+        let times = [("p50", 500), ("p99", 990), ("p99.9", 999), ("max", 1000)].map { name, share in
+            "\(name) \(steps[(steps.count - 1) * share / 1000] / 1000) µs"
+        }
+        print("\(steps.count) steps in \(seconds) simulated seconds: \(times.joined(separator: ", "))")
+        print("\(steps.count { $0 > 1_000_000 }) above 1 ms; \(steps.reduce(0, +) / seconds / 1000) µs a second in all")
     }
 }
 
