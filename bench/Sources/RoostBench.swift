@@ -29,6 +29,8 @@ struct RoostBench: AsyncParsableCommand {
                     compares them.
             peer-idle
                     The same as `idle` for these servers.
+            peer-mixed
+                    The same as `mixed` for ejabberd.
 
             table   The tables of bench/README.md, from the runs that were saved with --save.
 
@@ -41,7 +43,8 @@ struct RoostBench: AsyncParsableCommand {
             PairsCommand.self, FloorCommand.self, GroupCommand.self, OfflineCommand.self, SweepCommand.self,
             MixedCommand.self, ChaosCommand.self, RebalanceCommand.self, HostileCommand.self, StormCommand.self,
             IdleCommand.self, ClientCommand.self,
-            ScaleCommand.self, PeerCommand.self, PeerIdleCommand.self, ComparisonCommand.self, TableCommand.self,
+            ScaleCommand.self, PeerCommand.self, PeerIdleCommand.self, PeerMixedCommand.self, ComparisonCommand.self,
+            TableCommand.self,
             RelayCommand.self, StormSocketsCommand.self, AttackerPoolCommand.self,
         ])
 }

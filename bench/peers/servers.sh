@@ -78,12 +78,14 @@ start_mosquitto() {
     start_server mosquitto "$mosquitto_port" mosquitto -c "$root/bench/peers/mosquitto/mosquitto.conf"
 }
 
-# Like ejabberdctl, but without a node name, so that no name server (epmd) keeps running.
+# start_ejabberd [CONFIGURATION]: like ejabberdctl, but without a node name, so that no name server (epmd) keeps running.
 start_ejabberd() {
     local modules
     modules=$(dirname "$(dpkg-query -L ejabberd | grep -m 1 '/ejabberd-[^/]*$')")
     mkdir -p "$work/ejabberd"
-    EJABBERD_CONFIG_PATH=$root/bench/peers/ejabberd/ejabberd.yml EJABBERD_LOG_PATH=$work/ejabberd/ejabberd.log \
+    # Included files are found in the working directory.
+    cp "$root"/bench/peers/ejabberd/*.yml "$work/ejabberd"
+    EJABBERD_CONFIG_PATH=$work/ejabberd/${1:-ejabberd.yml} EJABBERD_LOG_PATH=$work/ejabberd/ejabberd.log \
         ERL_LIBS=$modules ERL_MAX_PORTS=32000 ERL_MAX_ETS_TABLES=1400 ERL_CRASH_DUMP_BYTES=0 \
         start_server ejabberd "$ejabberd_port" erl -noinput -args_file "$root/bench/peers/ejabberd/vm.args" \
         -mnesia dir "\"$work/ejabberd/database\"" -s ejabberd

@@ -7,7 +7,7 @@ struct ComparisonCommand: AsyncParsableCommand {
         discussion: """
             The directory contains ROUND.SUBJECT.full.json, ROUND.SUBJECT.paced.json and, if idle sockets were \
             measured, ROUND.SUBJECT.idle.json. Each fixed rate adds ROUND.SUBJECT.rate-RATE.json. If a round of a \
-            server is incomplete, it is left out.
+            server is incomplete, it is left out. With --day, the files are ROUND.SUBJECT.day-RATE.json.
             """,
         shouldDisplay: false)
 
@@ -20,8 +20,25 @@ struct ComparisonCommand: AsyncParsableCommand {
     @Option(help: "Write the comparison as JSON to this file; can be repeated.")
     var json: [String] = []
 
+    @Flag(help: "Compare runs of the mixed workload.")
+    var day = false
+
     func run() async throws {
         let names = try Set(files())
+        let report: any Report = try day ? days(among: names) : pairs(among: names)
+        print(report.text)
+        for path in json { try report.write(to: path) }
+    }
+
+    private func days(among names: Set<String>) throws -> DayComparison {
+        var runs: [String: [DayComparison.Run]] = [:]
+        for name in names.sorted() where name.contains(".day-") {
+            runs[String(name.split(separator: ".")[1]), default: []].append(try read(name))
+        }
+        return try DayComparison(runs, versions: version)
+    }
+
+    private func pairs(among names: Set<String>) throws -> ComparisonReport {
         let count = names.compactMap { $0.split(separator: ".").first.flatMap { Int($0) } }.max() ?? 0
         var rounds: [ComparedServer: [ComparisonRound]] = [:]
         for round in 1...max(1, count) {
@@ -32,9 +49,7 @@ struct ComparisonCommand: AsyncParsableCommand {
                     try self.round(prefix, among: names))
             }
         }
-        let report = try ComparisonReport(rounds, versions: version)
-        print(report.text)
-        for path in json { try report.write(to: path) }
+        return try ComparisonReport(rounds, versions: version)
     }
 
     private func round(_ prefix: String, among names: Set<String>) throws -> ComparisonRound {

@@ -56,7 +56,7 @@ struct ComparisonTable {
     }
 
     /// Aligns the first and the last column to the left, all others to the right.
-    private static func aligned(_ cells: [[String]]) -> [String] {
+    static func aligned(_ cells: [[String]]) -> [String] {
         let columns = cells.map(\.count).max() ?? 0
         let widths = (0..<columns).map { column in cells.map { $0[column].count }.max() ?? 0 }
         return cells.map { row in

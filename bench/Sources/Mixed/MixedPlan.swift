@@ -5,7 +5,8 @@ import RoostCore
 struct MixedPlan: Sendable {
     /// A group and its members, by their indices in `people`.
     struct PlannedGroup: Sendable {
-        let address: Address
+        /// `nil` on other servers than Roost.
+        let address: Address?
         let members: [Int]
     }
 
@@ -38,7 +39,7 @@ struct MixedPlan: Sendable {
         run = system.next()
         self.people = people
         self.groups = groups
-        addresses = Set(people.compactMap { Address($0.user) } + groups.map(\.address))
+        addresses = Set(people.compactMap { Address($0.user) } + groups.compactMap(\.address))
         contacts = people.indices.map { person in
             (0..<min(MixedPlan.contactsMax, people.count - 1)).map { _ in
                 (person + 1 + random.below(people.count - 1)) % people.count
@@ -49,6 +50,20 @@ struct MixedPlan: Sendable {
         }
         smallGroups = people.indices.map { person in places(of: person) { $0 <= MixedPlan.smallSize } }
         largeGroups = people.indices.map { person in places(of: person) { $0 > MixedPlan.smallSize } }
+    }
+
+    func readers(of conversation: Conversation) -> [Int] {
+        switch conversation {
+        case .person(let index): [index]
+        case .group(let index): groups[index].members
+        }
+    }
+
+    func address(of conversation: Conversation) -> Address? {
+        switch conversation {
+        case .person(let index): Address(people[index].user)
+        case .group(let index): groups[index].address
+        }
     }
 
     /// Whether a person or group belongs to this workload.

@@ -11,6 +11,8 @@ struct MixedReport: KeptReport {
     var counts = MixedCounts()
     /// Messages that did not reach one of their recipients.
     var missing = 0
+    /// The deliveries that the written messages call for.
+    var due: Int?
     var sent: LatencyResult?
     var delivered: LatencyResult?
     /// The latency for recipients who were online, from one person and in a group.

@@ -12,6 +12,7 @@ struct MixedRun: Sendable {
     let people: [Credentials]
     /// The events that hit the nodes during the run.
     let incidents: [Incident]
+    var service = ChatService.roost
 
     func run() async throws -> MixedReport {
         let plan = try await plan()
@@ -22,7 +23,10 @@ struct MixedRun: Sendable {
         var groups: [MixedPlan.PlannedGroup] = []
         let progress = Progress()
         for members in MixedPlan.groups(of: people.count) {
-            let address = try await GroupSetup(nodes: nodes, members: members.map { people[$0] }).make()
+            // An XMPP room begins with its first occupant.
+            let address =
+                service.isReliable
+                ? try await GroupSetup(nodes: nodes, members: members.map { people[$0] }).make() : nil
             groups.append(.init(address: address, members: members))
             progress.show("groups: \(groups.count) made")
         }
@@ -31,10 +35,11 @@ struct MixedRun: Sendable {
     }
 
     private func run(_ plan: MixedPlan, on loops: [any EventLoop]) async throws -> MixedReport {
-        let (nodes, options) = (nodes, options)
+        let (nodes, options, service) = (nodes, options, service)
         let workload = try await LoopSet(loops) { loop in
             MixedWorkload(
-                loop: loop, nodes: nodes, plan: plan, bytes: options.bytes, leavingPercent: options.leaving,
+                loop: loop, service: service, nodes: nodes, plan: plan, bytes: options.bytes,
+                leavingPercent: options.leaving,
                 seed: options.seed)
         }
         let progress = Progress()
@@ -45,7 +50,9 @@ struct MixedRun: Sendable {
         try await Waiting.until(people.count, "reading earlier messages", progress) { try await workload.sum(\.ready) }
 
         var report = try MixedReport(facts: RunFacts(scenario, nodes: nodes), options: options)
-        let gauges = ServerGauges(nodes)
+        // Subscriptions to presence are still being confirmed.
+        if !service.isReliable { try await Task.sleep(for: .seconds(2)) }
+        let gauges = ServerGauges(service.isReliable ? nodes : [])
         let recorder = TimelineRecorder { await gauges.read() + rates(of: workload) }
         await recorder.begin(every: .milliseconds(500))
         let before = try servers.map { try $0.sample() }
@@ -76,6 +83,7 @@ struct MixedRun: Sendable {
         try await Task.sleep(for: .seconds(1))
         report.counts = try await counts(of: workload)
         report.missing = try await missing(workload, plan)
+        report.due = try await due(workload, plan)
         report.sent = LatencyResult(try await workload.collect(\.sentLatency))
         report.delivered = LatencyResult(try await workload.collect(\.deliveredLatency))
         report.shown = LatencyResult(try await workload.collect(\.shownLatency))
@@ -119,7 +127,8 @@ struct MixedRun: Sendable {
     private func gather(_ workload: LoopSet<MixedWorkload>, _ plan: MixedPlan, _ progress: Progress) async throws {
         var left = Int.max
         var changedAt = ContinuousClock.now
-        while left > 0, changedAt.duration(to: .now) < .seconds(Waiting.timeoutSeconds) {
+        let patience = service.isReliable ? Waiting.timeoutSeconds : 2
+        while left > 0, changedAt.duration(to: .now) < .seconds(patience) {
             let now = try await missing(workload, plan)
             if now != left {
                 left = now
@@ -127,6 +136,13 @@ struct MixedRun: Sendable {
             }
             progress.show("waiting for \(left) deliveries")
             if left > 0 { try await Task.sleep(for: .milliseconds(200)) }
+        }
+    }
+
+    /// The deliveries that the written messages call for.
+    private func due(_ workload: LoopSet<MixedWorkload>, _ plan: MixedPlan) async throws -> Int {
+        try await workload.sum { workload in
+            workload.people.flatMap(\.written).reduce(0) { $0 + $1.value * plan.readers(of: $1.key).count }
         }
     }
 
@@ -139,12 +155,7 @@ struct MixedRun: Sendable {
         for (author, conversations) in written {
             for (conversation, count) in conversations {
                 let source = SimulatedUser.Source(author: author, conversation: conversation)
-                let readers =
-                    switch conversation {
-                    case .person(let index): [index]
-                    case .group(let index): plan.groups[index].members
-                    }
-                for reader in readers { missing += count - (receivedBy[reader]?[source] ?? 0) }
+                for reader in plan.readers(of: conversation) { missing += count - (receivedBy[reader]?[source] ?? 0) }
             }
         }
         return missing

@@ -7,6 +7,7 @@ import RoostCore
 /// The people of one event loop, and the schedule of their messages. Everything runs on that loop.
 final class MixedWorkload {
     let loop: any EventLoop
+    let service: ChatService
     let nodes: [NodeAddress]
     let plan: MixedPlan
     let padding: [UInt8]
@@ -36,14 +37,18 @@ final class MixedWorkload {
         Histogram(highestTrackableValue: 3_600_000_000, numberOfSignificantValueDigits: .three)
     }
 
-    init(loop: any EventLoop, nodes: [NodeAddress], plan: MixedPlan, bytes: Int, leavingPercent: Double, seed: UInt64) {
+    init(
+        loop: any EventLoop, service: ChatService, nodes: [NodeAddress], plan: MixedPlan, bytes: Int,
+        leavingPercent: Double, seed: UInt64
+    ) {
         self.loop = loop
+        self.service = service
         self.nodes = nodes
         self.plan = plan
         self.leavingPercent = leavingPercent
         random = SeededRandom(seed: seed)
         var padding = SeededRandom(seed: seed &+ 1)
-        self.padding = (0..<max(0, bytes - MixedMessage.headerBytes)).map { _ in
+        self.padding = (0..<max(0, service.bodyBytes(forWire: bytes) - MixedMessage.headerBytes)).map { _ in
             UInt8(truncatingIfNeeded: padding.next())
         }
     }
@@ -109,7 +114,6 @@ final class MixedWorkload {
 
     private func letWrite(_ user: SimulatedUser) {
         let conversation = choose(for: user.index)
-        guard let address = address(of: conversation) else { return }
         switch conversation {
         case .person: counts.toPeople += 1
         case .group(let index):
@@ -119,10 +123,10 @@ final class MixedWorkload {
                 counts.toLargeGroups += 1
             }
         }
-        guard random.below(10) < MixedWorkload.typedOfTen else { return user.write(to: conversation, at: address) }
-        user.type(to: address)
+        guard random.below(10) < MixedWorkload.typedOfTen else { return user.write(to: conversation) }
+        user.type(to: conversation)
         let bound = NIOLoopBound(user, eventLoop: loop)
-        loop.scheduleTask(in: MixedWorkload.typingTime) { bound.value.write(to: conversation, at: address) }
+        loop.scheduleTask(in: MixedWorkload.typingTime) { bound.value.write(to: conversation) }
     }
 
     /// Of a hundred messages, 80 go to one person, 15 to a small group and 5 to a large one.
@@ -132,12 +136,5 @@ final class MixedWorkload {
         if !groups.isEmpty { return .group(groups[random.below(groups.count)]) }
         let contacts = plan.contacts[person]
         return .person(contacts[random.below(contacts.count)])
-    }
-
-    private func address(of conversation: Conversation) -> Address? {
-        switch conversation {
-        case .person(let index): Address(plan.people[index].user)
-        case .group(let index): plan.groups[index].address
-        }
     }
 }

@@ -7,7 +7,13 @@ protocol XMPPSessionDelegate: AnyObject {
     /// The user is logged in, and stanzas are routed to it.
     func ready()
     func received(_ message: XMPPStanza) throws
+    func receivedOther(_ stanza: XMPPStanza)
     func ended(_ why: String)
+}
+
+extension XMPPSessionDelegate {
+    /// Handles a stanza that is not a message.
+    func receivedOther(_ stanza: XMPPStanza) {}
 }
 
 /// A client of an XMPP server (RFC 6120, 6121). It creates its account if there is none (XEP-0077), authenticates
@@ -61,6 +67,12 @@ final class XMPPSession: PeerSocketDelegate {
 
     func flush() {
         socket?.flush()
+    }
+
+    /// Ends the stream, and goes on reading until the server has ended its own.
+    func leave() {
+        write("</stream:stream>" as StaticString)
+        flush()
     }
 
     func close() {
@@ -129,12 +141,16 @@ final class XMPPSession: PeerSocketDelegate {
             // A session of RFC 3921 is not needed: RFC 6121 made it optional, and the server says so.
             write("<presence/><iq type='get' id='ready'><ping xmlns='urn:xmpp:ping'/></iq>" as StaticString)
         case .appearing:
-            guard stanza.isElement("iq"), stanza.text.contains("id='ready'") else { return }
+            guard stanza.isElement("iq"), stanza.text.contains("id='ready'") else { return try pass(stanza) }
             step = .ready
             delegate?.ready()
         case .ready:
-            if stanza.isElement("message") { try delegate?.received(stanza) }
+            try pass(stanza)
         }
+    }
+
+    private func pass(_ stanza: XMPPStanza) throws {
+        if stanza.isElement("message") { try delegate?.received(stanza) } else { delegate?.receivedOther(stanza) }
     }
 
     private func unexpected(_ stanza: XMPPStanza) -> BenchFailure {

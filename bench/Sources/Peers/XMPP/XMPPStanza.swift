@@ -19,6 +19,8 @@ struct XMPPStanza: Equatable {
         return name.withUTF8Buffer { rest.starts(with: $0) } && " />".utf8.contains(after)
     }
 
+    func contains(_ text: StaticString) -> Bool { index(after: text, from: bytes.startIndex) != nil }
+
     /// The value of an attribute in the first tag that begins with `tag`; `nil` if there is no such tag or attribute.
     func attribute(_ attribute: StaticString, of tag: StaticString) -> ArraySlice<UInt8>? {
         guard let start = index(after: tag, from: bytes.startIndex),

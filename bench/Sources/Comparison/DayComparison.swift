@@ -1,0 +1,73 @@
+import Foundation
+
+/// The result of `./bench/compare --day`: the workload of `mixed` on each server, from the same rounds on one machine.
+struct DayComparison: Report {
+    typealias Spread = ComparisonReport.Spread
+
+    /// The part of a `MixedReport` that is compared.
+    struct Run: Decodable {
+        let people: Int
+        let ratePerSecond: Int
+        let counts: MixedCounts
+        let due: Int
+        let shown: LatencyResult
+        let shownInGroups: LatencyResult
+        let servers: [ServerUse]
+    }
+
+    /// One server at one rate.
+    struct Row: Encodable {
+        let server: String
+        let rate: Int
+        let cpuMicrosecondsPerDelivery: Spread
+        /// The time until an online reader has a message from one person.
+        let p50Microseconds: Spread
+        let p99Microseconds: Spread
+        let groupP99Microseconds: Spread
+        /// The share of the deliveries that never happened.
+        let missedPercent: Spread
+
+        init(_ server: String, rate: Int, _ runs: [Run]) {
+            (self.server, self.rate) = (server, rate)
+            cpuMicrosecondsPerDelivery = Spread(
+                runs.map { $0.servers.reduce(0) { $0 + $1.cpuSeconds } * 1e6 / Double(max(1, $0.counts.received)) })
+            p50Microseconds = Spread(runs.map { Double($0.shown.percentiles.p50Microseconds) })
+            p99Microseconds = Spread(runs.map { Double($0.shown.percentiles.p99Microseconds) })
+            groupP99Microseconds = Spread(runs.map { Double($0.shownInGroups.percentiles.p99Microseconds) })
+            missedPercent = Spread(runs.map { 100 * Double($0.due - $0.counts.received) / Double(max(1, $0.due)) })
+        }
+    }
+
+    let finishedAt = Date.now.formatted(.iso8601)
+    let machine: Machine
+    let versions: [String]
+    let people: Int
+    let rows: [Row]
+
+    /// Combines the runs of each server.
+    init(_ runs: [String: [Run]], versions: [String]) throws {
+        machine = try Machine.here()
+        self.versions = versions
+        people = runs.values.first?.first?.people ?? 0
+        rows = runs.flatMap { server, runs in
+            Dictionary(grouping: runs, by: \.ratePerSecond).map { Row(server, rate: $0.key, $0.value) }
+        }
+        .sorted { ($0.rate, $0.server) < ($1.rate, $1.server) }
+    }
+
+    var text: String {
+        let head = ["", "messages/s", "CPU µs a delivery", "p50 ms", "p99 ms", "p99 ms in groups", "missed"]
+        let cells = rows.map { row in
+            [row.server, "\(row.rate)", decimal(row.cpuMicrosecondsPerDelivery.median, 0)]
+                + [row.p50Microseconds, row.p99Microseconds, row.groupP99Microseconds].map {
+                    decimal($0.median / 1000, 1)
+                }
+                + ["\(decimal(row.missedPercent.median, 1)) %"]
+        }
+        let lines = [
+            "compare --day: \(rows.first?.missedPercent.rounds.count ?? 0) round(s), \(people) people. Medians",
+            "machine: \(machine.cpu), \(machine.cores) cores; " + versions.joined(separator: ", "), "",
+        ]
+        return (lines + ComparisonTable.aligned([head] + cells)).joined(separator: "\n")
+    }
+}
