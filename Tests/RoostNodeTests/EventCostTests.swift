@@ -164,7 +164,10 @@ struct EventCostTests {
         }
         #expect(
             online
-                == Cost(messages: ["readRegister": 2, "registerRead": 2, "subscribe": 2, "subscribed": 2, "seen": 2]))
+                == Cost(messages: [
+                    "readRegister": 2, "registerRead": 2, "subscribe": 2, "subscribed": 2, "settingsChanged": 2,
+                    "seen": 2,
+                ]))
     }
 
     @Test mutating func `a minute of an idle client`() throws {

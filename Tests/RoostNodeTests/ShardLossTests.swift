@@ -162,9 +162,9 @@ struct ShardLossTests {
     @Test mutating func `another owner's losses are copied too`() throws {
         try replay([message(2), message(4)])
         _ = adopt(RingTable(three))
-        let compared = GatewayReply(token: 1, kind: .compared(slot, isEqual: false))
+        let compare = ReplicaRequest(slot: slot, version: 1, kind: .compare(token: 1, digest: 1))
         var actions: [ShardAction] = []
-        shard.peerSent(.reply(compared), from: peer, now: now, into: &actions)
+        shard.peerSent(.request(compare), from: peer, now: now, into: &actions)
         var pull: GatewayToken?
         for _ in 0..<20 where pull == nil {
             now = max(now, shard.nextDeadline)

@@ -11,7 +11,7 @@ struct SlotComparer: Sendable {
     private static let period = TimeSpan.seconds(600)
     /// Maximum number of steps in that period. Each one wakes this node and the other owners.
     private static let stepsMax = 512
-    /// How long links get to come up after the start.
+    /// How long links get to connect after the start.
     private static let firstDelay = TimeSpan.seconds(2)
 
     private struct Comparison: Hashable, Sendable {

@@ -182,7 +182,8 @@ extension ReplicaMachine {
             acknowledge.key, from: acknowledge.sender, by: acknowledge.reader, upTo: acknowledge.upTo,
             freed: &freed)
         if rose { logMark(.watermark(acknowledge), slot: slot, into: &actions) }
-        if rose, !ReplicaMachine.isOpen(&entries.values[index]) { noteHidden(acknowledge, at: index) }
+        // Also for a repeated ack: its first receipt may be lost, or this owner may have left it to the gateway.
+        if !ReplicaMachine.isOpen(&entries.values[index]) { noteHidden(acknowledge, at: index) }
         if rose, acknowledge.reader == .person { sendSeen(acknowledge, slot: slot, into: &actions) }
         entries.values[index].mailbox.dropForLaggingDevices(limit: limits.lagging)
         noteFullyAcked(at: index)

@@ -15,8 +15,8 @@ extension ReplicaMachine {
 
     func isQuarantined(_ slot: Slot) -> Bool { quarantined.contains(slot) }
 
-    /// Quarantines a slot with unreadable parts, and returns whether it did. Parts that were repaired earlier, according
-    /// to the log, do not count, although their segment still exists. Nor do slots of other nodes.
+    /// Quarantines a slot with unreadable parts, and returns whether it did. Parts that were repaired earlier do not
+    /// count, although their segment still exists. Nor do slots of other nodes.
     mutating func quarantine(_ found: SlotDamage, on node: NodeID, into actions: inout [ShardAction]) -> Bool {
         let slot = found.slot
         if ring == nil { damageReportedAtStart.formUnion(found.parts) }

@@ -51,6 +51,17 @@ import Testing
         #expect(cluster.receipts(one).isEmpty)
     }
 
+    /// Regression: seed 211.
+    @Test mutating func `a repeated read is reported although the owners know it`() {
+        show(to: .nobody, reads: false)
+        let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        #expect(reported(1, one, reader) == [[], []])
+        cluster.leave(reader)
+        show(to: .nobody)
+        cluster.say(.read(from: "alice", fromAlice, upTo: 1), cluster.connect(bob, 2, at: 1))
+        #expect(cluster.receipts(one).map(\.readUpTo) == [1])
+    }
+
     @Test mutating func `withheld receipts are sent when the person stops hiding`() {
         show(to: .nobody)
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
