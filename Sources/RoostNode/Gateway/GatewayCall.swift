@@ -4,16 +4,24 @@ import RoostSession
 /// Why a gateway asks the owners of a slot.
 enum GatewayCall: Sendable {
     case batch(Batch)
-    case question(Purpose, session: GatewayToken)
-    /// A read of a stream's messages, from this number on.
-    case fetch(StreamKey, from: StreamNumber, session: GatewayToken)
+    case question(Purpose, Asker)
+    /// A read of a stream's messages.
+    case fetch(StreamKey, from: StreamNumber, count: Int, Asker)
     /// A question of the shell, which gets the answer with this token.
     case mailbox(MailboxQuestion, token: UInt64)
+
+    /// The session that asks.
+    struct Asker: Sendable {
+        let session: GatewayToken
+        let user: Address
+        let device: DeviceID
+    }
 
     /// A batch of a session's stream, on its way into one mailbox.
     struct Batch: Sendable {
         let session: GatewayToken
         let key: OutboundKey
+        /// Each attempt sets its own token.
         var request: ReplicaRequest.Replicate
         /// It stays the same when the request is replaced.
         let deadline: Instant
@@ -33,12 +41,58 @@ enum GatewayCall: Sendable {
         case copyTop(OutboundKey, [OutboundMessage])
     }
 
+    /// The mailbox whose owners are asked.
+    var mailbox: Address {
+        switch self {
+        case .batch(let batch): batch.request.recipient
+        case .question(let purpose, let asker): purpose.question(of: asker, token: 0).mailbox
+        case .fetch(_, _, _, let asker): asker.user
+        case .mailbox(let question, _): question.request(token: 0).mailbox
+        }
+    }
+
+    /// The request for the owners.
+    func request(token: GatewayToken, isRepeated: Bool) -> ReplicaRequest.Kind {
+        switch self {
+        case .batch(let batch):
+            var request = batch.request
+            request.token = token
+            if isRepeated { request.markAsRetry() }
+            return .replicate(request)
+        case .question(let purpose, let asker):
+            return .ask(purpose.question(of: asker, token: token))
+        case .fetch(let key, let from, let count, let asker):
+            let fetch = ReplicaRequest.Fetch(
+                token: token, user: asker.user, device: asker.device, key: key, from: from, count: UInt32(count))
+            return .fetch(fetch)
+        case .mailbox(let question, _):
+            return question.request(token: token).kind
+        }
+    }
+
     /// Whether the call works on the current batch of this stream.
     func isOfBatch(_ key: OutboundKey, of session: GatewayToken) -> Bool {
         switch self {
         case .batch(let batch): batch.session == session && batch.key == key
-        case .question(.copyTop(let copied, _), let asker): asker == session && copied == key
+        case .question(.copyTop(let copied, _), let asker): asker.session == session && copied == key
         case .question, .fetch, .mailbox: false
+        }
+    }
+}
+
+extension GatewayCall.Purpose {
+    fileprivate func question(of asker: GatewayCall.Asker, token: GatewayToken) -> ReplicaRequest.Question {
+        let (user, device) = (asker.user, asker.device)
+        return switch self {
+        case .open(let key), .queryHeld(_, let key):
+            .init(token: token, mailbox: key.to, key: StreamKey(device: device, stream: key.stream))
+        case .checkRead(let key, _, _):
+            .init(token: token, mailbox: user, key: key, device: device)
+        case .queryRead(let state):
+            .init(
+                token: token, mailbox: user, key: StreamKey(device: device, stream: state.stream), reader: state.to)
+        case .copyTop(let key, _):
+            .init(token: token, mailbox: user, key: .copy(of: device, to: key.to, stream: key.stream))
         }
     }
 }

@@ -21,7 +21,7 @@ extension GatewayMachine {
         else { return }
         // A new call: an owner that kept the messages meanwhile has not counted them as dropped.
         calls.cancel(id)
-        (batch.request.token, batch.request.floor, batch.request.messages) = (nextCallToken, last.number, [])
-        call(batch, now: now, into: &actions)
+        (batch.request.floor, batch.request.messages) = (last.number, [])
+        call(.batch(batch), timeout: batch.deadline.since(now), now: now, into: &actions)
     }
 }

@@ -3,22 +3,19 @@ import RoostRing
 
 /// The gateway's calls to owners. `OwnerCalls` counts the answers, retries, and restarts on a new ring.
 extension GatewayMachine {
-    typealias Calls = OwnerCalls<GatewayCall, ReplicaRequest, GatewayReply.Kind>
+    typealias Calls = OwnerCalls<GatewayCall, Slot, GatewayReply.Kind>
     typealias Answers = CallResult<GatewayReply.Kind>
 
-    /// The token for the request of the next call.
-    var nextCallToken: GatewayToken { mutating get { GatewayToken(calls.nextID.number) } }
-
-    /// Asks the owners of a mailbox. The request must have ``nextCallToken``.
+    /// Starts a call to the owners of a mailbox.
     mutating func call(
-        _ kind: ReplicaRequest.Kind, at mailbox: Address, goal: CallGoal = .quorum, for caller: GatewayCall,
-        timeout: TimeSpan = GatewayMachine.operationDeadline, now: Instant, into actions: inout [ShardAction]
+        _ caller: GatewayCall, goal: CallGoal = .quorum, timeout: TimeSpan = GatewayMachine.operationDeadline,
+        now: Instant, into actions: inout [ShardAction]
     ) {
-        guard let ring else { return finished(caller, Answers(.noRing), now: now, into: &actions) }
-        let slot = ring.slot(of: mailbox)
-        let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
+        guard let slot = ring?.slot(of: caller.mailbox) else {
+            return finished(caller, Answers(.noRing), now: now, into: &actions)
+        }
         stepCalls(now: now, into: &actions) { calls, output in
-            calls.start(request, slot: slot, goal: goal, for: caller, timeout: timeout, now: now, into: &output)
+            calls.start(slot, slot: slot, goal: goal, for: caller, timeout: timeout, now: now, into: &output)
         }
     }
 
@@ -35,7 +32,8 @@ extension GatewayMachine {
         case .refused:
             isAccepted = false
         case .fetched(let answer):
-            if case .fetch(_, let from, _) = calls.caller(of: id), !answer.messages.isEmpty || answer.watermark >= from
+            if case .fetch(_, let from, _, _) = calls.caller(of: id),
+                !answer.messages.isEmpty || answer.watermark >= from
             {
                 calls.settleForQuorum(id)
             }
@@ -61,16 +59,17 @@ extension GatewayMachine {
         var output = exchange(&callActions, with: [])
         event(&calls, &output)
         var next = 0
+        // The owners of a call share one message.
+        var latest: (id: CallID, message: PeerMessage)?
         while next < output.count {
             switch output[next] {
-            case .send(let id, let request, let owner):
-                actions.append(.send(owner, .request(request)))
-                if !unreachable.isEmpty, unreachable.contains(owner) {
-                    calls.failed(id, at: owner, now: now, into: &output)
+            case .send(let id, let slot, let owner), .resend(let id, let slot, let owner):
+                if latest?.id != id {
+                    let isFirst = if case .send = output[next] { true } else { false }
+                    latest = message(of: id, to: slot, isRepeated: !isFirst).map { (id, $0) }
                 }
-            case .resend(let id, let request, let owner):
-                let version = ring?.version(of: request.slot) ?? request.version
-                actions.append(.send(owner, .request(request.repeated(GatewayToken(id.number), version: version))))
+                if let latest { actions.append(.send(owner, latest.message)) }
+                if unreachable.contains(owner) { calls.failed(id, at: owner, now: now, into: &output) }
             case .finished(let caller, let answers):
                 finished(caller, answers, now: now, into: &actions)
             }
@@ -80,30 +79,30 @@ extension GatewayMachine {
         callActions = output
     }
 
+    private mutating func message(of id: CallID, to slot: Slot, isRepeated: Bool) -> PeerMessage? {
+        guard let version = ring?.version(of: slot), let caller = calls.caller(of: id) else { return nil }
+        let kind = caller.request(token: GatewayToken(id.number), isRepeated: isRepeated)
+        return .request(ReplicaRequest(slot: slot, version: version, kind: kind))
+    }
+
     private mutating func finished(
         _ caller: GatewayCall, _ answers: Answers, now: Instant, into actions: inout [ShardAction]
     ) {
         switch caller {
         case .batch(let batch):
             replicated(batch, answers, now: now, into: &actions)
-        case .question(let purpose, let session):
-            answered(purpose, of: session, answers, now: now, into: &actions)
-        case .fetch(let key, let from, let session):
-            fetched(key, from: from, for: session, answers, now: now, into: &actions)
+        case .question(let purpose, let asker):
+            answered(purpose, of: asker, answers, now: now, into: &actions)
+        case .fetch(let key, let from, _, let asker):
+            fetched(key, from: from, for: asker.session, answers, now: now, into: &actions)
         case .mailbox(let question, let token):
             switch answers.end == .reached
                 ? question.outcome(of: answers.accepted.map(\.answer)) : .answer(.unavailable)
             {
             case .answer(let answer): actions.append(.mailboxAnswer(token: token, answer))
-            case .ask(let next): ask(next, token: token, now: now, into: &actions)
+            case .ask(let next): call(.mailbox(next, token: token), now: now, into: &actions)
             }
         }
-    }
-
-    /// Starts a question of the shell. Answered by `mailboxAnswer` with its token.
-    mutating func ask(_ question: MailboxQuestion, token: UInt64, now: Instant, into actions: inout [ShardAction]) {
-        let (mailbox, request) = question.request(token: nextCallToken)
-        call(request, at: mailbox, for: .mailbox(question, token: token), now: now, into: &actions)
     }
 }
 

@@ -169,19 +169,6 @@ extension GatewayMachine {
 
     // MARK: Fetching
 
-    mutating func fetch(
-        _ key: StreamKey, from: StreamNumber, count: Int, session: GatewayToken, user: Address, device: DeviceID,
-        now: Instant, into actions: inout [ShardAction]
-    ) {
-        let fetch = ReplicaRequest.Fetch(
-            token: nextCallToken, user: user, device: device, key: key, from: from, count: UInt32(count))
-        // A single owner may hold a message that the others refused. It answers last, because it reads its log first.
-        // So the call waits for all owners until one of them has news.
-        call(
-            .fetch(fetch), at: user, goal: .all(grace: GatewayMachine.retryInterval),
-            for: .fetch(key, from: from, session: session), now: now, into: &actions)
-    }
-
     /// Gives the session what the owners have answered, or a failure if they are not a majority.
     mutating func fetched(
         _ key: StreamKey, from: StreamNumber, for session: GatewayToken, _ answers: Answers, now: Instant,

@@ -27,7 +27,7 @@ extension GatewayMachine {
         guard let first = batch.first, let last = batch.last else { return }
         let copyKey = StreamKey.copy(of: device, to: key.to, stream: key.stream)
         guard let copied = sessions[session]?.copiedUpTo[key] else {
-            return ask(.copyTop(key, batch), of: session, user: user, device: device, now: now, into: &actions)
+            return ask(.copyTop(key, batch), of: session, now: now, into: &actions)
         }
         if sessions[session]?.copiedUpTo.count ?? 0 > Limits.openStreamsMax { sessions[session]?.copiedUpTo = [:] }
         sessions[session]?.copiedUpTo[key] = max(copied, last.number)

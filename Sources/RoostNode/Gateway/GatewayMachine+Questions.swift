@@ -5,34 +5,19 @@ import RoostSession
 /// A session's questions about a stream. A majority of the owners answers them.
 extension GatewayMachine {
     mutating func ask(
-        _ purpose: GatewayCall.Purpose, of session: GatewayToken, user: Address, device: DeviceID, now: Instant,
-        into actions: inout [ShardAction]
+        _ purpose: GatewayCall.Purpose, of session: GatewayToken, now: Instant, into actions: inout [ShardAction]
     ) {
-        let token = nextCallToken
-        let question: ReplicaRequest.Question =
-            switch purpose {
-            case .open(let key), .queryHeld(_, let key):
-                .init(token: token, mailbox: key.to, key: StreamKey(device: device, stream: key.stream))
-            case .checkRead(let key, _, _):
-                .init(token: token, mailbox: user, key: key, device: device)
-            case .queryRead(let state):
-                .init(
-                    token: token, mailbox: user, key: StreamKey(device: device, stream: state.stream), reader: state.to)
-            case .copyTop(let key, _):
-                .init(token: token, mailbox: user, key: .copy(of: device, to: key.to, stream: key.stream))
-            }
-        call(.ask(question), at: question.mailbox, for: .question(purpose, session: session), now: now, into: &actions)
+        guard let asker = sessions.asker(session) else { return }
+        call(.question(purpose, asker), now: now, into: &actions)
     }
 
     /// Handles the end of a question's call.
     mutating func answered(
-        _ purpose: GatewayCall.Purpose, of session: GatewayToken, _ answers: Answers, now: Instant,
+        _ purpose: GatewayCall.Purpose, of asker: GatewayCall.Asker, _ answers: Answers, now: Instant,
         into actions: inout [ShardAction]
     ) {
-        guard let index = sessions.index(forKey: session), let user = sessions.values[index].machine.user else {
-            return
-        }
-        let device = sessions.values[index].machine.device
+        let (session, user, device) = (asker.session, asker.user, asker.device)
+        guard let index = sessions.index(forKey: session) else { return }
         let facts = answers.accepted.map(\.answer).facts
         let error =
             answers.end == .reached
@@ -62,7 +47,7 @@ extension GatewayMachine {
             let state = ServerFrame.StreamState(
                 id: id, to: key.to, stream: key.stream, heldUpTo: facts.top, deliveredUpTo: facts.deliveredUpTo,
                 readUpTo: 0)
-            ask(.queryRead(state), of: session, user: user, device: device, now: now, into: &actions)
+            ask(.queryRead(state), of: session, now: now, into: &actions)
         case .queryRead(var state):
             state.readUpTo = sessions.values[index].privacy.settings.sharesReads ? facts.receipt.readUpTo : 0
             state.deliveredUpTo = max(state.deliveredUpTo, facts.receipt.deliveredUpTo)

@@ -33,17 +33,10 @@ extension GatewayMachine {
                 sentAt: message.sentAt, isRetry: message.isRetry, body: message.body)
         }
         let request = ReplicaRequest.Replicate(
-            token: nextCallToken, recipient: recipient, sender: user, key: streamKey, floor: floor, messages: messages,
+            token: 0, recipient: recipient, sender: user, key: streamKey, floor: floor, messages: messages,
             listVersion: listVersion)
         let deadline = now + GatewayMachine.operationDeadline
-        call(.init(session: session, key: key, request: request, deadline: deadline), now: now, into: &actions)
-    }
-
-    /// Starts the call for a batch. Its request must have ``nextCallToken``.
-    mutating func call(_ batch: GatewayCall.Batch, now: Instant, into actions: inout [ShardAction]) {
-        call(
-            .replicate(batch.request), at: batch.request.recipient, for: .batch(batch),
-            timeout: batch.deadline.since(now), now: now, into: &actions)
+        call(.batch(.init(session: session, key: key, request: request, deadline: deadline)), now: now, into: &actions)
     }
 
     /// Handles the end of a batch's call.
@@ -63,9 +56,9 @@ extension GatewayMachine {
             // The owners have forgotten this stream since the session opened it, because everything before was
             // delivered. Without a floor readers would wait for the earlier numbers.
             var batch = batch
-            batch.request = batch.request.repeated(nextCallToken)
+            batch.request.markAsRetry()
             batch.request.floor = first.number.previous
-            return call(batch, now: now, into: &actions)
+            return call(.batch(batch), timeout: batch.deadline.since(now), now: now, into: &actions)
         }
         if let index = sessions.index(forKey: session), let left = sessions.values[index].mailboxesLeft[key] {
             sessions.values[index].mailboxesLeft[key] = left > 1 ? left - 1 : nil

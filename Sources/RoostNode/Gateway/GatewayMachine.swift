@@ -218,7 +218,7 @@ struct GatewayMachine: Sendable {
         case .query(let id, let key) where key.to.isGroup:
             read(key.to, for: .sender(session, key, query: id), now: now, into: &actions)
         case .open(let key):
-            ask(.open(key), of: session, user: user, device: device, now: now, into: &actions)
+            ask(.open(key), of: session, now: now, into: &actions)
         case .replicate(let key, let batch):
             replicate(key, batch, session: session, user: user, device: device, now: now, into: &actions)
         case .acknowledge(let key, let upTo, let sender):
@@ -232,11 +232,15 @@ struct GatewayMachine: Sendable {
             sendToOwners(of: user, .receiptsKnown(known), into: &actions)
         case .checkRead(let key, let upTo, let sender):
             let purpose = GatewayCall.Purpose.checkRead(key, upTo: upTo, sender: sender)
-            ask(purpose, of: session, user: user, device: device, now: now, into: &actions)
+            ask(purpose, of: session, now: now, into: &actions)
         case .query(let id, let key):
-            ask(.queryHeld(id: id, key), of: session, user: user, device: device, now: now, into: &actions)
+            ask(.queryHeld(id: id, key), of: session, now: now, into: &actions)
         case .fetch(let key, let from, let count):
-            fetch(key, from: from, count: count, session: session, user: user, device: device, now: now, into: &actions)
+            // A single owner may hold a message that the others refused. It answers last, because it reads its log
+            // first. So the call waits for all owners until one of them has news.
+            let fetch = GatewayCall.fetch(
+                key, from: from, count: count, .init(session: session, user: user, device: device))
+            call(fetch, goal: .all(grace: GatewayMachine.retryInterval), now: now, into: &actions)
         case .watch(let users):
             watchers.watch(users, session: session, sessions: sessions, now: now, into: &actions)
         case .typing(let to, let isRecording):

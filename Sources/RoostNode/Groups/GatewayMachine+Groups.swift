@@ -26,7 +26,7 @@ extension GatewayMachine {
         _ answer: RegisterAnswer, for key: OutboundKey, session: GatewayToken, query: UInt64?, now: Instant,
         into actions: inout [ShardAction]
     ) {
-        guard let machine = sessions[session]?.machine, let user = machine.user else { return }
+        guard let user = sessions.user(of: session) else { return }
         let purpose: GatewayCall.Purpose = query.map { .queryHeld(id: $0, key) } ?? .open(key)
         guard case .value(let value) = answer else {
             let text = "this node cannot reach the group: try again, here or through another node"
@@ -37,7 +37,7 @@ extension GatewayMachine {
             return failed(purpose, of: session, error, now: now, into: &actions)
         }
         sessions[session]?.listVersions[key.to] = group.version
-        ask(purpose, of: session, user: user, device: machine.device, now: now, into: &actions)
+        ask(purpose, of: session, now: now, into: &actions)
     }
 
     /// Sends a batch to the owners of a group. Each message gets its origin in the header, because the members,

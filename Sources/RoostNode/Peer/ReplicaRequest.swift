@@ -341,42 +341,9 @@ extension ReplicaRequest.Kind {
     }
 }
 
-extension ReplicaRequest {
-    /// A call's request for a later attempt.
-    func repeated(_ token: GatewayToken, version: SlotVersion) -> ReplicaRequest {
-        var kind = kind
-        switch kind {
-        case .replicate(let batch):
-            kind = .replicate(batch.repeated(token))
-        case .ask(var question):
-            question.token = token
-            kind = .ask(question)
-        case .askUnread(_, let user):
-            kind = .askUnread(token: token, user: user)
-        case .askRequests(_, let user):
-            kind = .askRequests(token: token, user: user)
-        case .askReaders(_, let group):
-            kind = .askReaders(token: token, group: group)
-        case .erase(var erase):
-            erase.token = token
-            kind = .erase(erase)
-        case .fetch(var fetch):
-            fetch.token = token
-            kind = .fetch(fetch)
-        case .subscribe, .unsubscribe, .forget, .acknowledge, .receipt, .receiptsKnown, .readRegister,
-            .prepareRegister, .acceptRegister, .pull, .compare, .confirm, .collect, .finish, .accountCheck:
-            break
-        }
-        return ReplicaRequest(slot: slot, version: version, kind: kind)
-    }
-}
-
 extension ReplicaRequest.Replicate {
-    /// The batch with its messages marked as retries, because owners may have stored, delivered and dropped them.
-    func repeated(_ token: GatewayToken) -> Self {
-        var batch = self
-        batch.token = token
-        for index in batch.messages.indices { batch.messages[index].isRetry = true }
-        return batch
+    /// Marks all messages as retries, because owners may have stored, delivered and dropped them already.
+    mutating func markAsRetry() {
+        for index in messages.indices { messages[index].isRetry = true }
     }
 }

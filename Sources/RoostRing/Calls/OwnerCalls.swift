@@ -61,9 +61,6 @@ public struct OwnerCalls<Caller: Sendable, Request: Sendable, Answer: Sendable>:
     /// The number of open calls.
     @inlinable public var count: Int { entries.count }
 
-    /// The id that the next call gets.
-    @inlinable public var nextID: CallID { CallID(number: nextNumber) }
-
     /// The caller of an open call.
     @inlinable
     public func caller(of id: CallID) -> Caller? { entries.index(forKey: id).map { entries.values[$0].caller } }
@@ -212,7 +209,7 @@ public struct OwnerCalls<Caller: Sendable, Request: Sendable, Answer: Sendable>:
     @inlinable
     mutating func begin(_ entry: consuming Entry, isFirst: Bool, now: Instant, into actions: inout [Action]) {
         guard entries.count < callsMax else { return actions.append(.finished(entry.caller, CallResult(.overloaded))) }
-        let id = nextID
+        let id = CallID(number: nextNumber)
         nextNumber += 1
         let places = entry.call.begin()
         let index = entries.append(entry, forKey: id)
