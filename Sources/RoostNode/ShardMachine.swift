@@ -1,5 +1,3 @@
-import OrderedCollections
-import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostRing
@@ -19,33 +17,16 @@ public struct ShardMachine: Sendable {
     public let shardCount: Int
     /// The ring in use; `nil` until the first one is adopted.
     public private(set) var ring: RingTable?
-    var gateway: GatewayMachine
-    var replica = ReplicaMachine()
-    var hub: PresenceHub
-    /// Clock offsets of other nodes, to compute how old their presence messages are.
-    var clocks = PeerClocks()
-    /// Whether the node can serve its clients.
-    var reach = ClusterReachability()
-    /// Nodes with a working link to this one.
-    var linked: Set<NodeID> = []
-    /// The cluster's time of day, derived from the clocks of several nodes.
-    var wallClocks = WallClocks()
-    var nextPresenceTick = Instant.distantFuture
+    private var gateway: GatewayMachine
+    private var replica = ReplicaMachine()
+    private var presence: PresenceTracker
     private var handoff: SlotHandoff
     private var sequencer: GroupSequencer
     private var deletionCheck: DeletionCheck
-    private var nextAnnouncing = Instant.distantFuture
-    private var nextTick = Instant.distantFuture
-    private var nextSessionTick = Instant.distantFuture
-    /// When to retry records that the log refused. The next successful append retries them earlier.
-    private var nextRetry = Instant.distantFuture
-    private static let retryInterval = TimeSpan.seconds(1)
-    /// When to log which receipts the devices know.
-    private var nextReceiptLogging = Instant.distantFuture
-    /// When to look for expired messages.
-    private var nextExpiry = Instant.distantFuture
-    private static let expiryInterval = TimeSpan.seconds(1)
-    private static let expiryPause = TimeSpan.milliseconds(100)
+    /// Whether the node can serve its clients.
+    private var reach = ClusterReachability()
+    /// The cluster's time of day, derived from the clocks of several nodes.
+    private var wallClocks = WallClocks()
 
     /// Makes an empty shard.
     /// - Parameters:
@@ -60,9 +41,10 @@ public struct ShardMachine: Sendable {
         self.node = node
         self.shard = shard
         gateway = GatewayMachine(node: node, nodeName: nodeName, shard: shard, random: random)
-        hub = PresenceHub(node: node, shard: shard)
-        handoff = SlotHandoff(node: node, shard: shard, shardCount: shardCount, token: gateway.nextToken)
-        sequencer = GroupSequencer(node: node, token: gateway.nextToken)
+        presence = PresenceTracker(node: node, shard: shard)
+        let token = gateway.newToken()
+        handoff = SlotHandoff(node: node, shard: shard, shardCount: shardCount, token: token)
+        sequencer = GroupSequencer(node: node, token: token)
         deletionCheck = DeletionCheck(node: node)
     }
 
@@ -72,25 +54,22 @@ public struct ShardMachine: Sendable {
     ///   - account: limit for all sessions of one account together; `nil` for no limit.
     ///   - unknownRecipients: how often an account may name a user who does not exist; `nil` for no limit.
     public mutating func limitSends(device: Rate?, account: Rate?, unknownRecipients: Rate? = nil) {
-        gateway.deviceRate = device
-        gateway.unknownRecipientLimit = unknownRecipients.map { KeyedBuckets($0) }
-        gateway.watchers.limitGuesses(to: unknownRecipients)
-        gateway.accountSends = account.map { KeyedBuckets($0) }
+        gateway.limitSends(device: device, account: account, unknownRecipients: unknownRecipients)
     }
 
     /// Sets how long after sending a message may be changed. Applies to sessions that begin from now on.
     public mutating func setChangeWindows(_ windows: ChangeWindows) {
-        gateway.changeWindows = windows
+        gateway.setChangeWindows(windows)
     }
 
     /// Sets after how many idle days a device is removed when another of its account connects. Default 0: never.
     public mutating func setDeviceIdleDays(_ days: Int) {
-        gateway.deviceIdleDays = days
+        gateway.setDeviceIdleDays(days)
     }
 
     /// Sets how much each mailbox may hold. All owners must use the same limits.
     public mutating func setMailboxLimits(_ limits: MailboxLimits) {
-        replica.limits = limits
+        replica.setLimits(limits)
     }
 
     // MARK: Time
@@ -98,14 +77,14 @@ public struct ShardMachine: Sendable {
     /// When to call ``timerFired(now:wallTime:into:)`` next.
     public var nextDeadline: Instant {
         // At most three at a time: with more, `min` takes an array.
-        let sessions = min(nextTick, nextSessionTick, gateway.nextSweep)
-        let presence = min(nextPresenceTick, replica.presence.nextDeadline, gateway.watchers.nextShowing)
-        let log = min(nextRetry, nextReceiptLogging, nextExpiry)
-        let copies = min(handoff.nextDeadline, deletionCheck.nextDeadline)
-        let cluster = min(sequencer.nextDeadline, reach.nextDeadline, wallClocks.nextQuestion)
-        let acks = min(gateway.basket.nextDeadline, nextAnnouncing)
-        return min(min(sessions, presence, log), min(copies, cluster, acks))
+        let roles = min(gateway.nextDeadline, replica.nextDeadline, presence.nextDeadline)
+        let copies = min(handoff.nextDeadline, deletionCheck.nextDeadline, sequencer.nextDeadline)
+        return min(roles, copies, min(reach.nextDeadline, wallClocks.nextQuestion))
     }
+
+    /// Whether this node serves clients: it reaches a majority of the owners of most slots, or did so a few seconds
+    /// ago.
+    public var reachesMajority: Bool { reach.isEnough }
 
     /// How many milliseconds this node's clock is ahead of the median of the members' clocks; negative when it is
     /// behind. 0 for less than a second; `nil` until the clocks of a majority are known.
@@ -121,33 +100,13 @@ public struct ShardMachine: Sendable {
         for peer in wallClocks.tick(now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
         }
-        if now >= nextTick {
-            nextTick = .distantFuture
-            gateway.tick(now: now, into: &actions)
-        }
-        if now >= nextSessionTick {
-            nextSessionTick = .distantFuture
-            gateway.tickSessions(now: now, into: &actions)
-        }
-        gateway.sweepSessions(now: now, into: &actions)
+        gateway.timerFired(now: now, into: &actions)
         handoff.timerFired(replica: &replica, now: now, into: &actions)
-        if now >= nextRetry {
-            nextRetry = .distantFuture
-            replica.logStalled(into: &actions)
-        }
-        if now >= nextReceiptLogging {
-            nextReceiptLogging = .distantFuture
-            replica.logUnloggedReceipts(into: &actions)
-        }
+        // Until other nodes confirm the clock, nothing expires.
+        replica.timerFired(now: now, wallTime: wallClocks.isCertain ? wallTime : nil, into: &actions)
         deletionCheck.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)
-        tickExpiry(now: now, wallTime: wallTime, into: &actions)
-        tickPresence(now: now, into: &actions)
-        tickReach(now: now, into: &actions)
-        gateway.reportDueAcks(now: now, into: &actions)
-        if now >= nextAnnouncing {
-            nextAnnouncing = .distantFuture
-            replica.announceOverdue(into: &actions)
-        }
+        presence.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)
+        if reach.tick(now: now) { gateway.expelAll(now: now, into: &actions) }
         sequenceGroups(now: now, into: &actions)
         schedule(now: now)
     }
@@ -157,29 +116,10 @@ public struct ShardMachine: Sendable {
     }
 
     private mutating func schedule(now: Instant) {
-        if nextAnnouncing == .distantFuture, !replica.announcements.isEmpty {
-            nextAnnouncing = now + AnnouncementQueue.tickInterval
-        }
-        if nextTick == .distantFuture, gateway.isBusy { nextTick = now + GatewayMachine.tickInterval }
-        if nextRetry == .distantFuture, replica.isStalled { nextRetry = now + ShardMachine.retryInterval }
-        if nextReceiptLogging == .distantFuture, !replica.unloggedReceipts.isEmpty {
-            nextReceiptLogging = now + ReplicaMachine.receiptPause
-        }
-        if nextSessionTick == .distantFuture, !gateway.sessions.isEmpty {
-            nextSessionTick = now + GatewayMachine.sessionTickInterval
-        }
+        gateway.schedule(now: now)
+        replica.schedule(now: now)
         deletionCheck.schedule(hasUncheckedUsers: replica.hasUncheckedUsers, now: now)
-        if nextExpiry == .distantFuture, !replica.expiryQueue.isEmpty { nextExpiry = now + ShardMachine.expiryInterval }
-        schedulePresence(now: now)
-    }
-
-    /// Drops expired messages when the next check is due.
-    private mutating func tickExpiry(now: Instant, wallTime: WallTime, into actions: inout [ShardAction]) {
-        guard now >= nextExpiry else { return }
-        // Until other nodes confirm the clock, nothing expires.
-        guard wallClocks.isCertain else { return nextExpiry = now + ShardMachine.expiryInterval }
-        let isMore = replica.expireMessages(wallTime: wallTime, into: &actions)
-        nextExpiry = isMore ? now + ShardMachine.expiryPause : .distantFuture
+        presence.schedule(gateway: &gateway, replica: &replica, now: now)
     }
 
     // MARK: Clients
@@ -212,8 +152,7 @@ public struct ShardMachine: Sendable {
 
     /// Notes a sign of life from a client: any input, even just a control frame.
     public mutating func clientWasActive(session: GatewayToken, now: Instant) {
-        guard let index = gateway.sessions.index(forKey: session) else { return }
-        gateway.sessions.values[index].machine.receivedBytes(now: now)
+        gateway.wasActive(session: session, now: now)
     }
 
     /// Notes that a client's socket accepts no more data. Emits no actions, so other actions may still be in progress.
@@ -239,13 +178,7 @@ public struct ShardMachine: Sendable {
     public mutating func drain(
         reason: String, spreadMilliseconds: UInt32, now: Instant, into actions: inout [ShardAction]
     ) {
-        for token in gateway.sessions.keys.sorted() {
-            gateway.reportAcks(of: token, into: &actions)
-            let pause = UInt32(gateway.random.below(Int(spreadMilliseconds) + 1))
-            gateway.step(token, now: now, into: &actions) { machine, output in
-                machine.drain(reason: reason, reconnectAfterMilliseconds: pause, into: &output)
-            }
-        }
+        gateway.drain(reason: reason, spreadMilliseconds: spreadMilliseconds, now: now, into: &actions)
     }
 
     /// Starts a register operation that the shell asked for.
@@ -269,13 +202,12 @@ public struct ShardMachine: Sendable {
 
     /// Switches to a ring that is already durable on this node.
     public mutating func ringAdopted(_ ring: RingTable, now: Instant, into actions: inout [ShardAction]) {
-        let old = self.ring
         self.ring = ring
         replica.adopt(ring, into: &actions)
         wallClocks.adopt(ring.members.map(\.id), of: node, now: now)
         handoff.adopt(ring, replica: &replica, now: now, into: &actions)
         gateway.adopt(ring, now: now, into: &actions)
-        presenceAdopted(ring, after: old, now: now, into: &actions)
+        presence.adopt(ring, gateway: &gateway, replica: &replica, now: now, into: &actions)
         sequencer.adopt(ring, now: now)
         replica.noteUnsequencedGroups()
         deletionCheck.adopt(ring, replica: &replica)
@@ -289,8 +221,8 @@ public struct ShardMachine: Sendable {
         gateway.nodeReachable(peer, now: now, into: &actions)
         actions.append(.send(peer, .subscribeAgain))
         handoff.reachable(peer, replica: &replica, now: now)
-        presenceReachable(peer, now: now, into: &actions)
-        linked.insert(peer)
+        presence.reachable(peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+        reach.setLink(to: peer, isUp: true)
         updateReachability(now: now)
         schedule(now: now)
     }
@@ -299,8 +231,8 @@ public struct ShardMachine: Sendable {
     public mutating func nodeUnreachable(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         gateway.nodeUnreachable(peer, now: now, into: &actions)
         handoff.unreachable(peer)
-        presenceUnreachable(peer, now: now, into: &actions)
-        linked.remove(peer)
+        presence.unreachable(peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+        reach.setLink(to: peer, isUp: false)
         updateReachability(now: now)
         replica.noteUnsequencedGroups()
         sequenceGroups(now: now, into: &actions)
@@ -310,8 +242,16 @@ public struct ShardMachine: Sendable {
     /// Handles a node's restart: its old sessions are gone.
     public mutating func nodeRestarted(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         replica.forgetSessions(of: peer)
-        presenceRestarted(peer)
+        presence.restarted(peer, replica: &replica)
         schedule(now: now)
+    }
+
+    private mutating func updateReachability(now: Instant) {
+        guard let ring else { return }
+        reach.update(in: ring, of: node, now: now)
+        for slot in ring.slots(ofShard: shard, of: shardCount) where replica.watchesWaiting {
+            replica.setNotifier(of: slot, reach.isLeader(node, of: ring.owners(of: slot)))
+        }
     }
 
     // MARK: Peers
@@ -325,9 +265,15 @@ public struct ShardMachine: Sendable {
             gateway.resubscribe(at: peer, now: now, into: &actions)
             // What the peer sent to any slot may be lost, while other owners received it.
             handoff.compareAll(with: nil, replica: &replica, now: now)
-            presenceResubscribed(by: peer, now: now, into: &actions)
+            presence.resubscribed(by: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+        case .presence(.clockRequest(let token, let asked)):
+            let wallTime = wallClocks.ownTime(now: now)
+            actions.append(.send(peer, .presence(.clockReply(token, asked: asked, answered: now, wallTime: wallTime))))
         case .presence(let message):
-            presenceSent(message, from: peer, now: now, into: &actions)
+            if case .clockReply(_, let asked, _, let wallTime) = message {
+                wallClocks.answered(wallTime, by: peer, asked: asked, now: now)
+            }
+            presence.received(message, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
         case .request(let request):
             requested(request, from: peer, now: now, into: &actions)
         case .reply(let reply):
@@ -434,7 +380,7 @@ public struct ShardMachine: Sendable {
 
     /// Sets whether new messages are refused because the disk is full.
     public mutating func setDiskFull(_ isFull: Bool) {
-        replica.isDiskFull = isFull
+        replica.setDiskFull(isFull)
     }
 
     /// Moves this shard's live records out of a segment. Emits `cleaned` when the shard no longer needs the segment.
@@ -461,6 +407,20 @@ public struct ShardMachine: Sendable {
         for expired in replica.takeExpired() { gateway.reportExpired(expired, into: &actions) }
     }
 
+    // MARK: Push notifications
+
+    /// Turns on the events that say when a mailbox has changed. Call it before the first ring.
+    /// - Parameter everybody: whether users without a push subscription have events too.
+    public mutating func watchWaiting(everybody: Bool) { replica.watchWaiting(everybody: everybody) }
+
+    /// Removes and returns the events since the last call; `nil` if there are none. Call it after each step.
+    public mutating func takeWaitingEvents() -> [(user: Address, event: WaitingEvent)]? { replica.takeWaitingEvents() }
+
+    /// Asks what waits for a user. Exactly one `report` event answers, possibly after reads of the log.
+    public mutating func reportWaiting(of user: Address, into actions: inout [ShardAction]) {
+        replica.reportWaiting(of: user, checked: [], into: &actions)
+    }
+
     // MARK: Inspection
 
     /// A digest of this node's copy of a slot: equal copies have equal digests.
@@ -479,22 +439,14 @@ public struct ShardMachine: Sendable {
         guard let ring, case let slot = ring.slot(of: user), ring.owners(of: slot).contains(node),
             slot.shard(of: shardCount) == shard
         else { return nil }
-        return QueueFacts(replica.entries[user]?.mailbox ?? Mailbox())
+        return replica.queue(of: user)
     }
 
     /// The numbers for `status`.
     public var counts: Counts {
         var counts = Counts()
-        counts.sessions = gateway.sessions.count
-        counts.operations = gateway.calls.count + gateway.registers.reads.count + gateway.registers.rounds.count
-        for entry in replica.entries.values {
-            counts.pendingMessages += entry.mailbox.pendingMessages
-            counts.pendingBytes += entry.mailbox.pendingBytes
-            counts.fullyAckedMessages += entry.mailbox.fullyAckedMessages
-        }
-        counts.strayMessages = replica.strayMessages
-        counts.mailboxes = replica.entries.count
-        counts.slotsQuarantined = replica.quarantined.count
+        gateway.count(into: &counts)
+        replica.count(into: &counts)
         handoff.count(into: &counts)
         return counts
     }

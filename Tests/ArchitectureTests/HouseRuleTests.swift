@@ -52,6 +52,18 @@ import Testing
         }
     }
 
+    /// Their extensions are in several files, so the compiler cannot keep their state private.
+    @Test(arguments: ["gateway": "Gateway/GatewayMachine", "replica": "Replica/ReplicaMachine"])
+    func `other parts of a shard do not touch the stored properties of a role`(name: String, file: String) throws {
+        let text = try Repository.text("Sources/RoostNode/\(file).swift")
+        let properties = text.matches(of: /\n    (?:var|let) (\w+)/).map(\.1)
+        let rule = Rule(
+            "stored property", "call a named method of the \(name)",
+            #"\b\#(name)\.(\#(properties.joined(separator: "|")))\b(?!\()"#)
+        #expect(try rule.offences(SourceCode("\(name).ring = nil")) == [1])
+        for file in Repository.sources where file.path.hasPrefix("Sources/RoostNode/") { try expect(rule, in: file) }
+    }
+
     private func expect(_ rule: Rule, in file: Repository.SwiftFile) throws {
         for line in try rule.offences(file.code) {
             Issue.record("\(file.path):\(line): \(rule.name): \(rule.reason)")

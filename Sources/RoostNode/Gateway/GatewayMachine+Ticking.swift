@@ -5,39 +5,50 @@ import RoostSession
 
 extension GatewayMachine {
     /// How often overdue operations are checked.
-    static let tickInterval = TimeSpan.milliseconds(100)
+    private static let tickInterval = TimeSpan.milliseconds(100)
     /// How often the deadlines of all sessions are checked.
-    static let sessionTickInterval = TimeSpan.seconds(1)
+    private static let sessionTickInterval = TimeSpan.seconds(1)
 
-    /// Whether any operation is in progress that may time out.
-    var isBusy: Bool {
-        calls.count > 0 || !sessionsWithGaps.isEmpty || !unsubscribedSessions.isEmpty || registers.isBusy
+    /// When to call ``timerFired(now:into:)`` next.
+    var nextDeadline: Instant {
+        // At most three at a time: with more, `min` takes an array.
+        let sweeps = min(sessionSweep.nextDeadline, lastSeen.nextDeadline, watchers.nextShowing)
+        return min(min(nextTick, nextSessionTick, basket.nextDeadline), sweeps)
     }
 
-    /// Retries what has not been answered, and fails what is past its deadline.
-    mutating func tick(now: Instant, into actions: inout [ShardAction]) {
-        stepCalls(now: now, into: &actions) { calls, output in calls.timerFired(now: now, into: &output) }
-        tickSubscriptions(now: now, into: &actions)
-        tickGaps(now: now, into: &actions)
-        tickRegisters(now: now, into: &actions)
+    /// Sets the timers that there is work for. Call it after each event.
+    mutating func schedule(now: Instant) {
+        if nextTick == .distantFuture,
+            calls.count > 0 || !sessionsWithGaps.isEmpty || !unsubscribedSessions.isEmpty || registers.isBusy
+        {
+            nextTick = now + GatewayMachine.tickInterval
+        }
+        if nextSessionTick == .distantFuture, !sessions.isEmpty {
+            nextSessionTick = now + GatewayMachine.sessionTickInterval
+        }
     }
 
-    /// Starts the regular work for all sessions.
-    mutating func tickSessions(now: Instant, into actions: inout [ShardAction]) {
-        tickReceipts(now: now, into: &actions)
-        sessionSweep.begin(now: now)
-        lastSeen.begin(now: now)
-    }
-
-    /// When to call `sweepSessions` next.
-    var nextSweep: Instant { min(sessionSweep.nextDeadline, lastSeen.nextDeadline) }
-
-    /// Checks the deadlines and reports the activity of the next portion of sessions, if that is due.
-    mutating func sweepSessions(now: Instant, into actions: inout [ShardAction]) {
+    /// Retries what has not been answered, fails what is past its deadline, and continues the work on all sessions.
+    mutating func timerFired(now: Instant, into actions: inout [ShardAction]) {
+        if now >= nextTick {
+            nextTick = .distantFuture
+            stepCalls(now: now, into: &actions) { calls, output in calls.timerFired(now: now, into: &output) }
+            tickSubscriptions(now: now, into: &actions)
+            tickGaps(now: now, into: &actions)
+            tickRegisters(now: now, into: &actions)
+        }
+        if now >= nextSessionTick {
+            nextSessionTick = .distantFuture
+            tickReceipts(now: now, into: &actions)
+            sessionSweep.begin(now: now)
+            lastSeen.begin(now: now)
+        }
         for token in sessionSweep.take(from: sessions.keys, now: now) {
             step(token, now: now, into: &actions) { machine, output in machine.tick(now: now, into: &output) }
         }
         lastSeen.report(sessions, in: ring, now: now, into: &actions)
+        if now >= watchers.nextShowing { watchers.showMore(sessions: sessions, now: now, into: &actions) }
+        reportDueAcks(now: now, into: &actions)
     }
 
     private mutating func tickSubscriptions(now: Instant, into actions: inout [ShardAction]) {

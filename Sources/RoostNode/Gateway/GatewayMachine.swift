@@ -33,6 +33,8 @@ struct GatewayMachine: Sendable {
     var callActions: [Calls.Action] = []
     /// The batches whose recipient's block list is being read.
     var blockChecks: Set<CallID> = []
+    var nextTick = Instant.distantFuture
+    var nextSessionTick = Instant.distantFuture
     /// Checks the deadlines of the sessions.
     var sessionSweep = Sweep(portion: 256)
     /// Acks and reads that wait for others.
@@ -133,6 +135,12 @@ struct GatewayMachine: Sendable {
             reportAcks(of: session, into: &actions)
         }
         reportDueAcks(now: now, into: &actions)
+    }
+
+    /// Notes a sign of life from a client.
+    mutating func wasActive(session token: GatewayToken, now: Instant) {
+        guard let index = sessions.index(forKey: token) else { return }
+        sessions.values[index].machine.receivedBytes(now: now)
     }
 
     /// Notes that the client's socket accepts no more data for now.

@@ -205,7 +205,8 @@ struct SlotHandoff: Sendable {
 }
 
 extension RingTable {
-    fileprivate func slots(ofShard shard: Int, of shardCount: Int) -> some Sequence<Slot> {
+    /// The slots that belong to a shard.
+    func slots(ofShard shard: Int, of shardCount: Int) -> some Sequence<Slot> {
         stride(from: shard, to: slotCount.value, by: shardCount).lazy.map { Slot($0) }
     }
 }

@@ -184,6 +184,9 @@ extension ReplicaMachine {
 
     // MARK: Time
 
+    /// Whether ``tickPresence(now:into:)`` has something to do.
+    var hasPresenceNews: Bool { presence.hasNews }
+
     /// Sends all changes since the last tick.
     mutating func tickPresence(now: Instant, into actions: inout [ShardAction]) {
         for node in presence.silent.keys.sorted() {

@@ -10,6 +10,8 @@ struct ClusterReachability: Sendable {
     static let expulsionInterval = TimeSpan.seconds(1)
 
     private(set) var state = State.seeking
+    /// Nodes whose link is up, and those whose link is down. The others are still being dialled.
+    private var links: [NodeID: Bool] = [:]
     /// When to call ``tick(now:)`` next.
     private(set) var nextDeadline = Instant.distantFuture
 
@@ -33,12 +35,32 @@ struct ClusterReachability: Sendable {
         }
     }
 
-    /// Handles a changed link or a new ring.
-    /// - Parameters:
-    ///   - isSeen: whether the working links include a majority of the owners of most slots.
-    ///   - isPossible: whether a majority of the owners of most slots may still be reachable, given the broken links.
-    ///   - now: the time.
-    mutating func update(isSeen: Bool, isPossible: Bool, now: Instant) {
+    mutating func setLink(to peer: NodeID, isUp: Bool) { links[peer] = isUp }
+
+    /// Whether the node is the first of the owners that is alive, and has a majority of them.
+    func isLeader(_ node: NodeID, of owners: Owners) -> Bool {
+        owners.isQuorum(places(of: owners, from: node).up) && owners.current.first { links[$0] != false } == node
+    }
+
+    private func places(of owners: Owners, from node: NodeID) -> (up: UInt8, down: UInt8) {
+        var (up, down): (UInt8, UInt8) = (0, 0)
+        for (place, owner) in owners.enumerated() {
+            guard let isUp = owner == node ? true : links[owner] else { continue }
+            if isUp { up |= 1 << UInt8(place) } else { down |= 1 << UInt8(place) }
+        }
+        return (up, down)
+    }
+
+    /// Counts the slots with a reachable majority, after a changed link or a new ring.
+    mutating func update(in ring: RingTable, of node: NodeID, now: Instant) {
+        var (seen, possible) = (0, 0)
+        for slot in ring.slotCount.slots {
+            let owners = ring.owners(of: slot)
+            let (up, down) = places(of: owners, from: node)
+            if owners.isQuorum(up) { seen += 1 }
+            if owners.canReachQuorum(without: down) { possible += 1 }
+        }
+        let (isSeen, isPossible) = (seen > ring.slotCount.value / 2, possible > ring.slotCount.value / 2)
         switch state {
         case .seeking:
             if isSeen { state = .whole }

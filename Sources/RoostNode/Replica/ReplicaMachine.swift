@@ -99,6 +99,7 @@ struct ReplicaMachine: Sendable {
     }
     /// Which sessions and nodes are told about whose presence.
     var presence = PresenceRegistry()
+    var timers = Timers()
     var waiting = WaitingWatch()
     var announcements = AnnouncementQueue()
     var freed = FreedSpace()

@@ -4,6 +4,23 @@ import RoostMailbox
 
 /// Events and reports about what waits for devices without a session.
 extension ReplicaMachine {
+    var watchesWaiting: Bool { waiting.isOn }
+
+    mutating func watchWaiting(everybody: Bool) { (waiting.isOn, waiting.coversEverybody) = (true, everybody) }
+
+    mutating func takeWaitingEvents() -> [(user: Address, event: WaitingEvent)]? {
+        waiting.events.isEmpty ? nil : exchange(&waiting.events, with: [])
+    }
+
+    /// Sets whether this node notifies the users of a slot. Without a majority it would not learn of sessions and acks.
+    mutating func setNotifier(of slot: Slot, _ isNotifier: Bool) {
+        if !isNotifier {
+            waiting.slots.remove(slot)
+        } else if waiting.slots.insert(slot).inserted {
+            for user in users(of: slot) { note(.inherited, of: user) }
+        }
+    }
+
     /// Whose mailboxes have events.
     struct WaitingWatch: Sendable {
         var isOn = false

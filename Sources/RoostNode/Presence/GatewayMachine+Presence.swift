@@ -2,9 +2,31 @@ import RoostCore
 import RoostRing
 import RoostSession
 
-/// Typing notices on the gateway side. Each notice goes to one owner of the recipient; notices from owners go to
-/// clients while they are fresh.
+/// Presence and typing on the gateway side.
 extension GatewayMachine {
+    // MARK: Watching
+
+    var awaitsVisibility: Bool { watchers.awaitsReply }
+
+    mutating func showPresence(
+        _ report: PresenceMessage.Report, source: NodeID, now: Instant, into actions: inout [ShardAction]
+    ) {
+        watchers.handed(report, source: source, sessions: sessions, now: now, into: &actions)
+    }
+
+    mutating func visibilityKnown(
+        of user: Address, rule: UInt64, _ permissions: [PresenceMessage.Visibility], now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        watchers.visibility(user, rule: rule, permissions, sessions: sessions, now: now, into: &actions)
+    }
+
+    mutating func askVisibilityAgain(now: Instant, into actions: inout [ShardAction]) {
+        watchers.tick(sessions: sessions, now: now, into: &actions)
+    }
+
+    // MARK: Typing
+
     /// Reports that a session's user is typing.
     func sendTyping(
         to: Address, isRecording: Bool, by user: Address, now: Instant, into actions: inout [ShardAction]

@@ -1,0 +1,80 @@
+import OrderedCollections
+import RoostCore
+import RoostMailbox
+
+/// What concerns all mailboxes of a replica: its settings, its numbers and its timers.
+extension ReplicaMachine {
+    /// When the replica's regular work is due.
+    struct Timers: Sendable {
+        /// Retries records that the log refused. The next successful append retries them earlier.
+        fileprivate var retry = Instant.distantFuture
+        /// Logs which receipts the devices know.
+        fileprivate var receipts = Instant.distantFuture
+        fileprivate var expiry = Instant.distantFuture
+        fileprivate var announcements = Instant.distantFuture
+    }
+
+    private static let retryInterval = TimeSpan.seconds(1)
+    private static let expiryInterval = TimeSpan.seconds(1)
+    private static let expiryPortionPause = TimeSpan.milliseconds(100)
+
+    mutating func setLimits(_ limits: MailboxLimits) { self.limits = limits }
+
+    mutating func setDiskFull(_ isFull: Bool) { isDiskFull = isFull }
+
+    func queue(of user: Address) -> QueueFacts { QueueFacts(entries[user]?.mailbox ?? Mailbox()) }
+
+    func count(into counts: inout ShardMachine.Counts) {
+        for entry in entries.values {
+            counts.pendingMessages += entry.mailbox.pendingMessages
+            counts.pendingBytes += entry.mailbox.pendingBytes
+            counts.fullyAckedMessages += entry.mailbox.fullyAckedMessages
+        }
+        counts.strayMessages = strayMessages
+        counts.mailboxes = entries.count
+        counts.slotsQuarantined = quarantined.count
+    }
+
+    /// When to call ``timerFired(now:wallTime:into:)`` next.
+    var nextDeadline: Instant {
+        min(min(timers.retry, timers.receipts, timers.expiry), timers.announcements, presence.nextDeadline)
+    }
+
+    /// Sets the timers that there is work for. Call it after each event.
+    mutating func schedule(now: Instant) {
+        if timers.retry == .distantFuture, isStalled { timers.retry = now + ReplicaMachine.retryInterval }
+        if timers.receipts == .distantFuture, !unloggedReceipts.isEmpty {
+            timers.receipts = now + ReplicaMachine.receiptPause
+        }
+        if timers.expiry == .distantFuture, !expiryQueue.isEmpty { timers.expiry = now + ReplicaMachine.expiryInterval }
+        if timers.announcements == .distantFuture, !announcements.isEmpty {
+            timers.announcements = now + AnnouncementQueue.tickInterval
+        }
+        if presence.nextUpkeep == .distantFuture, needsUpkeep {
+            presence.nextUpkeep = now + PresenceRegistry.sessionAuditInterval
+        }
+    }
+
+    /// Does the work that is due. Without a time of day, nothing expires.
+    mutating func timerFired(now: Instant, wallTime: WallTime?, into actions: inout [ShardAction]) {
+        if now >= timers.retry {
+            timers.retry = .distantFuture
+            logStalled(into: &actions)
+        }
+        if now >= timers.receipts {
+            timers.receipts = .distantFuture
+            logUnloggedReceipts(into: &actions)
+        }
+        if now >= timers.expiry {
+            timers.expiry = .distantFuture
+            if let wallTime, expireMessages(wallTime: wallTime, into: &actions) {
+                timers.expiry = now + ReplicaMachine.expiryPortionPause
+            }
+        }
+        if now >= timers.announcements {
+            timers.announcements = .distantFuture
+            announceOverdue(into: &actions)
+        }
+        if now >= presence.nextDeadline { keepUpPresence(now: now, into: &actions) }
+    }
+}
