@@ -19,7 +19,7 @@ import Testing
         let addresses = ["c:1", "c:2", "c:3"]
         for device in [1, 2, 1, 2] as [DeviceID] {
             let client = cluster.connect(alice, device)
-            let first = Int(client.session.rawValue % 3)
+            let first = Int(client.token.rawValue % 3)
             let reported = cluster.received(client).compactMap { frame -> [String]? in
                 if case .welcome(let welcome) = frame { welcome.nodes } else { nil }
             }

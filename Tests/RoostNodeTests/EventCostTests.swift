@@ -13,12 +13,12 @@ struct EventCostTests {
         var syncs = 0
     }
 
-    private var cluster: PresenceCluster
+    private var cluster: ShardCluster
     private let names = (0..<10).map { "user\($0)" }
     private let key = StreamKey(device: 9, stream: 7)
 
     init() throws {
-        cluster = try PresenceCluster(nodes: 3, shards: 1)
+        cluster = try ShardCluster(nodes: 3, shards: 1)
         for name in names { try cluster.register(name) }
     }
 
@@ -37,7 +37,7 @@ struct EventCostTests {
     /// The cost of an event. It leaves out what an idle cluster sends too, unless told otherwise.
     private mutating func cost(
         without idle: Set<String> = ["compare", "compared", "clockRequest", "clockReply"],
-        of event: (inout PresenceCluster) throws -> Void
+        of event: (inout ShardCluster) throws -> Void
     ) rethrows -> Cost {
         (cluster.messages, cluster.logged, cluster.syncs) = ([], [:], 0)
         try event(&cluster)
@@ -48,7 +48,7 @@ struct EventCostTests {
     }
 
     /// Starts the cluster and connects people to its nodes in turn.
-    private mutating func connect(_ count: Int) throws -> [PresenceCluster.Session] {
+    private mutating func connect(_ count: Int) throws -> [ShardCluster.Client] {
         cluster.begin()
         let sessions = try (0..<count).map { try cluster.connect(names[$0], node: $0 % 3) }
         cluster.pass(.seconds(3))
@@ -154,7 +154,7 @@ struct EventCostTests {
         for watcher in people.dropFirst() { cluster.say(.watch(["user0"]), watcher) }
         cluster.say(.ping(nonce: 1), people[0])
         let offline = cost {
-            $0.close(people[0])
+            $0.leave(people[0])
             $0.pass(.seconds(2))
         }
         #expect(offline == Cost(messages: ["unsubscribe": 2, "seen": 2], records: 3))
@@ -172,7 +172,7 @@ struct EventCostTests {
 
     @Test mutating func `a minute of an idle client`() throws {
         let people = try connect(1)
-        func minute(_ cluster: inout PresenceCluster) {
+        func minute(_ cluster: inout ShardCluster) {
             for _ in 0..<2 {
                 cluster.say(.ping(nonce: 1), people[0])
                 cluster.pass(.seconds(30))

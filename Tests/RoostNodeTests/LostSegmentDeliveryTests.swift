@@ -7,19 +7,19 @@ import Testing
 /// Nodes 0 and 1 store 50 messages that node 2 misses. Then node 0 loses their segment while node 1 is away, so the
 /// majority that is left has none of them.
 @Suite struct LostSegmentDeliveryTests {
-    private var cluster: PresenceCluster
+    private var cluster: ShardCluster
     private let withoutSegment: [ShardMachine]
     private let numbers: [StreamNumber] = Array(1...50)
 
     init() throws {
-        cluster = try PresenceCluster(nodes: 3, shards: 1)
+        cluster = try ShardCluster(nodes: 3, shards: 1)
         for name in ["alice", "bob"] { try cluster.register(name) }
         withoutSegment = cluster.machines[0]
         cluster.begin()
         cluster.setLinks(of: 2, areUp: false)
         let alice = try cluster.connect("alice", node: 0)
         cluster.say(numbers.map { .send(.init(to: "bob", stream: 7, number: $0, body: [1])) }, alice)
-        cluster.close(alice)
+        cluster.leave(alice)
         try #require(cluster.machines.map { $0[0].counts.pendingMessages } == [50, 50, 0])
         (cluster.frames, cluster.messages) = ([:], [])
     }
@@ -40,9 +40,9 @@ import Testing
         backlog(of: try cluster.connect("bob", node: node))
     }
 
-    private mutating func backlog(of bob: PresenceCluster.Session) -> [StreamNumber]? {
+    private mutating func backlog(of bob: ShardCluster.Client) -> [StreamNumber]? {
         cluster.pass(.seconds(10))
-        cluster.close(bob)
+        cluster.leave(bob)
         let frames = cluster.frames[bob.token] ?? []
         guard let end = frames.firstIndex(of: .drained) else { return nil }
         return frames[..<end].compactMap { if case .message(let message) = $0 { message.number } else { nil } }

@@ -31,7 +31,7 @@ struct ManySessionsTests {
     }
 
     @Test func `activity is reported and logged, and sessions are audited, in portions`() throws {
-        var cluster = try PresenceCluster(nodes: 2, shards: 1)
+        var cluster = try ShardCluster(nodes: 2, shards: 1)
         let names = (0..<300).map { "user\($0)" }
         for name in names { try cluster.register(name) }
         cluster.begin()

@@ -5,11 +5,11 @@ import Testing
 
 /// Only node 2 has stored a message, and it answers last. The reader is at node 0.
 @Suite struct MinorityCopyTests {
-    private var cluster: PresenceCluster
-    private let bob: PresenceCluster.Session
+    private var cluster: ShardCluster
+    private let bob: ShardCluster.Client
 
     init() throws {
-        cluster = try PresenceCluster(nodes: 3, shards: 1)
+        cluster = try ShardCluster(nodes: 3, shards: 1)
         for name in ["alice", "bob"] { try cluster.register(name) }
         cluster.begin()
         let alice = try cluster.connect("alice", node: 2)
@@ -17,7 +17,7 @@ import Testing
         cluster.cut = [2]
         cluster.say(.send(.init(to: "bob", stream: 7, number: 2, body: [2])), alice)
         cluster.pass(.seconds(6))
-        cluster.close(alice)
+        cluster.leave(alice)
         cluster.cut = []
         try #require(cluster.machines.map { $0[0].counts.pendingMessages } == [1, 1, 2])
         bob = try cluster.connect("bob", node: 0)

@@ -7,14 +7,14 @@ import Testing
 /// Rounds that use what the round before has read, and that leave their numbers in the window for a while.
 @Suite("Sequencer of a group")
 struct GroupSequencerTests {
-    private var cluster: PresenceCluster
+    private var cluster: ShardCluster
     private let group = Address(group: 7)
     /// The node that sequences the group first.
     private let first: Int
-    private let people: [PresenceCluster.Session]
+    private let people: [ShardCluster.Client]
 
     init() throws {
-        var cluster = try PresenceCluster(nodes: 3, shards: 1)
+        var cluster = try ShardCluster(nodes: 3, shards: 1)
         let names = ["alice", "bob", "carol"]
         for name in names { try cluster.register(name) }
         try cluster.register(group: group, of: names)

@@ -7,8 +7,8 @@ import Testing
 /// Which sessions see whose presence, and how soon.
 @Suite("Presence")
 struct PresenceTests {
-    private static func cluster(nodes: Int = 3, shards: Int = 2) throws -> PresenceCluster {
-        var cluster = try PresenceCluster(nodes: nodes, shards: shards)
+    private static func cluster(nodes: Int = 3, shards: Int = 2) throws -> ShardCluster {
+        var cluster = try ShardCluster(nodes: nodes, shards: shards)
         for name in ["alice", "bob", "carol"] { try cluster.register(name) }
         return cluster
     }
@@ -22,7 +22,7 @@ struct PresenceTests {
         let bob = try cluster.connect("bob", node: 2)
         cluster.pass(.milliseconds(300))
         #expect(cluster.states(alice) == ["bob online"])
-        cluster.close(bob)
+        cluster.leave(bob)
         cluster.pass(.milliseconds(300))
         #expect(cluster.states(alice) == ["bob offline"])
         cluster.say(.watch(["carol"]), alice)
@@ -33,7 +33,7 @@ struct PresenceTests {
     }
 
     @Test func `a person who hides looks like one who does not exist`() throws {
-        var cluster = try PresenceCluster(nodes: 3, shards: 2)
+        var cluster = try ShardCluster(nodes: 3, shards: 2)
         for name in ["alice", "bob", "carol"] { try cluster.register(name) }
         var people = People()
         let alice = try #require(UserName("alice"))
@@ -100,7 +100,7 @@ struct PresenceTests {
         #expect(cluster.states(alice) == ["bob online"])
         cluster.pass(.seconds(2))
         cluster.cut.insert(others[0])
-        cluster.close(bob)
+        cluster.leave(bob)
         cluster.cut.remove(others[0])
         cluster.pass(.milliseconds(500))
         #expect(cluster.states(alice).isEmpty)
@@ -115,7 +115,7 @@ struct PresenceTests {
         for _ in 0..<20 {
             let bob = try cluster.connect("bob", node: 0)
             cluster.pass(.seconds(2))
-            cluster.close(bob)
+            cluster.leave(bob)
             cluster.pass(.seconds(4))
         }
         cluster.pass(.seconds(120))
@@ -142,7 +142,7 @@ struct PresenceTests {
 
     @Test(arguments: [1, 5]) func `a change costs one message for each watching node`(nodesWithWatchers: Int) throws {
         let watchers = 10_000
-        var cluster = try PresenceCluster(nodes: 5, shards: 2)
+        var cluster = try ShardCluster(nodes: 5, shards: 2)
         try cluster.register("star")
         let star = try #require(Address("star"))
         let owners = cluster.ring.owners(of: cluster.ring.slot(of: star)).compactMap(cluster.ids.firstIndex)
@@ -150,7 +150,7 @@ struct PresenceTests {
         let places = nodesWithWatchers == 1 ? [others[0]] : Array(cluster.ids.indices)
         for index in 0..<watchers { try cluster.register("w\(index)") }
         cluster.begin()
-        var sessions: [PresenceCluster.Session] = []
+        var sessions: [ShardCluster.Client] = []
         for index in 0..<watchers {
             let session = try cluster.connect("w\(index)", node: places[index % places.count], shard: index / 5 % 2)
             sessions.append(session)
@@ -164,7 +164,7 @@ struct PresenceTests {
         let online = cluster.reported
         #expect(cluster.count(sessions, shown: "star online") == watchers)
         cluster.messages = []
-        cluster.close(session)
+        cluster.leave(session)
         cluster.pass(.seconds(2))
         let offline = cluster.reported
         #expect(cluster.count(sessions, shown: "star offline") == watchers)
@@ -177,9 +177,9 @@ struct PresenceTests {
     }
 }
 
-extension PresenceCluster {
+extension ShardCluster {
     /// How many sessions were shown exactly this state.
-    fileprivate mutating func count(_ sessions: [Session], shown state: String) -> Int {
+    fileprivate mutating func count(_ sessions: [Client], shown state: String) -> Int {
         var count = 0
         for session in sessions where states(session) == [state] { count += 1 }
         return count

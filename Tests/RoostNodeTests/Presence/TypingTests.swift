@@ -8,13 +8,13 @@ import Testing
 /// How long typing notices are shown, and to which sessions.
 @Suite("Typing")
 struct TypingTests {
-    private var cluster: PresenceCluster
+    private var cluster: ShardCluster
     /// The nodes that own bob, and the others.
     private let owners: [Int]
     private let others: [Int]
 
     init() throws {
-        cluster = try PresenceCluster(nodes: 5, shards: 2)
+        cluster = try ShardCluster(nodes: 5, shards: 2)
         for name in ["alice", "carol"] { try cluster.register(name) }
         var people = People()
         let mallory = try #require(UserName("mallory"))
@@ -95,7 +95,7 @@ struct TypingTests {
 
     @Test
     func `all other members of a group see a notice at most every three seconds, and never a stranger's`() throws {
-        var cluster = try PresenceCluster(nodes: 5, shards: 2)
+        var cluster = try ShardCluster(nodes: 5, shards: 2)
         for name in ["alice", "bob", "carol", "dave"] { try cluster.register(name) }
         let group = Address(group: 0xABCD)
         try cluster.register(group: group, of: ["alice", "bob", "carol"])
@@ -104,7 +104,7 @@ struct TypingTests {
         let dave = try cluster.connect("dave", node: 3)
         cluster.say(.typing(to: group.text, isRecording: false), dave)
         cluster.pass(.seconds(1))
-        var writers: [PresenceCluster.Session] = []
+        var writers: [ShardCluster.Client] = []
         for index in 0..<6 {
             // A single connection may not send that often.
             writers.append(try cluster.connect("alice", node: index % 2 * 4))
@@ -157,7 +157,7 @@ struct TypingTests {
     }
 
     @Test func `large groups do not show who is typing`() throws {
-        var cluster = try PresenceCluster(nodes: 1, shards: 1)
+        var cluster = try ShardCluster(nodes: 1, shards: 1)
         let names = (0...Limits.typingMembersMax).map { "member\($0)" }
         for name in names { try cluster.register(name) }
         let group = Address(group: 1)
@@ -181,14 +181,14 @@ struct TypingTests {
 
     @Test func `a typing notice costs at most two messages between nodes, even with a thousand conversations`() throws {
         let conversations = 1000
-        var cluster = try PresenceCluster(nodes: 5, shards: 2)
+        var cluster = try ShardCluster(nodes: 5, shards: 2)
         for index in 0..<conversations {
             try cluster.register("a\(index)")
             try cluster.register("b\(index)")
         }
         cluster.begin()
-        var writers: [PresenceCluster.Session] = []
-        var readers: [PresenceCluster.Session] = []
+        var writers: [ShardCluster.Client] = []
+        var readers: [ShardCluster.Client] = []
         for index in 0..<conversations {
             writers.append(try cluster.connect("a\(index)", node: index % 5, shard: index / 5 % 2))
             readers.append(try cluster.connect("b\(index)", node: (index + 1 + index / 10 % 4) % 5))

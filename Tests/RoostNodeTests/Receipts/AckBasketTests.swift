@@ -6,13 +6,13 @@ import Testing
 /// When a client's acks and reads leave its gateway.
 @Suite("Basket of acks")
 struct AckBasketTests {
-    private var cluster: PresenceCluster
+    private var cluster: ShardCluster
     private let group = Address(group: 7)
     private let fromAlice = StreamKey(device: 9, stream: 7)
     private let fromGroup = StreamKey.ofGroup(Address(group: 7), since: 1)
 
     init() throws {
-        cluster = try PresenceCluster(nodes: 3, shards: 1)
+        cluster = try ShardCluster(nodes: 3, shards: 1)
         for name in ["alice", "bob", "carol"] { try cluster.register(name, sharesReads: name != "carol") }
         try cluster.register(group: group, of: ["alice", "bob", "carol"])
         cluster.begin()
@@ -21,7 +21,7 @@ struct AckBasketTests {
     /// Connects a reader, and lets alice send it messages.
     private mutating func reader(
         _ name: String = "bob", of count: Int, to recipient: String, bytes: Int = 1, window: Int = 0
-    ) throws -> PresenceCluster.Session {
+    ) throws -> ShardCluster.Client {
         let (alice, reader) = (
             try cluster.connect("alice", node: 0), try cluster.connect(name, node: 1, window: window)
         )
@@ -93,7 +93,7 @@ struct AckBasketTests {
     @Test(arguments: [false, true]) mutating func `acks leave before their session or node ends`(isNode: Bool) throws {
         let bob = try reader(of: 1, to: group.text)
         cluster.say(.ack(fromGroup, upTo: 2), bob)
-        if isNode { cluster.drain(1) } else { cluster.close(bob) }
+        if isNode { cluster.drain(1) } else { cluster.leave(bob) }
         #expect(receipts() == ["2 0"])
         let again = try cluster.connect("bob", node: 2)
         cluster.pass(.seconds(1))

@@ -51,6 +51,17 @@ import Testing
         #expect(cluster.receipts(one).isEmpty)
     }
 
+    @Test mutating func `a read of the settings that began before the person hid does not end the hiding`() {
+        let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        cluster.send(1, to: "bob", from: one)
+        cluster.setSlow(1, true)
+        cluster.reply(.settingsChanged(sharesReads: true, isOpen: false), by: 0, to: reader)
+        show(to: .nobody)
+        cluster.setSlow(1, false)
+        cluster.say(.ack(fromAlice, upTo: 1), reader)
+        #expect(cluster.receipts(one).isEmpty)
+    }
+
     /// Regression: seed 211.
     @Test mutating func `a repeated read is reported although the owners know it`() {
         show(to: .nobody, reads: false)

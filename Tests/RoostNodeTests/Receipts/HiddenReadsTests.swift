@@ -91,7 +91,7 @@ struct HiddenReadsTests {
         share(false, bob)
         cluster.setCut(false, 1)
         #expect(talk(2, one, reader) == [2, 2])
-        cluster.stand(1)
+        cluster.link(1)
         #expect(talk(3, one, reader) == [3, 2])
     }
 

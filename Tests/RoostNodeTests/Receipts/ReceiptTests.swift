@@ -73,7 +73,7 @@ struct ReceiptTests {
 
     private var receiptRecords: Int {
         cluster.logged.values.reduce(0) { count, records in
-            count + records.count { $0.record.kind == ReplicaRecord.Kind.receipt.rawValue }
+            count + records.count { if case .receipt = $0 { true } else { false } }
         }
     }
 
@@ -124,7 +124,7 @@ struct ReceiptTests {
         read(1, by: reader)
         #expect(cluster.receipts(one).isEmpty)
         cluster.setCut(false, 0)
-        cluster.stand(0)
+        cluster.link(0)
         #expect(cluster.receipts(one).last == receipt(1, 1))
     }
 
@@ -137,7 +137,7 @@ struct ReceiptTests {
         read(1, by: reader)
         cluster.say(.ack(fromAlice, upTo: 2), reader)
         cluster.setCut(false, 0)
-        cluster.stand(0)
+        cluster.link(0)
         #expect(cluster.receipts(one).last == receipt(2, 1))
     }
 
@@ -150,7 +150,8 @@ struct ReceiptTests {
         read(1, by: reader)
         #expect(cluster.receipts(one).isEmpty)
         cluster.setCut(false, 1)
-        cluster.compare(1, with: 2)
+        cluster.link(1, to: [2])
+        cluster.wait(milliseconds: 5000)
         #expect(cluster.receipts(one).last == receipt(1, 1))
     }
 }

@@ -50,7 +50,7 @@ import Testing
             bob, .putDevice(.init(id: 3, secretHash: [UInt8](repeating: 8, count: 32), addedAt: 1)))
         cluster.setCut(false, 1)
         #expect(cluster.closeCode(late) == nil)
-        cluster.stand(1)
+        cluster.link(1)
         #expect(cluster.closeCode(late) == .unauthenticated)
     }
 
@@ -192,7 +192,7 @@ import Testing
         // Only the owner that never knew the first session answers its gateway.
         cluster.setCut(true, 1)
         cluster.setCut(false, 0)
-        cluster.stand(0)
+        cluster.link(0)
         cluster.wait(milliseconds: 1000)
         #expect(cluster.closeCode(left) == .unavailable && cluster.closeCode(next) == nil)
     }

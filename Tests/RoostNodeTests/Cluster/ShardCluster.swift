@@ -1,4 +1,3 @@
-import RoostConsensus
 import RoostCore
 import RoostNode
 import RoostRing
@@ -7,18 +6,11 @@ import Testing
 
 /// Several nodes with several shards each, in memory. Every message arrives at once and in order, unless a link is cut
 /// or slow. All nodes have different clocks. Messages between nodes are counted.
-struct PresenceCluster {
+struct ShardCluster {
     /// A shard of a node.
     struct Place: Hashable {
         let node: Int
         let shard: Int
-    }
-
-    /// A client's session.
-    struct Session {
-        let place: Place
-        let token: GatewayToken
-        let user: Address
     }
 
     let shardCount: Int
@@ -35,6 +27,17 @@ struct PresenceCluster {
     var syncs = 0
     /// Nodes that receive no messages.
     var cut: Set<Int> = []
+    /// The wall clock of all nodes.
+    var wallTime: WallTime = 1_700_000_000_000
+    /// How many milliseconds each node's wall clock is ahead of that. If empty, it stands still and timers get none.
+    var leads: [UInt64] = []
+    /// Whether an ack or a read comes after a pause, so that it does not wait in the gateway's basket.
+    private(set) var pausesBeforeAcks = false
+    private(set) var closed: [GatewayToken: CloseCode] = [:]
+    private var registerAnswers: [UInt64: RegisterAnswer] = [:]
+    private var mailboxAnswers: [UInt64: MailboxAnswer] = [:]
+    private var lastRequest: UInt64 = 0
+    private var logs: [Int: [(record: LogRecord, location: LogLocation)]] = [:]
     /// Nodes whose messages are delayed.
     private var slow: Set<Int> = []
     private var waiting: [(from: Int, to: Place, PeerMessage)] = []
@@ -42,16 +45,16 @@ struct PresenceCluster {
     /// The bodies of all records, by the index of their location.
     private var bodies: [[UInt8]] = []
     private(set) var ring: RingTable
-    private let record: EpochRecord
 
+    /// Makes nodes that wait for ``begin()``, so that records can be put into their logs first.
     init(nodes: Int, shards: Int) throws {
         shardCount = shards
         ids = (1...nodes).map { UniqueID(high: 7, low: UInt64($0)) }
         let members = ids.enumerated().map { index, id in
             Member(id: id, name: "n\(index)", zone: "z", address: "a:\(index + 1)", clientAddress: "c:\(index + 1)")
         }
-        record = try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: members)
-        ring = RingTable(record)
+        ring = RingTable(try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: members))
+        leads = ids.map { _ in 0 }
         machines = ids.indices.map { node in
             (0..<shards).map { shard in
                 ShardMachine(
@@ -61,140 +64,21 @@ struct PresenceCluster {
         }
     }
 
+    /// Starts empty nodes with one shard each and a wall clock that stands still.
+    init(nodes: Int, device: Rate? = nil, account: Rate? = nil, unknownRecipients: Rate? = nil) throws {
+        try self.init(nodes: nodes, shards: 1)
+        (leads, pausesBeforeAcks) = ([], true)
+        for node in machines.indices {
+            machines[node][0].limitSends(device: device, account: account, unknownRecipients: unknownRecipients)
+            start(node)
+        }
+    }
+
     /// Gives all nodes the ring, and waits for the end of the grace period of new owners.
     mutating func begin() {
         for node in machines.indices { start(node) }
         pass(.seconds(5))
         messages = []
-    }
-
-    /// Adds an account with one device to every owner's log, before the start.
-    mutating func register(
-        _ name: String, presence: Audience = .everyone, sharesReads: Bool = true, people: People = People()
-    ) throws {
-        let user = try #require(UserName(name))
-        let token = PresenceCluster.token(of: user)
-        var privacy = Privacy(presence: presence)
-        privacy.readReceipts = sharesReads
-        let account = Account(
-            name: user, password: .none,
-            devices: [.init(id: token.device, secretHash: token.secretHash, addedAt: 1)],
-            profile: Profile(privacy: privacy))
-        let address = Address(user)
-        try store(account.encode(), at: address)
-        try store(people.encode(), at: #require(address.people))
-    }
-
-    /// Adds a group to every owner's log, before the start.
-    mutating func register(group address: Address, of names: [String]) throws {
-        let members = try names.map { try #require(Address($0)) }
-        let made = Group.create(by: members[0], name: "hens", with: Array(members[1...]), id: 1, at: 1)
-        try store(made.get().encode(), at: address)
-    }
-
-    private mutating func store(_ value: [UInt8], at address: Address) throws {
-        let slot = ring.slot(of: address)
-        var state = RegisterState(value: value)
-        state.accepted = Ballot(round: 1, proposer: ids[0])
-        state.promised = state.accepted
-        for owner in ring.owners(of: slot) {
-            let node = try #require(ids.firstIndex(of: owner))
-            try replay(.register(key: address, state), of: address, node: node)
-        }
-    }
-
-    /// Adds a record to a node's log, before the start.
-    mutating func replay(_ record: ReplicaRecord, of address: Address, node: Int) throws {
-        let slot = ring.slot(of: address)
-        let logged = record.logRecord(slot: slot)
-        try machines[node][slot.shard(of: shardCount)].replay(
-            slot: slot, kind: logged.kind, head: logged.head, bodyBytes: 0,
-            at: LogLocation(segment: 1, blockOffset: 0, index: 0))
-    }
-
-    private static func token(of user: UserName) -> AccessToken {
-        AccessToken(user: user, device: 9, secret: [UInt8](repeating: 1, count: AccessToken.secretBytes))
-    }
-
-    // MARK: Clients
-
-    /// Connects a person's only device.
-    mutating func connect(_ name: String, node: Int, shard: Int = 0, window: Int = 0) throws -> Session {
-        let user = try #require(UserName(name))
-        let place = Place(node: node, shard: shard)
-        let token = machines[node][shard].clientOpened(bearerToken: nil, now: clock(node))
-        let session = Session(place: place, token: token, user: Address(user))
-        say(.hello(.init(token: PresenceCluster.token(of: user).text, window: window)), session)
-        return session
-    }
-
-    mutating func say(_ frame: ClientFrame, _ session: Session) {
-        say([frame], session)
-    }
-
-    mutating func say(_ frames: [ClientFrame], _ session: Session) {
-        step(session.place) { machine, now, actions, _ in
-            machine.clientSent(
-                frames, session: session.token, now: now,
-                wallTime: WallTime(1_700_000_000_000) + now.since(.zero),
-                into: &actions)
-        }
-        deliver()
-    }
-
-    mutating func close(_ session: Session) {
-        step(session.place) { machine, now, actions, _ in
-            machine.clientClosed(session: session.token, now: now, into: &actions)
-        }
-        deliver()
-    }
-
-    /// Stops a node's sessions, as before its shutdown.
-    mutating func drain(_ node: Int) {
-        step(Place(node: node, shard: 0)) { machine, now, actions, _ in
-            machine.drain(reason: "", spreadMilliseconds: 0, now: now, into: &actions)
-        }
-        deliver()
-    }
-
-    /// Changes a register through a node.
-    mutating func change(_ address: Address, _ change: StoredChange, node: Int) {
-        step(Place(node: node, shard: 0)) { machine, now, actions, _ in
-            machine.registerRequested(.change(address, change), token: 1, now: now, into: &actions)
-        }
-        deliver()
-    }
-
-    /// The numbers of the messages that a session got since the last call.
-    mutating func numbers(_ session: Session) -> [String] {
-        take(session) { if case .message(let message) = $0 { "\(message.number)" } else { nil } }
-    }
-
-    /// The presence states that a session was shown since the last call.
-    mutating func states(_ session: Session) -> [String] {
-        take(session) { frame in
-            guard case .presence(let user, let state) = frame else { return nil }
-            switch state {
-            case .unknown: return "\(user) ?"
-            case .online: return "\(user) online"
-            case .offline(let milliseconds): return "\(user) \(milliseconds == 0 ? "never" : "offline")"
-            }
-        }
-    }
-
-    /// The typing notices that a session was shown since the last call.
-    mutating func typings(_ session: Session) -> [String] {
-        take(session) { frame in
-            guard case .typing(let typing) = frame else { return nil }
-            let group = typing.group.map { " in \($0)" } ?? ""
-            return "\(typing.from)\(typing.isRecording ? " records" : "") \(typing.milliseconds)\(group)"
-        }
-    }
-
-    private mutating func take(_ session: Session, _ text: (ServerFrame) -> String?) -> [String] {
-        let all = frames[session.token] ?? []
-        frames[session.token] = all.filter { text($0) == nil }
-        return all.compactMap(text)
     }
 
     // MARK: Nodes
@@ -227,6 +111,35 @@ struct PresenceCluster {
         deliver()
     }
 
+    /// Restarts a node from its log. Its clients are gone.
+    mutating func restart(_ node: Int) throws {
+        var shard = ShardMachine(node: ids[node], nodeName: "n", shard: 0, random: SeededRandom(seed: 9999))
+        for (record, location) in logs[node] ?? [] {
+            try shard.replay(
+                slot: record.slot, kind: record.kind, head: record.head, bodyBytes: record.body.count, at: location)
+        }
+        restart(node, as: [shard], damage: [])
+        let id = ids[node]
+        for peer in ids.indices where peer != node { act(at: peer) { $0.nodeRestarted(id, now: $1, into: &$2) } }
+    }
+
+    /// Drops the messages from and to a node, or stops that. No node is told.
+    mutating func setCut(_ isCut: Bool, _ node: Int) {
+        if isCut { cut.insert(node) } else { cut.remove(node) }
+    }
+
+    /// Tells a node that its links to some others are restored, so that it compares its data with theirs.
+    mutating func link(_ node: Int, to peers: [Int]? = nil) {
+        for peer in (peers ?? Array(ids.indices)).filter({ $0 != node }).map({ ids[$0] }) {
+            act(at: node) { $0.nodeReachable(peer, now: $1, into: &$2) }
+        }
+    }
+
+    /// The same for all nodes.
+    mutating func link() {
+        for node in ids.indices { link(node) }
+    }
+
     private mutating func start(_ node: Int, damage: [SlotDamage] = []) {
         for shard in 0..<shardCount {
             step(Place(node: node, shard: shard)) { machine, now, actions, ring in
@@ -249,23 +162,57 @@ struct PresenceCluster {
         }
     }
 
+    // MARK: Time
+
     private func clock(_ node: Int) -> Instant { now + .seconds(UInt64(node) * 5000) }
 
-    /// Lets time pass.
-    mutating func pass(_ span: TimeSpan) {
+    func wallTime(of node: Int) -> WallTime { wallTime + .milliseconds(leads.isEmpty ? 0 : leads[node]) }
+
+    mutating func wait(milliseconds: UInt64, at fixed: WallTime = 0) { pass(.milliseconds(milliseconds), at: fixed) }
+
+    /// Lets time pass. Without `leads`, timers get the wall time `fixed`.
+    mutating func pass(_ span: TimeSpan, at fixed: WallTime = 0) {
         let end = now + span
         deliver()
         while now < end {
-            now = min(end, now + .milliseconds(50))
+            let tick = min(end.since(now), .milliseconds(50))
+            now = now + tick
+            if !leads.isEmpty { wallTime = wallTime + tick }
             for node in machines.indices {
+                let wallTime = leads.isEmpty ? fixed : wallTime(of: node)
                 for shard in 0..<shardCount where machines[node][shard].nextDeadline <= clock(node) {
                     step(Place(node: node, shard: shard)) { machine, now, actions, _ in
-                        machine.timerFired(now: now, wallTime: 0, into: &actions)
+                        machine.timerFired(now: now, wallTime: wallTime, into: &actions)
                     }
                 }
             }
             deliver()
         }
+    }
+
+    // MARK: Events
+
+    /// Passes an event to a shard, and delivers all messages that follow from it.
+    mutating func act(at node: Int, shard: Int = 0, _ event: (inout ShardMachine, Instant, inout [ShardAction]) -> Void)
+    {
+        step(Place(node: node, shard: shard)) { machine, now, actions, _ in event(&machine, now, &actions) }
+        deliver()
+    }
+
+    mutating func ask(_ request: RegisterRequest, at node: Int = 0) -> RegisterAnswer? {
+        lastRequest += 1
+        let token = lastRequest
+        act(at: node) { $0.registerRequested(request, token: token, now: $1, into: &$2) }
+        if registerAnswers[token] == nil { pass(.seconds(2)) }
+        return registerAnswers[token]
+    }
+
+    mutating func ask(_ request: MailboxRequest, at node: Int = 0) -> MailboxAnswer? {
+        lastRequest += 1
+        let token = lastRequest
+        act(at: node) { $0.mailboxRequested(request, token: token, now: $1, into: &$2) }
+        if mailboxAnswers[token] == nil { pass(.seconds(6)) }
+        return mailboxAnswers[token]
     }
 
     private mutating func step(
@@ -299,8 +246,10 @@ struct PresenceCluster {
             case .read(let locations, let token):
                 let read = locations.map { bodies[Int($0.index)] }
                 machines[place.node][place.shard].read(token, bodies: read, now: clock(place.node), into: &actions)
-            default:
-                continue
+            case .close(let token, let code): closed[token] = code
+            case .registerAnswer(let token, let answer): registerAnswers[token] = answer
+            case .mailboxAnswer(let token, let answer): mailboxAnswers[token] = answer
+            case .freed, .cleaned, .merged, .restored, .lost: break
             }
         }
     }
@@ -318,6 +267,7 @@ struct PresenceCluster {
         let locations = records.indices.map {
             LogLocation(segment: 2, blockOffset: 0, index: UInt32(bodies.count + $0))
         }
+        logs[place.node, default: []] += zip(records, locations).map { ($0, $1) }
         bodies += records.map(\.body)
         machines[place.node][place.shard].appended(token, locations: locations, now: clock(place.node), into: &actions)
     }
