@@ -15,6 +15,13 @@ import Testing
         bob = try cluster.createUser("bob", devices: [9])
     }
 
+    @Test(arguments: 0..<3)
+    mutating func `the backlog needs no fetch if the gateway's log is faster than the other owners`(node: Int) {
+        let sender = cluster.connect(alice, 1)
+        for number in 1...3 as ClosedRange<StreamNumber> { cluster.send(number, to: "bob", from: sender) }
+        #expect(cluster.messages(cluster.connect(bob, 9, at: node)) == [1, 2, 3])
+    }
+
     @Test mutating func `each session is told of all nodes, from another one on`() {
         let addresses = ["c:1", "c:2", "c:3"]
         for device in [1, 2, 1, 2] as [DeviceID] {

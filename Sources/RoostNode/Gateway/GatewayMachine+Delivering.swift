@@ -61,6 +61,7 @@ extension GatewayMachine {
         let isLive = wasLive || owners.isQuorum(subscribed.answered)
         subscribed.isLive = isLive
         let merged = subscribed.backlog.values.sorted { $0.key < $1.key }
+        let earlyPushes = isLive ? exchange(&subscribed.earlyPushes, with: []) : []
         if isLive { subscribed.backlog = [:] }
         sessions.values[index].subscription = subscribed
         if (0..<owners.count).allSatisfy(subscribed.isTaken) { unsubscribedSessions.remove(token) }
@@ -72,6 +73,7 @@ extension GatewayMachine {
                 machine.backlogKnown(merged, now: now, into: &output)
             }
         }
+        for push in earlyPushes { pushed(token, push, by: owner, now: now, into: &actions) }
         for entry in backlog {
             guard let index = sessions.index(forKey: token) else { return }
             let stored = sessions.values[index].machine.storedUpTo(entry.key)
@@ -137,18 +139,24 @@ extension GatewayMachine {
         _ token: GatewayToken, slot: Slot, owner: NodeID, into actions: inout [ShardAction]
     ) -> Bool {
         if sessions.index(forKey: token) != nil { return true }
-        if let ring {
-            let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: .forget(session: token))
-            actions.append(.send(owner, .request(request)))
-        }
+        forget(token, slot: slot, at: owner, into: &actions)
         return false
+    }
+
+    private func forget(_ token: GatewayToken, slot: Slot, at owner: NodeID, into actions: inout [ShardAction]) {
+        guard let ring else { return }
+        let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: .forget(session: token))
+        actions.append(.send(owner, .request(request)))
     }
 
     mutating func pushed(
         _ token: GatewayToken, _ push: GatewayReply.Push, by owner: NodeID, now: Instant,
         into actions: inout [ShardAction]
     ) {
-        guard isKnown(token, slot: push.slot, owner: owner, into: &actions) else { return }
+        guard let index = sessions.index(forKey: token) else {
+            return forget(token, slot: push.slot, at: owner, into: &actions)
+        }
+        guard sessions.values[index].isLive else { return sessions.values[index].keepEarly(push) }
         let message = ServerFrame.Message(
             from: push.sender, key: push.key, number: push.number, content: MessageContent(bytes: push.body),
             lostFrom: push.lostFrom, sentAt: push.sentAt)

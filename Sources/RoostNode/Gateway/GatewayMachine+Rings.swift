@@ -59,6 +59,7 @@ extension GatewayMachine {
             sessions.values[index].machine.forgetBacklog()
             sessions.values[index].subscription?.isLive = false
             sessions.values[index].subscription?.backlog = [:]
+            sessions.values[index].subscription?.earlyPushes = []
         }
     }
 

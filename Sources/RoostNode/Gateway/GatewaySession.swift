@@ -22,6 +22,13 @@ struct GatewaySession: Sendable {
     /// The slot of the user's mailbox, once subscribed. `mutating` avoids a copy of the session for every ack.
     var slot: Slot? { mutating get { subscription?.slot } }
 
+    /// Whether the session has its backlog. `mutating` avoids a copy of the session for every message.
+    var isLive: Bool { mutating get { subscription?.isLive == true } }
+
+    mutating func keepEarly(_ push: GatewayReply.Push) {
+        if subscription?.earlyPushes.count ?? 0 < machine.window { subscription?.earlyPushes.append(push) }
+    }
+
     /// The state of a session's subscription.
     struct Subscribed: Sendable {
         let slot: Slot
@@ -37,6 +44,9 @@ struct GatewaySession: Sendable {
         var isLive = false
         /// The merged backlogs from the owners, until the session is live.
         var backlog: [StreamKey: SessionMachine.BacklogStream] = [:]
+        /// Pushes from before the session was live, at most a window. This node's own log is often faster than the
+        /// answers of other owners.
+        var earlyPushes: [GatewayReply.Push] = []
         /// When to ask owners again that have not answered.
         var retryAt: Instant
         /// When to give up if no majority has answered.

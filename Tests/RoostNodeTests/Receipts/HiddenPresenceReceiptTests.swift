@@ -70,6 +70,7 @@ import Testing
         cluster.leave(reader)
         show(to: .nobody)
         cluster.say(.read(from: "alice", fromAlice, upTo: 1), cluster.connect(bob, 2, at: 1))
+        cluster.wait(milliseconds: 100)
         #expect(cluster.receipts(one).map(\.readUpTo) == [1])
     }
 
