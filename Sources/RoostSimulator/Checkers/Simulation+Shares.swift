@@ -23,9 +23,10 @@ extension Simulation {
     /// A replica is about to log that a device has missed all messages of a stream that it had not stored.
     mutating func noteMissed(_ mark: ReplicaRequest.Acknowledge, by device: DeviceID, on index: Int) {
         guard let place = people.firstIndex(where: { $0.user == mark.user && $0.device == device }) else { return }
-        let others = everyDevice(of: first(of: place)).filter { $0 != place }
-        // A device has its own messages.
-        let isHad = mark.key.isCopy || others.contains { people[$0].watermarks[mark.key] ?? 0 >= mark.upTo }
+        // A device has its own messages. The device itself counts too: this owner may have missed its acks.
+        let isHad =
+            mark.key.isCopy
+            || everyDevice(of: first(of: place)).contains { people[$0].watermarks[mark.key] ?? 0 >= mark.upTo }
         guard options.laggingMessages > 0, isHad else {
             return violate(
                 .dropped, "n\(index) drops \(mark.upTo) of \(mark.key) for \(people[place].name)'s device \(place)")
