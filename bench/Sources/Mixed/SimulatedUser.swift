@@ -70,9 +70,10 @@ final class SimulatedUser {
     func write(to conversation: Conversation) {
         let number = written[conversation, default: 0] + 1
         written[conversation] = number
+        // A person who was typing may have gone offline. Such a message has no time, so its latency does not count.
         let message = MixedMessage(
             run: workload.plan.run, author: index, conversation: conversation, number: number,
-            nanoseconds: now.nanoseconds)
+            nanoseconds: client.isOnline ? now.nanoseconds : 0)
         client.write(message.body(padding: workload.padding), to: conversation)
     }
 
