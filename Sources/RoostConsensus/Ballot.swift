@@ -22,8 +22,7 @@ public struct Ballot: Hashable, Comparable, Sendable {
     /// Whether a proposer may use it: the round must be 1 to ``roundMax``.
     public var isUsable: Bool { (1...Ballot.roundMax).contains(round) }
 
-    /// The next higher ballot of all: none lies between the two. No other operation uses it, because proposers are
-    /// random.
+    /// The smallest ballot above this one. No other operation uses it, because proposers are random.
     var successor: Ballot? {
         proposer.low == .max
             ? nil : Ballot(round: round, proposer: UniqueID(high: proposer.high, low: proposer.low + 1))

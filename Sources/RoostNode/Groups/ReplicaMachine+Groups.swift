@@ -47,7 +47,7 @@ extension ReplicaMachine {
     /// Whether a group has anything to sequence, as far as this replica knows.
     func hasPendingWork(_ group: Address) -> Bool {
         guard let list = list(of: group) else { return false }
-        if hasUnpublishedChanges(group) { return true }
+        if list.version > list.publishedVersion { return true }
         let waiting = entries[group]?.mailbox.streams.values.contains { stream in
             !stream.pending.isEmpty && list.contains(stream.sender)
         }
