@@ -35,6 +35,20 @@ import Testing
         cluster.setLinks(of: 1, areUp: false)
     }
 
+    /// Regression: seed 6357. The gateway took the stream for finished, so the last copy was dropped.
+    @Test mutating func `an owner with a damaged slot does not claim that a stream is new`() throws {
+        loseSegment(isReported: true)
+        let (bob, sender) = (try #require(Address("bob")), try #require(Address("alice")))
+        let slot = cluster.ring.slot(of: bob)
+        let batch = ReplicaRequest.Replicate(
+            token: 5, recipient: bob, sender: sender, key: StreamKey(device: ShardCluster.onlyDevice, stream: 7),
+            messages: [.init(number: 51, bodyHash: 1, sentAt: 1, isRetry: false, body: [0, 1])])
+        let request = ReplicaRequest(slot: slot, version: cluster.ring.version(of: slot), kind: .replicate(batch))
+        let gateway = cluster.ids[2]
+        cluster.act(at: 0) { $0.peerSent(.request(request), from: gateway, now: $1, into: &$2) }
+        #expect(cluster.messages.contains(.reply(GatewayReply(token: 5, kind: .replicated))))
+    }
+
     /// Connects the reader for some seconds. Returns the messages before `drained`; `nil` if it did not come.
     private mutating func backlog(at node: Int) throws -> [StreamNumber]? {
         backlog(of: try cluster.connect("bob", node: node))

@@ -149,7 +149,9 @@ extension ReplicaMachine {
         // A batch from before a new version of the slot does not count: copies that are being merged now may lack it. A
         // pending part may have been refused by the log; the gateway then asks again.
         if let answer, isCurrent(version, of: slot), isLogged(batch, but: appended) {
-            let isNewStream = index.map { entries.values[$0].mailbox.lacksBeginning(of: batch.key) } ?? false
+            // In a damaged slot the beginning may be lost, not finished. The gateway would have all owners drop it.
+            let isNewStream =
+                index.map { entries.values[$0].mailbox.lacksBeginning(of: batch.key) } == true && !isQuarantined(slot)
             reply(isNewStream ? .replicatedNewStream : .replicated, token: batch.token, to: answer, into: &actions)
         }
         if let index { noteArrival(at: index) }
