@@ -434,6 +434,9 @@ public struct ShardMachine: Sendable {
         replica.isLive(record, at: location)
     }
 
+    /// How many messages of a sender wait behind a number that this copy lacks.
+    public func messagesBehindGaps(from sender: Address) -> Int { replica.messagesBehindGaps(from: sender) }
+
     /// What waits for a user in this node's copy; `nil` if this shard does not own the user's slot.
     public func queue(of user: Address) -> QueueFacts? {
         guard let ring, case let slot = ring.slot(of: user), ring.owners(of: slot).contains(node),

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRing
 import RoostSession
 import Testing
 
@@ -13,6 +14,26 @@ import Testing
         cluster = try ShardCluster(nodes: 3)
         alice = try cluster.createUser("alice", devices: [1, 2])
         bob = try cluster.createUser("bob", devices: [9])
+    }
+
+    /// Regression: seed 5086.
+    @Test mutating func `drained does not wait for a message that no owner has`() {
+        cluster.send(1, to: "bob", from: cluster.connect(alice, 1))
+        let (slot, gateway) = (cluster.ring.slot(of: Address(bob)), cluster.ids[0])
+        let batch = ReplicaRequest.Replicate(
+            token: 5, recipient: Address(bob), sender: Address(alice), key: StreamKey(device: 1, stream: 1),
+            messages: [.init(number: 3, bodyHash: 1, sentAt: 1, isRetry: false, body: [0, 1])])
+        let request = ReplicaRequest(slot: slot, version: cluster.ring.version(of: slot), kind: .replicate(batch))
+        for node in 0..<3 {
+            cluster.act(at: node) { $0.peerSent(.request(request), from: gateway, now: $1, into: &$2) }
+        }
+        cluster.setCut(true, 2)
+        let reader = cluster.connect(bob, 9)
+        cluster.wait(milliseconds: 3000)
+        #expect(!cluster.received(reader).contains(.drained), "the silent owner may have it")
+        cluster.setCut(false, 2)
+        cluster.wait(milliseconds: 10_000)
+        #expect(cluster.received(reader) == [.drained])
     }
 
     @Test(arguments: 0..<3)

@@ -32,9 +32,7 @@ extension GatewayMachine {
         case .refused:
             isAccepted = false
         case .fetched(let answer):
-            if case .fetch(_, let from, _, _) = calls.caller(of: id),
-                !answer.messages.isEmpty || answer.watermark >= from
-            {
+            if case .fetch(_, let from, _, _) = calls.caller(of: id), answer.continues(at: from) {
                 calls.settleForQuorum(id)
             }
         default:

@@ -190,6 +190,7 @@ extension GatewayMachine {
         for owner in owners where answer.watermark >= from {
             repairWatermark(key, of: session, sender: answer.sender, upTo: answer.watermark, at: owner, into: &actions)
         }
+        let isUnfillable = answers.silent.isEmpty && !answer.isDamaged && !answer.continues(at: from)
         let frames = answer.messages.compactMap { message in
             answer.sender.map {
                 ServerFrame.Message(
@@ -199,6 +200,7 @@ extension GatewayMachine {
         }
         step(session, now: now, into: &actions) { machine, output in
             machine.fetched(key, frames, watermark: answer.watermark, now: now, into: &output)
+            if isUnfillable { machine.gapIsUnfillable(key, into: &output) }
         }
     }
 
@@ -255,5 +257,12 @@ extension GatewayMachine {
             subscribed.retryAt > now ? min(subscribed.retryAt, soon) : soon
         unsubscribedSessions.append(token)
         sendSubscribe(token, to: ring.owners(of: subscribed.slot)[place], into: &actions)
+    }
+}
+
+extension GatewayReply.Fetched {
+    /// Whether the answer moves a device on that needs this number next.
+    func continues(at number: StreamNumber) -> Bool {
+        watermark >= number || messages.contains { $0.number == number || $0.lostFrom > 0 && $0.lostFrom <= number }
     }
 }

@@ -16,6 +16,7 @@ extension [GatewayReply.Kind] {
         for case .fetched(let answer) in self {
             merged.watermark = Swift.max(merged.watermark, answer.watermark)
             merged.sender = merged.sender ?? answer.sender
+            merged.isDamaged = merged.isDamaged || answer.isDamaged
             let known = Set(merged.messages.map(\.number))
             merged.messages += answer.messages.filter { !known.contains($0.number) }
         }

@@ -24,6 +24,13 @@ extension ReplicaMachine {
 
     func queue(of user: Address) -> QueueFacts { QueueFacts(entries[user]?.mailbox ?? Mailbox()) }
 
+    func messagesBehindGaps(from sender: Address) -> Int {
+        entries.values.flatMap(\.mailbox.streams.values).filter { $0.sender == sender }.reduce(0) { count, stream in
+            let waiting = stream.pending.drop { $0.number <= stream.fullyAckedUpTo }
+            return count + (waiting.first?.number == stream.fullyAckedUpTo.next ? 0 : waiting.count)
+        }
+    }
+
     func count(into counts: inout ShardMachine.Counts) {
         for entry in entries.values {
             counts.pendingMessages += entry.mailbox.pendingMessages

@@ -115,6 +115,12 @@ extension SessionMachine {
         fetching = nil
     }
 
+    /// No owner has the next message of a stream, so it was never `sent`. `drained` does not wait for its sender.
+    public mutating func gapIsUnfillable(_ key: StreamKey, into actions: inout [SessionAction]) {
+        drainTargets.removeValue(forKey: key)
+        finishDraining(into: &actions)
+    }
+
     /// The fetch got no majority; it is retried after a pause.
     public mutating func fetchFailed(_ key: StreamKey, now: Instant) {
         guard fetching == key else { return }

@@ -67,7 +67,10 @@ extension Simulation {
         for person in people {
             for stream in person.outbox { check(stream, of: person) }
         }
-        for node in nodes where node.isUp && node.shard.counts.pendingMessages > node.shard.counts.strayMessages {
+        for node in nodes where node.isUp {
+            // A hostile client does not resend a message without `sent`, so its later ones may wait for good.
+            let abandoned = hostileClients.reduce(0) { $0 + node.shard.messagesBehindGaps(from: $1.user) }
+            guard node.shard.counts.pendingMessages > node.shard.counts.strayMessages + abandoned else { continue }
             violate(.liveness, "n\(node.index) still keeps \(node.shard.counts.pendingMessages) messages")
         }
         for node in nodes where node.isUp && node.shard.counts.fullyAckedMessages > 0 {
