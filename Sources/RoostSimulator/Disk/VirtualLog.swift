@@ -181,8 +181,9 @@ final class VirtualLog {
         for index in segments.indices {
             var records: [Stored] = []
             var accountedBytes = 0
-            let isLast = index == segments.count - 1
             let name = segments[index].name
+            // A real log always keeps the header of a later segment, even if that has no records.
+            let isLast = index == segments.count - 1 && name.number >= synced.segment
             let scan = try VirtualLog.scan(segments[index].bytes, name, isLast: isLast) { block in
                 for place in 0..<block.count {
                     let stored = Stored(
