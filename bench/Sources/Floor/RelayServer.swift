@@ -18,6 +18,8 @@ enum RelayServer {
         let directory = try await loop.submit { NIOLoopBound(RelayDirectory(), eventLoop: loop) }.get()
         return try await ServerBootstrap(group: loop)
             .serverChannelOption(.backlog, value: 1024)
+            // A comparison starts it again while its last connections are still closing.
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.socketOption(.tcp_nodelay), value: 1)
             .childChannelInitializer { channel in
                 let upgrader = NIOWebSocketServerUpgrader(
