@@ -23,7 +23,7 @@ enum GatewayCall: Sendable {
         let key: OutboundKey
         /// Each attempt sets its own token.
         var request: ReplicaRequest.Replicate
-        /// It stays the same when the request is replaced.
+        /// A second call for the same batch keeps this deadline.
         let deadline: Instant
     }
 

@@ -261,7 +261,7 @@ extension GatewayMachine {
 }
 
 extension GatewayReply.Fetched {
-    /// Whether the answer moves a device on that needs this number next.
+    /// Whether the answer has this message, or says that it is lost or already stored.
     func continues(at number: StreamNumber) -> Bool {
         watermark >= number || messages.contains { $0.number == number || $0.lostFrom > 0 && $0.lostFrom <= number }
     }

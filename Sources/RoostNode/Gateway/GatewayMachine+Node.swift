@@ -3,7 +3,7 @@ import RoostCore
 import RoostRing
 import RoostSession
 
-/// What concerns all sessions of a gateway: its settings, its numbers, and sending everybody away.
+/// The settings and counts of a gateway, and the closing of all its sessions.
 extension GatewayMachine {
     mutating func limitSends(device: Rate?, account: Rate?, unknownRecipients: Rate?) {
         deviceRate = device

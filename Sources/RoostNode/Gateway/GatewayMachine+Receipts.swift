@@ -90,8 +90,8 @@ extension GatewayMachine {
             readUpTo: notice.readUpTo, into: &actions)
     }
 
-    /// Sends a session's receipts after its user has stopped hiding. Owners that knew this before the gateway did have
-    /// sent none in the meantime.
+    /// Sends a session's receipts after its user has stopped hiding. The owners may have learned of the change
+    /// first, and then they left the receipts to the gateway.
     mutating func reportWithheld(by state: GatewaySession, into actions: inout [ShardAction]) {
         guard let user = state.machine.user else { return }
         for (key, sender, upTo) in state.machine.stored where !key.isCopy {

@@ -2,7 +2,7 @@ import OrderedCollections
 import RoostCore
 import RoostMailbox
 
-/// What concerns all mailboxes of a replica: its settings, its numbers and its timers.
+/// The settings, counts and timers of a replica.
 extension ReplicaMachine {
     /// When the replica's regular work is due.
     struct Timers: Sendable {
