@@ -4,6 +4,8 @@ package enum NemesisError: Error, Equatable, CustomStringConvertible {
     case commandFailed(command: String, status: Int32, output: String)
     /// A node stopped by itself, or did not start.
     case nodeNotUp(name: String, log: String)
+    /// A node should have stopped, but still runs.
+    case nodeNotStopped(name: String, seconds: Double, log: String)
     /// Something did not happen in time.
     case timedOut(what: String, seconds: Double)
     /// An answer could not be parsed.
@@ -18,6 +20,8 @@ package enum NemesisError: Error, Equatable, CustomStringConvertible {
         switch self {
         case .commandFailed(let command, let status, let output): "\(command): status \(status): \(output)"
         case .nodeNotUp(let name, let log): "\(name) is not running; the end of its log:\n\(log)"
+        case .nodeNotStopped(let name, let seconds, let log):
+            "\(name) has not stopped after \(Int(seconds)) s; the end of its log:\n\(log)"
         case .timedOut(let what, let seconds): "timeout after \(Int(seconds)) s of waiting for \(what)"
         case .unreadable(let what): "\(what) cannot be read"
         case .interrupted: "the run was interrupted"

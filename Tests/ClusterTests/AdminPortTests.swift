@@ -60,13 +60,9 @@ extension ClusterProcessTests {
                 let unread = Pipe()
                 // A pipe holds 16 pages, so the first line blocks its writer.
                 try unread.fileHandleForWriting.write(contentsOf: Data(count: 16 * Int(getpagesize())))
-                let process = Process()
-                process.executableURL = URL(filePath: "/usr/bin/prlimit")
-                process.arguments = ["--nofile=256", try RoostBinary.path()] + node.arguments
-                process.standardInput = FileHandle.nullDevice
-                process.standardOutput = unread
-                process.standardError = unread
-                try process.run()
+                let process = try Program.start(
+                    ["prlimit", "--nofile=256", try RoostBinary.path()] + node.arguments,
+                    output: unread.fileHandleForWriting)
                 defer { process.terminate() }
                 try await wait(for: "the node to be ready again") { await node.isReady() }
 

@@ -46,26 +46,15 @@ final class ClusterNode {
     /// Starts a process without waiting for it.
     func start(seeds: String) throws {
         guard !isRunning else { return }
-        if !FileManager.default.fileExists(atPath: place.log.path) { try Data().write(to: place.log) }
-        let handle = try FileHandle(forWritingTo: place.log)
-        try handle.seekToEnd()
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments =
+        var command =
             place.prefix + [
                 place.roost, "node", "--name", name, "--data", place.dataDirectory.path, "--listen", address.authority,
                 "--admin-listen", "127.0.0.1:0", "--peer-listen", peerAddress, "--seeds", seeds,
                 "--cluster-key", place.key.path, "--data-key", place.key.path,
                 "--free-bytes-min", "\(ClusterNode.freeBytesMin)", "--password-cost", "4",
             ]
-        if let pretendedVersions { process.arguments? += ["--pretend-versions", pretendedVersions] }
-        process.standardInput = FileHandle.nullDevice
-        process.standardOutput = handle
-        process.standardError = handle
-        process.environment = Program.environment
-        try process.run()
-        try handle.close()
-        self.process = process
+        if let pretendedVersions { command += ["--pretend-versions", pretendedVersions] }
+        process = try Program.start(command, output: place.log)
     }
 
     /// The free space below which the node refuses new messages.
@@ -91,9 +80,13 @@ final class ClusterNode {
     /// Waits for the end of the process. Returns its exit code.
     func ended(seconds: Double = ClusterNode.stopSecondsMax) async throws -> Int32 {
         guard let process else { return 0 }
-        try await wait(for: "the end of \(name)", seconds: seconds) { !process.isRunning }
+        do {
+            try await wait(for: "the end of \(name)", seconds: seconds) { !process.isRunning }
+        } catch NemesisError.timedOut {
+            throw NemesisError.nodeNotStopped(name: name, seconds: seconds, log: try logTail())
+        }
         self.process = nil
-        return process.terminationReason == .exit ? process.terminationStatus : -process.terminationStatus
+        return process.exitCode
     }
 
     /// Waits until the node is ready to serve.

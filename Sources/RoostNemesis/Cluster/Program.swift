@@ -1,9 +1,37 @@
 import Foundation
+import Synchronization
 
-/// Runs other programs and waits for their end.
-enum Program {
+/// Starts other programs and waits for their end.
+package enum Program {
     /// The longest run of a command: a ring change under load takes minutes.
     static let secondsMax = 600.0
+
+    /// Only one thread may start a program at a time. `Process` notices an exit when a socket of the child closes. A
+    /// child that starts at the same moment can inherit that socket, and then hides the exit for as long as it runs.
+    private static let starting = Mutex(())
+
+    /// Starts a program that appends both of its output streams to a file. It reads `input`, or nothing.
+    package static func start(_ command: [String], output: URL, input: Pipe? = nil) throws -> Process {
+        if !FileManager.default.fileExists(atPath: output.path) { try Data().write(to: output) }
+        let handle = try FileHandle(forWritingTo: output)
+        try handle.seekToEnd()
+        let process = try start(command, output: handle, input: input)
+        try handle.close()
+        return process
+    }
+
+    /// Starts a program that writes both of its output streams to an open file. It reads `input`, or nothing.
+    package static func start(_ command: [String], output: FileHandle, input: Pipe? = nil) throws -> Process {
+        let process = Process()
+        process.executableURL = URL(filePath: "/usr/bin/env")
+        process.arguments = command
+        process.standardInput = input ?? FileHandle.nullDevice
+        process.standardOutput = output
+        process.standardError = output
+        process.environment = environment
+        try starting.withLock { _ in try process.run() }
+        return process
+    }
 
     /// Returns the standard output. Throws the whole output if the exit status is not 0.
     @discardableResult static func run(_ arguments: [String]) async throws -> String {
@@ -20,18 +48,8 @@ enum Program {
     static func finish(_ arguments: [String]) async throws -> (status: Int32, output: String) {
         let directory = FileManager.default.temporaryDirectory
         let file = directory.appending(path: "roost-nemesis-\(UUID().uuidString)")
-        try Data().write(to: file)
         defer { remove(file) }
-        let handle = try FileHandle(forWritingTo: file)
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = arguments
-        process.standardInput = FileHandle.nullDevice
-        process.standardOutput = handle
-        process.standardError = handle
-        process.environment = environment
-        try process.run()
-        try handle.close()
+        let process = try start(arguments, output: file)
         do {
             try await wait(for: "the end of \(arguments.joined(separator: " "))", seconds: secondsMax) {
                 !process.isRunning
@@ -40,12 +58,11 @@ enum Program {
             kill(process.processIdentifier, SIGKILL)
             throw error
         }
-        let status = process.terminationReason == .exit ? process.terminationStatus : -process.terminationStatus
-        return (status, String(decoding: try Data(contentsOf: file), as: UTF8.self))
+        return (process.exitCode, String(decoding: try Data(contentsOf: file), as: UTF8.self))
     }
 
     /// The environment of this process without the settings of nodes, but with the paths of the network tools.
-    static var environment: [String: String] {
+    private static var environment: [String: String] {
         var environment = ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("ROOST_") }
         environment["PATH", default: "/usr/bin:/bin"] += ":/usr/sbin:/sbin"
         return environment
@@ -58,4 +75,9 @@ enum Program {
             print("\(file.path) stays: \(error.localizedDescription)")
         }
     }
+}
+
+extension Process {
+    /// The exit code of a process that has ended, negative for a signal.
+    package var exitCode: Int32 { terminationReason == .exit ? terminationStatus : -terminationStatus }
 }

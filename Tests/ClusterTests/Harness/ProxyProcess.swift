@@ -33,7 +33,7 @@ struct ProxyProcess {
     }
 
     let address: NodeAddress
-    private let process = Process()
+    private let process: Process
 
     /// Starts a proxy in front of a cluster.
     init(_ kind: Kind, before cluster: TestCluster) throws {
@@ -56,13 +56,8 @@ struct ProxyProcess {
         let file = cluster.directory.appending(path: name)
         try Data(text.utf8).write(to: file)
         let log = cluster.directory.appending(path: "\(kind.rawValue).log")
-        try Data().write(to: log)
-        process.executableURL = URL(filePath: kind.program ?? kind.rawValue)
-        process.arguments = arguments(file.path, cluster.directory.path)
-        process.standardInput = FileHandle.nullDevice
-        process.standardOutput = try FileHandle(forWritingTo: log)
-        process.standardError = process.standardOutput
-        try process.run()
+        let command = [kind.program ?? kind.rawValue] + arguments(file.path, cluster.directory.path)
+        process = try Program.start(command, output: log)
     }
 
     func end() async throws {

@@ -1,8 +1,9 @@
 import Foundation
+import RoostNemesis
 
 /// One run of the `roost` program, with its output in a file.
 actor RoostProcess {
-    private let process = Process()
+    private let process: Process
     private let output: URL
 
     /// Starts the program. Both output streams are appended to `output`. `prefix` is a command that runs it on another
@@ -14,20 +15,7 @@ actor RoostProcess {
     /// Starts another program in the same way.
     init(command: [String], output: URL, input: Pipe? = nil) throws {
         self.output = output
-        if !FileManager.default.fileExists(atPath: output.path) {
-            try Data().write(to: output)
-        }
-        let handle = try FileHandle(forWritingTo: output)
-        try handle.seekToEnd()
-        process.executableURL = URL(filePath: command[0])
-        process.arguments = Array(command.dropFirst())
-        process.standardInput = input ?? FileHandle.nullDevice
-        process.standardOutput = handle
-        process.standardError = handle
-        // The environment of the tests must not configure it.
-        process.environment = ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("ROOST_") }
-        try process.run()
-        try handle.close()
+        process = try Program.start(command, output: output, input: input)
     }
 
     /// A test that fails must leave no process behind.
@@ -44,8 +32,8 @@ actor RoostProcess {
 
     /// Waits for the end. Returns the exit code, negative for a signal.
     func exitCode(seconds: Double = 10) async throws -> Int32 {
-        try await wait(for: "the end of roost \(process.arguments ?? [])", seconds: seconds) { !process.isRunning }
-        return process.terminationReason == .exit ? process.terminationStatus : -process.terminationStatus
+        try await wait(for: "the end of \(process.arguments ?? [])", seconds: seconds) { !process.isRunning }
+        return process.exitCode
     }
 
     /// All output so far, including that of earlier runs in the same file.
