@@ -38,6 +38,14 @@ extension ClusterProcessTests {
             }
         }
 
+        @Test(.timeLimit(.minutes(1)), .enabled(if: Network.hasClocks, "a wrong clock needs libfaketime"))
+        func `a host whose clock is two hours behind can leave the ring`() async throws {
+            try await TestCluster.run(4, on: .ipv4, firstClockAhead: -7200, slots: 16) { cluster in
+                _ = try await cluster[1].operate(["remove", "n1", "--yes"], seconds: 30)
+                try #require(try await cluster[1].end() == 0)
+            }
+        }
+
         @Test(.timeLimit(.minutes(1)))
         func `a host that is cut off sends its clients to the others, and accepts them again afterwards`()
             async throws

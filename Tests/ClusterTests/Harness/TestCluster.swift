@@ -26,13 +26,13 @@ struct TestCluster {
 
     /// The same with each node on a separate virtual host. The clock of the first can be some seconds ahead.
     static func run(
-        _ count: Int, on addressing: Network.Addressing, firstClockAhead: Int = 0,
+        _ count: Int, on addressing: Network.Addressing, firstClockAhead: Int = 0, slots: Int? = nil,
         isolation: isolated (any Actor)? = #isolation,
         _ body: (TestCluster) async throws -> Void
     ) async throws {
         let hosts = try await TestHosts.open(count, addressing: addressing)
         do {
-            try await TestCluster(count, hosts: hosts, firstClockAhead: firstClockAhead).run(body)
+            try await TestCluster(count, hosts: hosts, firstClockAhead: firstClockAhead).run(slots: slots, body)
         } catch {
             await hosts.network.close()
             throw error
