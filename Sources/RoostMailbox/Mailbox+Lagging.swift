@@ -69,7 +69,8 @@ extension InboundStream {
     public func lostFrom(before number: StreamNumber, for device: DeviceID?) -> StreamNumber {
         let lost = lostFrom(before: number)
         guard let device, hasMissed(device) else { return lost }
-        let missed = mark(of: .missed(device))
+        // The floor can be higher than the mark: another owner may have deleted more before it knew of the device.
+        let missed = max(mark(of: .missed(device)), floor)
         return number > missed && (lost > 0 ? lost : number).previous <= missed ? mark(of: .device(device)).next : lost
     }
 

@@ -72,6 +72,16 @@ import Testing
         #expect(try #require(next(for: tablet, in: mailbox)) == (11, lostFrom: 0))
     }
 
+    /// Regression: seed 14025.
+    @Test mutating func `a device that has missed messages also misses those that another owner has deleted`() throws {
+        append(1...8, on: key)
+        store(8, by: phone, on: key)
+        _ = confirm()
+        #expect(try #require(next(for: tablet, in: mailbox)) == (2, lostFrom: 1))
+        _ = mailbox.acknowledge(key, from: sender, by: .deleted, upTo: 4, freed: &freed)
+        #expect(try #require(next(for: tablet, in: mailbox)) == (5, lostFrom: 1))
+    }
+
     @Test mutating func `a device that is linked later has missed nothing`() throws {
         append(1...20, on: key)
         store(20, by: phone, on: key)
