@@ -56,8 +56,11 @@ extension MembershipMachine {
             $0.incarnation = incarnation
             $0.cluster = cluster
             $0.isDiscovered = true
-            // A returning node may be another process: the dead one may have run on an older copy of the directory.
-            if isRestarted || !known.isPresent { $0.process = nil }
+            // The known process may have run on a copy of the directory and be gone. Then the news is from the right
+            // one, which would keep the member alive through others while this node refuses its datagrams.
+            if isRestarted || known.status != .alive || description.address != known.description.address {
+                $0.process = nil
+            }
         }
         endSuspicion(of: description.id)
         if isRestarted { actions.append(.memberRestarted(description)) }

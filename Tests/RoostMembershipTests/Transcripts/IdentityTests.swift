@@ -77,6 +77,22 @@ import Testing
         #expect(transcript.reported.isEmpty, "the process on the older directory has died")
     }
 
+    /// Regression: seed 17359.
+    @Test(arguments: [false, true])
+    func `a node that refutes a suspicion or has moved may be another process of the same boot`(hasMoved: Bool) throws {
+        var transcript = Transcript(knowing: [2])
+        transcript.hear(from: 2, .ping(sequence: 1, target: nodeID(1)))
+        let first = Incarnation(boot: 1)
+        if !hasMoved {
+            transcript.hear(from: 3, .gossip, [.suspect(nodeID(2), incarnation: first, accuser: nodeID(3))])
+        }
+        let news = MemberUpdate.alive(
+            hasMoved ? node(2, at: copy) : node(2), cluster: noCluster, incarnation: try #require(first.next))
+        transcript.hear(from: 3, .gossip, [news])
+        transcript.hear(from: 2, .ping(sequence: 2, target: nodeID(1)), process: 12345, at: copy)
+        #expect(transcript.reported.isEmpty)
+    }
+
     @Test func `a node reported as restarted may be another process`() {
         var transcript = Transcript(knowing: [2])
         transcript.hear(from: 2, .ping(sequence: 1, target: nodeID(1)))
