@@ -22,6 +22,7 @@ extension GatewayMachine {
             sharesReads: privacy?.readReceipts ?? false,
             isOpen: privacy?.presence == .everyone && privacy?.firstMessages == .everyone)
         guard settings.isOpen else { return settingsRead(settings, for: session, now: now, into: &actions) }
+        sessions[session]?.privacy.accountRead(sharesReads: settings.sharesReads)
         read(people, for: .people(session, settings), now: now, into: &actions)
     }
 

@@ -94,15 +94,10 @@ extension GatewayMachine {
     /// first, and then they left the receipts to the gateway.
     mutating func reportWithheld(by state: GatewaySession, into actions: inout [ShardAction]) {
         guard let user = state.machine.user else { return }
-        for (key, sender, upTo) in state.machine.stored where !key.isCopy {
-            var readUpTo: StreamNumber = 0
-            if state.privacy.settings.sharesReads,
-                case .acknowledge(let seen) = sentReceipts.last(.init(mailbox: user, key: key, reader: nil))
-            {
-                readUpTo = seen.upTo
-            }
+        for (key, sender, stored, read) in state.machine.reported where !key.isCopy {
             notifySender(
-                sender, key: key, reader: user, deliveredUpTo: max(upTo, readUpTo), readUpTo: readUpTo, into: &actions)
+                sender, key: key, reader: user, deliveredUpTo: max(stored, read),
+                readUpTo: state.privacy.settings.sharesReads ? read : 0, into: &actions)
         }
     }
 

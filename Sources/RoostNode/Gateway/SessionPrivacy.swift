@@ -26,6 +26,9 @@ struct SessionPrivacy: Sendable {
         return true
     }
 
+    /// Handles the decided account. The lists of people, which may take longer, say nothing about read receipts.
+    mutating func accountRead(sharesReads: Bool) { settings.sharesReads = sharesReads }
+
     /// Handles the end of a read; `nil` if it has failed. Returns whether to read again.
     mutating func read(_ decided: Settings?) -> Bool {
         guard let decided, laterHints?.subtracting([decided]).isEmpty != false else {

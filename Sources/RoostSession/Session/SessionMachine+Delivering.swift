@@ -179,10 +179,12 @@ extension SessionMachine {
         }
     }
 
-    /// How far the client has acknowledged streams on this connection, and their senders.
-    public var stored: [(key: StreamKey, sender: Address, upTo: StreamNumber)] {
+    /// How far the client has acknowledged and read streams on this connection, and their senders.
+    public var reported: [(key: StreamKey, sender: Address, storedUpTo: StreamNumber, readUpTo: StreamNumber)] {
         deliveries.compactMap { key, delivery in
-            delivery.confirmed > 0 ? (key, delivery.sender, delivery.confirmed) : nil
+            // The client may have claimed to have read more than it got.
+            let read = reportedReads[key].flatMap { $0 <= delivery.released ? $0 : nil } ?? 0
+            return max(delivery.confirmed, read) > 0 ? (key, delivery.sender, delivery.confirmed, read) : nil
         }
     }
 

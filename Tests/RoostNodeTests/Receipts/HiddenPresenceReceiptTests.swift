@@ -84,6 +84,19 @@ import Testing
         #expect(cluster.receipts(one).map(\.deliveredUpTo) == [1])
     }
 
+    /// Regression: seed 12180.
+    @Test mutating func `a read is reported however long the gateway takes to learn that nothing is hidden`() {
+        let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        cluster.send(1, to: "bob", from: one)
+        cluster.setSlow(1, true)
+        cluster.reply(.settingsChanged(sharesReads: true, isOpen: false), by: 0, to: reader)
+        cluster.say([.ack(fromAlice, upTo: 1), .read(from: "alice", fromAlice, upTo: 1)], reader)
+        cluster.wait(milliseconds: 35_000)
+        #expect(cluster.receipts(one).isEmpty)
+        cluster.setSlow(1, false)
+        #expect(cluster.receipts(one).map(\.readUpTo) == [1])
+    }
+
     @Test mutating func `a stranger gets no receipt until the person reads the message and shares reads`() {
         show(to: .contacts)
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
