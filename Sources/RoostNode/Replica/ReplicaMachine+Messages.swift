@@ -231,11 +231,14 @@ extension ReplicaMachine {
             answer.watermark = fetch.device.map(stream.watermark) ?? stream.goneUpTo
             var bytes = 0
             // A device asks for messages that it knows of. Later ones may be waiting as a message request.
-            let last = stream.isHeldBack && fetch.device != nil ? fetch.from : .highest
+            let isHeldBack = stream.isHeldBack && fetch.device != nil
+            let last = isHeldBack ? fetch.from : .highest
             for message in stream.pending
             where message.number >= fetch.from && message.number <= last && message.location != nil
                 && wanted.count < Int(fetch.count)
             {
+                // The sender is told of the expiry only after the acceptance. An earlier ack would say `delivered`.
+                if isHeldBack, message.expiry == .expired { break }
                 bytes += Int(message.bodyBytes)
                 if bytes > Limits.batchBytesMax, !wanted.isEmpty { break }
                 wanted.append(message)

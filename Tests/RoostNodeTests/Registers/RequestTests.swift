@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRing
 import RoostSession
 import Testing
 
@@ -156,5 +157,21 @@ import Testing
         #expect(cluster.receipts(sender).isEmpty)
         cluster.change(bob, .accept(alice, at: 1))
         #expect(cluster.receipts(sender).map { $0.expired.contains(1) } == [true])
+    }
+
+    /// Regression: seed 6482.
+    @Test mutating func `a device that knows of a held message gets its expiry notice only after the acceptance`() {
+        let key = StreamKey(device: 1, stream: 1)
+        let content = MessageContent(MessageHeader(lifetimeSeconds: 1), body: [9])
+        cluster.say(.send(.init(to: "bob", stream: 1, number: 1, content: content, isRetry: false)), sender)
+        cluster.wait(milliseconds: 3000, at: cluster.wallTime + .seconds(5))
+        let slot = cluster.ring.slot(of: Address(bob))
+        cluster.reply(
+            .announce(slot: slot, key: key, sender: Address(alice), number: 1, watermark: 0), by: 0, to: reader)
+        cluster.wait(milliseconds: 1000)
+        #expect(cluster.messages(reader).isEmpty, "after its ack, the message would count as delivered")
+        cluster.change(bob, .accept(alice, at: 1))
+        #expect(cluster.receipts(sender).map { $0.expired.contains(1) } == [true])
+        #expect(cluster.messages(reader) == [1])
     }
 }
