@@ -45,7 +45,7 @@ public struct ShardMachine: Sendable {
         let token = gateway.newToken()
         handoff = SlotHandoff(node: node, shard: shard, shardCount: shardCount, token: token)
         sequencer = GroupSequencer(node: node, token: token)
-        deletionCheck = DeletionCheck(node: node)
+        deletionCheck = DeletionCheck(node: node, token: token)
     }
 
     /// Sets the send rate limits of this shard.
@@ -332,12 +332,12 @@ public struct ShardMachine: Sendable {
             gateway.answered(reply, by: peer, now: now, into: &actions)
         case .sequencer:
             sequencer.replied(reply, from: peer, now: now)
-        case .handoff:
+        case .copier, .comparer, .obsoleteCopies:
             handoff.replied(reply, from: peer, replica: &replica, now: now, into: &actions)
         case .gateway:
-            guard case .accountsChecked(let mismatches) = reply.kind else {
-                return gateway.replied(reply, from: peer, now: now, into: &actions)
-            }
+            gateway.replied(reply, from: peer, now: now, into: &actions)
+        case .deletionCheck:
+            guard case .accountsChecked(let mismatches) = reply.kind else { return }
             deletionCheck.answered(
                 reply.token, by: peer, mismatches, gateway: &gateway, replica: &replica, now: now, into: &actions)
         }

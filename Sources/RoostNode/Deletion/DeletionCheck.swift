@@ -39,13 +39,16 @@ struct DeletionCheck: Sendable {
 
     private let node: NodeID
     private var ring: RingTable?
+    private var lastToken: GatewayToken
     private var questions: OrderedDictionary<GatewayToken, Question> = [:]
     private var mismatches: [Address: Mismatch] = [:]
     /// When to call `timerFired` next.
     private(set) var nextDeadline = Instant.distantFuture
 
-    init(node: NodeID) {
+    /// Makes a check whose tokens belong to the same shard and the same start as `token`.
+    init(node: NodeID, token: GatewayToken) {
         self.node = node
+        lastToken = token.first(of: .deletionCheck)
     }
 
     // MARK: Events
@@ -125,7 +128,8 @@ struct DeletionCheck: Sendable {
             for account in accounts { replica.confirmed(account, into: &actions) }
             return
         }
-        let token = gateway.newToken()
+        lastToken = lastToken.next
+        let token = lastToken
         questions[token] = Question(
             slot: slot, owners: owners, accounts: accounts, agreeing: accounts.map { _ in own }, answered: own,
             until: now + DeletionCheck.retryInterval)

@@ -15,14 +15,14 @@ struct SlotCopier: Sendable {
 
     private let node: NodeID
     private var lastToken: GatewayToken
-    /// Pending and active merges, in the order of their creation.
+    /// Pending and active merges, in the order of their turns.
     private var merges: OrderedDictionary<Slot, SlotMerge> = [:]
     /// How many bytes may still be requested. Each merge can overdraw it by at most one answer.
     private var allowance = 0
     private var allowanceAt = Instant.zero
     /// Sources that did not answer in time, and until when they are avoided.
     private var silentUntil: [NodeID: Instant] = [:]
-    private var unreachable: Set<NodeID> = []
+    private var brokenLinks: Set<NodeID> = []
     /// Bytes received in slot copies since the start.
     private(set) var bytesCopied = 0
 
@@ -55,8 +55,12 @@ struct SlotCopier: Sendable {
 
     mutating func cancel(_ slot: Slot) { merges.removeValue(forKey: slot) }
 
-    mutating func setReachable(_ peer: NodeID, _ isReachable: Bool) {
-        if isReachable { unreachable.remove(peer) } else { unreachable.insert(peer) }
+    mutating func reachable(_ peer: NodeID) { brokenLinks.remove(peer) }
+
+    /// Ends the repairs from a node whose link has broken. The copies are compared again when it returns.
+    mutating func unreachable(_ peer: NodeID) {
+        brokenLinks.insert(peer)
+        merges.removeAll { $1.purpose == .repair && $1.sources == [peer] }
     }
 
     /// Continues the first merges. A rate of 0 means no limit.
@@ -64,6 +68,7 @@ struct SlotCopier: Sendable {
         bytesPerSecond: UInt64, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         refill(bytesPerSecond: bytesPerSecond, now: now)
+        postponeUnanswered(now: now)
         for index in merges.keys.indices.prefix(SlotCopier.atOnce) {
             resume(at: index, replica: &replica, now: now, into: &actions)
         }
@@ -121,7 +126,19 @@ struct SlotCopier: Sendable {
 
     // MARK: Requests
 
-    /// Sends a merge's next request, unless it still waits for an answer in time.
+    /// Moves merges whose source is late to the end of the queue. Otherwise a few merges that have no other source
+    /// would keep all others waiting.
+    private mutating func postponeUnanswered(now: Instant) {
+        for (slot, var merge) in Array(merges.prefix(SlotCopier.atOnce)) {
+            guard case .asking(_, let until) = merge.step, now >= until else { continue }
+            if let source = merge.sources.first { silentUntil[source] = now + SlotCopier.silence }
+            merge.turnToNextSource(at: now)
+            merges.removeValue(forKey: slot)
+            merges[slot] = merge
+        }
+    }
+
+    /// Sends a merge's next request, unless it still waits for an answer.
     private mutating func resume(
         at index: Int, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
@@ -129,12 +146,8 @@ struct SlotCopier: Sendable {
         defer { merges.values[index] = merge }
         switch merge.step {
         case .waiting(let until): guard now >= until else { return }
-        case .asking(_, let until):
-            guard now >= until else { return }
-            if let source = merge.sources.first { silentUntil[source] = now + SlotCopier.silence }
-            merge.turnToNextSource(at: now)
         case .logging: break
-        case .ending: return
+        case .asking, .ending: return
         }
         guard merge.needed > 0 else {
             merge.step = replica.isLoggingCopies(of: merge.slot) ? .logging : .ending
@@ -143,7 +156,7 @@ struct SlotCopier: Sendable {
         }
         guard allowance > 0, replica.acceptsCopies else { return }
         for source in merge.sources.dropLast() {
-            guard unreachable.contains(source) || now < silentUntil[source] ?? .zero else { break }
+            guard brokenLinks.contains(source) || now < silentUntil[source] ?? .zero else { break }
             merge.turnToNextSource(at: now)
         }
         guard let source = merge.sources.first else { return }

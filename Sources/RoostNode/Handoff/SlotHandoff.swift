@@ -19,10 +19,9 @@ struct SlotHandoff: Sendable {
     /// Makes a handoff whose tokens belong to the same shard and the same start as `token`.
     init(node: NodeID, shard: Int, shardCount: Int, token: GatewayToken) {
         (self.node, self.shard, self.shardCount) = (node, shard, shardCount)
-        let token = token.first(of: .handoff)
-        copier = SlotCopier(node: node, token: token.next)
-        comparer = SlotComparer(node: node, shard: shard, shardCount: shardCount, token: token)
-        obsolete = ObsoleteCopies(token: GatewayToken(token.rawValue | 1 << 50))
+        copier = SlotCopier(node: node, token: token.first(of: .copier))
+        comparer = SlotComparer(node: node, shard: shard, shardCount: shardCount, token: token.first(of: .comparer))
+        obsolete = ObsoleteCopies(token: token.first(of: .obsoleteCopies))
     }
 
     /// When to call ``timerFired(replica:now:into:)`` next.
@@ -139,11 +138,11 @@ struct SlotHandoff: Sendable {
 
     /// Handles a restored link to a node. Messages to it may be lost, so its copies are compared.
     mutating func reachable(_ peer: NodeID, replica: inout ReplicaMachine, now: Instant) {
-        copier.setReachable(peer, true)
+        copier.reachable(peer)
         compareAll(with: peer, replica: &replica, now: now)
     }
 
-    mutating func unreachable(_ peer: NodeID) { copier.setReachable(peer, false) }
+    mutating func unreachable(_ peer: NodeID) { copier.unreachable(peer) }
 
     /// Compares this shard's slots with one node, or with all owners. Empty slots are left to the owners that hold
     /// something, and to anti-entropy.

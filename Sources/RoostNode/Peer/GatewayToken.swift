@@ -22,10 +22,13 @@ public struct GatewayToken: OpaqueID {
 
     /// The part of a shard that gets the answers to a token.
     enum Part: UInt64 {
-        /// Sessions, registers and deletion checks.
+        /// Sessions and registers.
         case gateway
         case calls
-        case handoff
+        case copier
+        case comparer
+        case obsoleteCopies
+        case deletionCheck
         case sequencer = 8
     }
 
