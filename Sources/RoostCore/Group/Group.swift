@@ -56,6 +56,8 @@ public struct Group: Equatable, Sendable {
     public internal(set) var version: GroupVersion = 0
     /// The latest published version: it is in order with the messages, and its event is stored for all recipients.
     public internal(set) var publishedVersion: GroupVersion = 0
+    /// Whether the member list has changes that not all members have received.
+    public var hasUnpublishedChanges: Bool { version > publishedVersion }
     /// The members, in the order in which they joined.
     public internal(set) var members: [Member] = []
     /// The changes after the published version, oldest first.

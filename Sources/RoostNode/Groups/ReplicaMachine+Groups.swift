@@ -39,15 +39,10 @@ extension ReplicaMachine {
         return group.contains(batch.sender)
     }
 
-    /// Whether a group's member list has changes that not all members have received.
-    func hasUnpublishedChanges(_ group: Address) -> Bool {
-        list(of: group).map { $0.version > $0.publishedVersion } ?? false
-    }
-
     /// Whether a group has anything to sequence, as far as this replica knows.
     func hasPendingWork(_ group: Address) -> Bool {
         guard let list = list(of: group) else { return false }
-        if list.version > list.publishedVersion { return true }
+        if list.hasUnpublishedChanges { return true }
         let waiting = entries[group]?.mailbox.streams.values.contains { stream in
             !stream.pending.isEmpty && list.contains(stream.sender)
         }
@@ -61,7 +56,7 @@ extension ReplicaMachine {
         lists[key] = group
         let index = enter(key, of: slot)
         entries.values[index].mailbox.setDevices([id.asDevice], areFixed: true, freed: &freed)
-        if hasUnpublishedChanges(key) { unsequencedGroups.append(key) }
+        if group.hasUnpublishedChanges { unsequencedGroups.append(key) }
     }
 
     /// Messages from non-members in group mailboxes. They are never delivered.

@@ -17,7 +17,7 @@ extension ReplicaMachine {
         case .register(let key, let state, let slot, let version, let gateway, let reply):
             for location in locations { setLocation(.register(key: key, state), at: location) }
             // A round that began before this may have found the old member list on all disks.
-            if key.isGroup, hasUnpublishedChanges(key) { unsequencedGroups.append(key) }
+            if key.isGroup, list(of: key)?.hasUnpublishedChanges == true { unsequencedGroups.append(key) }
             if isCurrent(version, of: slot) { actions.append(.send(gateway, .reply(reply))) }
         case .copied(let slot, let records):
             for (copied, location) in zip(records, locations) {
