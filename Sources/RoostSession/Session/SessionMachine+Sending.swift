@@ -286,7 +286,8 @@ extension SessionMachine {
         _ key: OutboundKey, at number: StreamNumber?, _ reason: ErrorFrame, into actions: inout [SessionAction]
     ) {
         let isNumberedHere = ownStreams[key.to] == key.stream
-        guard let stream = removeOutbound(key) else { return }
+        // A batch and its copy for the user's other devices can both fail. The stream must stay failed.
+        guard outbound[key]?.hasFailed == false, let stream = removeOutbound(key) else { return }
         var numbers: [StreamNumber] = []
         if case .sending(let upTo, let messages, let bytes) = stream.state {
             unsentMessages -= messages
