@@ -78,11 +78,11 @@ extension Mailbox {
         return streams.count < most ? nil : .mailboxFull
     }
 
-    /// Whether nothing is known about the numbers below the held messages: the stream was forgotten, or this replica
+    /// Whether nothing is known about the numbers below a held message: the stream was forgotten, or this replica
     /// missed its beginning.
-    public mutating func lacksBeginning(of key: StreamKey) -> Bool {
+    public mutating func lacksBeginning(of key: StreamKey, before number: StreamNumber) -> Bool {
         guard let place = streams.index(forKey: key), let first = streams.values[place].pending.first,
-            first.number > 1
+            first.number > 1, first.number >= number
         else { return false }
         return !streams.values[place].watermarks.contains { $0.reader.isDoneForMailbox }
             && streams.values[place].lost.isEmpty

@@ -36,6 +36,33 @@ import Testing
         #expect(cluster.received(reader) == [.drained])
     }
 
+    /// Regression: seed 26518.
+    @Test mutating func `no message overtakes one that has failed in the recipient's mailbox and in the own`() {
+        let sender = cluster.connect(alice, 1)
+        cluster.send(1, to: "bob", from: sender)
+        for node in 1...2 { cluster.setCut(true, node) }
+        cluster.send(2, to: "bob", from: sender)
+        cluster.wait(milliseconds: 6000)
+        #expect(cluster.errors(sender) == [.unavailable])
+        for node in 1...2 { cluster.setCut(false, node) }
+        cluster.send(3, to: "bob", from: sender)
+        #expect(cluster.errors(sender) == [.givenUp])
+    }
+
+    /// Regression: seed 30595.
+    @Test mutating func `owners that hold a message before the batch do not call its stream new`() {
+        let (slot, gateway) = (cluster.ring.slot(of: Address(alice)), cluster.ids[0])
+        let batch = ReplicaRequest.Replicate(
+            token: 5, recipient: Address(alice), sender: Address(bob), key: StreamKey(device: 9, stream: 1),
+            messages: [.init(number: 2, bodyHash: 1, sentAt: 1, isRetry: false, body: [0, 1])])
+        let request = ReplicaRequest(slot: slot, version: cluster.ring.version(of: slot), kind: .replicate(batch))
+        for node in 0..<3 {
+            cluster.act(at: node) { $0.peerSent(.request(request), from: gateway, now: $1, into: &$2) }
+        }
+        cluster.send(3, to: "alice", from: cluster.connect(bob, 9))
+        #expect(cluster.pending == [2, 2, 2])
+    }
+
     @Test(arguments: 0..<3)
     mutating func `the backlog needs no fetch if the gateway's log is faster than the other owners`(node: Int) {
         let sender = cluster.connect(alice, 1)

@@ -150,8 +150,9 @@ extension ReplicaMachine {
         // pending part may have been refused by the log; the gateway then asks again.
         if let answer, isCurrent(version, of: slot), isLogged(batch, but: appended) {
             // In a damaged slot the beginning may be lost, not finished. The gateway would have all owners drop it.
-            let isNewStream =
-                index.map { entries.values[$0].mailbox.lacksBeginning(of: batch.key) } == true && !isQuarantined(slot)
+            let first = batch.messages.first?.number ?? 0
+            let lacksBeginning = index.map { entries.values[$0].mailbox.lacksBeginning(of: batch.key, before: first) }
+            let isNewStream = lacksBeginning == true && !isQuarantined(slot)
             reply(isNewStream ? .replicatedNewStream : .replicated, token: batch.token, to: answer, into: &actions)
         }
         if let index { noteArrival(at: index) }
