@@ -12,6 +12,11 @@ struct HostileClients: Nemesis {
     /// The prefix by which honest clients recognise the names of hostile ones.
     static let namePrefix = "hostile-"
     private static let password = "correct horse"
+    /// The messages a second of each honest client during a long attack. Nodes guarantee eight. A client that wants more
+    /// takes turns with the attackers, and nothing limits its wait to a few seconds.
+    private static let honestRate = 4
+    /// A client that was faster counts as busy for ten more seconds.
+    private static let calmingSeconds = 12.0
 
     mutating func inject(_ context: NemesisContext) async throws -> String {
         let nodes = context.cluster.addresses
@@ -30,6 +35,10 @@ struct HostileClients: Nemesis {
             accounts.append(
                 .init(
                     user: user.user, password: HostileClients.password, device: "\(user.device)", token: user.token))
+        }
+        if !context.isBrief {
+            try await context.workload.setRate(context.users.count * HostileClients.honestRate)
+            try await context.sleep(seconds: HostileClients.calmingSeconds)
         }
         var plan = HostilePlan(
             nodes: nodes.map { .init(host: $0.host, port: $0.port) }, accounts: Array(accounts.dropFirst(2)),
@@ -51,6 +60,7 @@ struct HostileClients: Nemesis {
             }
         }
         accounts = []
+        try await context.workload.setRate(nil)
     }
 
     /// Returns the node's refusal, if any. Leaving a hundred groups can take longer than a request may.

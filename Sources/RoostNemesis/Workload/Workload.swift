@@ -56,6 +56,9 @@ struct Workload: Sendable {
     /// Sets the length of new messages; `nil` restores the length of the options.
     func setBytes(_ count: Int?) async throws { try await onLoop { $0.bytes = count ?? $0.options.bytes } }
 
+    /// Sets the messages a second of all clients together; `nil` restores the rate of the options.
+    func setRate(_ rate: Int?) async throws { try await onLoop { $0.rate = rate ?? $0.options.rate } }
+
     func hold(_ users: [Int]) async throws {
         try await onLoop { workload in for user in users { workload.clients[user].hold(workload.now) } }
     }

@@ -15,6 +15,8 @@ final class WorkloadState {
     /// The time from composing a message to its `sent` in this period, in microseconds.
     var latency = WorkloadState.emptyHistogram
     var bytes: Int
+    /// Messages a second of all clients together; 0 for no limit.
+    var rate: Int
     private(set) var clients: [WorkloadClient] = []
     private var isComposing = false
     // Messages that the rate allows and that are not written yet.
@@ -36,6 +38,7 @@ final class WorkloadState {
         self.nodes = nodes
         random = SeededRandom(seed: seed)
         bytes = options.bytes
+        rate = options.rate
         clients = users.enumerated().map { WorkloadClient(index: $0, credentials: $1, workload: self) }
     }
 
@@ -64,9 +67,9 @@ final class WorkloadState {
         guard isComposing else { return }
         let seconds = Double(now.since(lastTick).nanoseconds) / 1e9
         // After a pause, missed messages are not sent all at once.
-        allowance = min(allowance + seconds * Double(options.rate), Double(options.rate) / 10 + 1)
+        allowance = min(allowance + seconds * Double(rate), Double(rate) / 10 + 1)
         var idle = 0
-        while idle < clients.count, options.rate == 0 || allowance >= 1 {
+        while idle < clients.count, rate == 0 || allowance >= 1 {
             let client = clients[turn % clients.count]
             turn += 1
             guard mayCompose(client) else {
