@@ -12,8 +12,8 @@ struct HostileClients: Nemesis {
     /// The prefix by which honest clients recognise the names of hostile ones.
     static let namePrefix = "hostile-"
     private static let password = "correct horse"
-    /// The messages a second of each honest client during a long attack. Nodes guarantee eight. A client that wants more
-    /// takes turns with the attackers, and nothing limits its wait to a few seconds.
+    /// The messages a second of each honest client during a long attack. Nodes guarantee eight. A faster client
+    /// takes turns with the attackers, and may wait much longer than a few seconds.
     private static let honestRate = 4
     /// A client that was faster counts as busy for ten more seconds.
     private static let calmingSeconds = 12.0
