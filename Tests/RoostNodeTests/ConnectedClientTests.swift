@@ -16,17 +16,24 @@ import Testing
         bob = try cluster.createUser("bob", devices: [9])
     }
 
-    /// Regression: seed 5086.
-    @Test mutating func `drained does not wait for a message that no owner has`() {
-        cluster.send(1, to: "bob", from: cluster.connect(alice, 1))
-        let (slot, gateway) = (cluster.ring.slot(of: Address(bob)), cluster.ids[0])
+    /// Stores a message without a session, so that it can skip a number.
+    private mutating func storeOnAllOwners(
+        _ number: StreamNumber, from sender: UserName, device: DeviceID, to recipient: UserName
+    ) {
+        let (slot, gateway) = (cluster.ring.slot(of: Address(recipient)), cluster.ids[0])
         let batch = ReplicaRequest.Replicate(
-            token: 5, recipient: Address(bob), sender: Address(alice), key: StreamKey(device: 1, stream: 1),
-            messages: [.init(number: 3, bodyHash: 1, sentAt: 1, isRetry: false, body: [0, 1])])
+            token: 5, recipient: Address(recipient), sender: Address(sender), key: StreamKey(device: device, stream: 1),
+            messages: [.init(number: number, bodyHash: 1, sentAt: 1, isRetry: false, body: [0, 1])])
         let request = ReplicaRequest(slot: slot, version: cluster.ring.version(of: slot), kind: .replicate(batch))
         for node in 0..<3 {
             cluster.act(at: node) { $0.peerSent(.request(request), from: gateway, now: $1, into: &$2) }
         }
+    }
+
+    /// Regression: seed 5086.
+    @Test mutating func `drained does not wait for a message that no owner has`() {
+        cluster.send(1, to: "bob", from: cluster.connect(alice, 1))
+        storeOnAllOwners(3, from: alice, device: 1, to: bob)
         cluster.setCut(true, 2)
         let reader = cluster.connect(bob, 9)
         cluster.wait(milliseconds: 3000)
@@ -37,7 +44,7 @@ import Testing
     }
 
     /// Regression: seed 26518.
-    @Test mutating func `no message overtakes one that has failed in the recipient's mailbox and in the own`() {
+    @Test mutating func `no message overtakes one that has failed together with its copy`() {
         let sender = cluster.connect(alice, 1)
         cluster.send(1, to: "bob", from: sender)
         for node in 1...2 { cluster.setCut(true, node) }
@@ -51,14 +58,7 @@ import Testing
 
     /// Regression: seed 30595.
     @Test mutating func `owners that hold a message before the batch do not call its stream new`() {
-        let (slot, gateway) = (cluster.ring.slot(of: Address(alice)), cluster.ids[0])
-        let batch = ReplicaRequest.Replicate(
-            token: 5, recipient: Address(alice), sender: Address(bob), key: StreamKey(device: 9, stream: 1),
-            messages: [.init(number: 2, bodyHash: 1, sentAt: 1, isRetry: false, body: [0, 1])])
-        let request = ReplicaRequest(slot: slot, version: cluster.ring.version(of: slot), kind: .replicate(batch))
-        for node in 0..<3 {
-            cluster.act(at: node) { $0.peerSent(.request(request), from: gateway, now: $1, into: &$2) }
-        }
+        storeOnAllOwners(2, from: bob, device: 9, to: alice)
         cluster.send(3, to: "alice", from: cluster.connect(bob, 9))
         #expect(cluster.pending == [2, 2, 2])
     }
