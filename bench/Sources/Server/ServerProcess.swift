@@ -128,7 +128,9 @@ struct ServerProcess: Sendable {
 
     static func text(_ path: String) throws -> String {
         do {
-            return String(decoding: try Data(contentsOf: URL(fileURLWithPath: path)), as: UTF8.self)
+            // `Data(contentsOf:)` stops after the first page of a file in /proc.
+            let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: path))
+            return String(decoding: try file.readToEnd() ?? Data(), as: UTF8.self)
         } catch {
             throw BenchFailure("\(path) cannot be read: is the process gone?")
         }
