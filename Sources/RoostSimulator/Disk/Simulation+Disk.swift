@@ -25,6 +25,8 @@ extension Simulation {
 
     mutating func append(_ records: [LogRecord], isDurable: Bool, token: UInt64, on index: Int) {
         let node = nodes[index]
+        // Also if the log refuses them: the replica already acts on these marks.
+        checkWatermarks(records, on: index)
         guard !percent(options.refusedAppendsPercent) else {
             if !tamperWithRefusal(isDurable: isDurable, records: records.count, token: token, on: index) {
                 // The refusal is reported at once, as in production, before the shard takes the next event.
@@ -32,7 +34,6 @@ extension Simulation {
             }
             return
         }
-        checkWatermarks(records, on: index)
         let locations = node.disk.log.write(records)
         trace.note(
             now, .written, UInt64(index), token, UInt64(records.count),
