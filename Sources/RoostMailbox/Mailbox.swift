@@ -253,7 +253,8 @@ public struct Mailbox: Sendable {
         return found
     }
 
-    /// Removes a message that the log refused: it was never stored.
+    /// Removes a message that the log refused: it was never stored. Its arrival number may be used again, so lower all
+    /// cursors to ``lastArrival``.
     public mutating func withdraw(_ key: StreamKey, number: StreamNumber) {
         guard let place = streams.index(forKey: key) else { return }
         let index = streams.values[place].position(of: number)
@@ -262,7 +263,6 @@ public struct Mailbox: Sendable {
         else { return }
         let entry = streams.values[place].pending.remove(at: index)
         streams.values[place].lowerTop()
-        // Pushing never goes past a message that is not durable, so its arrival number can be reused.
         if arrivals.last == Arrival(stream: UInt32(place), number: number) { arrivals.removeLast() }
         uncount(entry, of: place)
     }
@@ -413,10 +413,12 @@ public struct Mailbox: Sendable {
 
     // MARK: Reading in order of arrival
 
-    /// The oldest durable message that arrived after `cursor` and that `device` has not stored.
+    /// The arrival number of the latest message.
+    public var lastArrival: UInt64 { firstArrival + UInt64(arrivals.count) - 1 }
+
+    /// The oldest message that arrived after `cursor` and that `device` has not stored. It may not be durable yet.
     ///
-    /// Stops at a message that is not durable yet, so that nothing overtakes it. It is `mutating` although it changes
-    /// nothing: it runs for every message, and this avoids a copy.
+    /// It is `mutating` although it changes nothing: it runs for every message, and this avoids a copy.
     public mutating func next(after cursor: UInt64, for device: DeviceID) -> DueMessage? {
         var index = Int(max(cursor + 1, firstArrival) - firstArrival)
         while index < arrivals.count {
@@ -426,7 +428,7 @@ public struct Mailbox: Sendable {
             guard let entry = streams.values[place].entry(arrival.number),
                 let due = due(entry, of: place, arrival: firstArrival + UInt64(index), for: device)
             else { continue }
-            return entry.location == nil ? nil : due
+            return due
         }
         return nil
     }
@@ -450,17 +452,16 @@ public struct Mailbox: Sendable {
     }
 
     /// The streams with messages that `device` has not stored, by key. Also includes streams with skipped numbers that
-    /// it has not acked: another replica may still hold those messages without knowing that they are skipped.
+    /// it has not acked: another replica may still hold those messages without knowing that they are skipped, or that
+    /// their sender is held back.
     public func backlog(of device: DeviceID) -> [(key: StreamKey, stream: InboundStream)] {
         var result: [(key: StreamKey, stream: InboundStream)] = []
         // Accessed in place: there may be thousands of streams without waiting messages.
-        for place in streams.values.indices
-        where Mailbox.isFor(device, streams.keys[place]) && !streams.values[place].isHeldBack {
+        for place in streams.values.indices where Mailbox.isFor(device, streams.keys[place]) {
             let watermark = streams.values[place].watermark(of: device)
             let isHeld = streams.values[place].pending.last.map { $0.number > watermark } ?? false
-            guard isHeld || streams.values[place].skippedUpTo > streams.values[place].stored(by: device) else {
-                continue
-            }
+            let hasSkipped = streams.values[place].skippedUpTo > streams.values[place].stored(by: device)
+            guard hasSkipped || isHeld && !streams.values[place].isHeldBack else { continue }
             result.append((streams.keys[place], streams.values[place]))
         }
         result.sort { $0.key < $1.key }

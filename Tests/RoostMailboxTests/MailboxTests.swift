@@ -118,7 +118,7 @@ struct MailboxTests {
         #expect(decide(3, isRetry: false) == .reused)
     }
 
-    @Test mutating func `reading follows the order of arrival and stops at the first message that is not durable`() {
+    @Test mutating func `reading follows the order of arrival, and includes messages that are not durable`() {
         append(2)
         append(1)
         append(3, durable: false)
@@ -127,8 +127,6 @@ struct MailboxTests {
         #expect(first?.message.number == 2)
         let second = mailbox.next(after: first?.arrival ?? 0, for: phone)
         #expect(second?.message.number == 1)
-        #expect(mailbox.next(after: second?.arrival ?? 0, for: phone) == nil)
-        mailbox.setLocation(location(3), key: key, number: 3)
         #expect(mailbox.next(after: second?.arrival ?? 0, for: phone)?.message.number == 3)
     }
 

@@ -53,11 +53,10 @@ extension ReplicaMachine {
         let token = newToken()
         var slots: [Slot] = []
         for recipient in recipients where slots.last != recipient.slot { slots.append(recipient.slot) }
-        appends[token] = .fanOut(
-            FanOut(
-                token: fanOut.token, group: fanOut.group, messages: fanOut.messages, recipients: recipients),
-            floors: floors.map(\.record), heads, slots: slots, gateway: gateway)
+        let stored = FanOut(token: fanOut.token, group: fanOut.group, messages: fanOut.messages, recipients: recipients)
+        appends[token] = .fanOut(stored, floors: floors.map(\.record), heads, slots: slots, gateway: gateway)
         actions.append(.append(records, isDurable: true, token: token))
+        notifySessions(of: stored, heads, isDurable: false, into: &actions)
     }
 
     /// Notes that a member's stream starts after some number, because they joined later. Logged ahead of the first
@@ -117,7 +116,7 @@ extension ReplicaMachine {
         for head in heads.reversed() {
             for recipient in head.recipients {
                 let key = StreamKey.ofGroup(head.group, since: recipient.since)
-                entries[recipient.member]?.mailbox.withdraw(key, number: head.number)
+                withdraw(key, number: head.number, from: recipient.member)
             }
         }
     }
@@ -140,7 +139,7 @@ extension ReplicaMachine {
         }
         let kept = lacking.isEmpty ? slots : slots.filter { !lacking.contains($0) }
         reply(.fanOutStored(kept), token: fanOut.token, to: gateway, into: &actions)
-        notifySessions(of: fanOut, heads, into: &actions)
+        notifySessions(of: fanOut, heads, isDurable: true, into: &actions)
     }
 
     private func isLogged(_ fanOut: FanOut, for recipient: FanOut.Recipient) -> Bool {
@@ -154,7 +153,7 @@ extension ReplicaMachine {
     }
 
     private mutating func notifySessions(
-        of fanOut: FanOut, _ heads: [ReplicaRecord.FanOutHead], into actions: inout [ShardAction]
+        of fanOut: FanOut, _ heads: [ReplicaRecord.FanOutHead], isDurable: Bool, into actions: inout [ShardAction]
     ) {
         let entered = fanOut.messages.map { message in
             ReplicaRequest.Replicate.Entry(
@@ -172,12 +171,16 @@ extension ReplicaMachine {
                 appended.append(places[index])
             }
             guard !appended.isEmpty, let entry = entries.index(forKey: recipient.member) else { continue }
-            noteArrival(at: entry)
+            if isDurable { noteArrival(at: entry) }
             guard !entries.values[entry].subscriptions.isEmpty else { continue }
             let batch = ReplicaRequest.Replicate(
                 token: 0, recipient: recipient.member, sender: fanOut.group,
                 key: .ofGroup(fanOut.group, since: recipient.since), messages: entered)
-            notifySessions(of: batch, appended: appended, slot: recipient.slot, into: &actions)
+            if isDurable {
+                notifySessions(of: batch, appended: appended, at: entry, into: &actions)
+            } else {
+                pushUnsynced(batch, appended: appended, at: entry, into: &actions)
+            }
         }
     }
 

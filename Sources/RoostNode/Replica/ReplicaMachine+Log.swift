@@ -65,7 +65,7 @@ extension ReplicaMachine {
         case .messages(_, _, let batch, let floor, let appended, let gateway):
             stallMarks(of: floor)
             for place in appended.reversed() {
-                entries[batch.recipient]?.mailbox.withdraw(batch.key, number: batch.messages[place].number)
+                withdraw(batch.key, number: batch.messages[place].number, from: batch.recipient)
             }
             if let gateway, let first = appended.first {
                 let kind = GatewayReply.Kind.refused(.overloaded, at: batch.messages[first].number)
@@ -81,7 +81,7 @@ extension ReplicaMachine {
             // Messages that are only in memory do not count as held: they are copied again, from the start. Marks have
             // already risen and would not be copied again, so they wait for the log.
             for case .message(let head) in records.lazy.map(\.record) {
-                entries[head.recipient]?.mailbox.withdraw(head.key, number: head.number)
+                withdraw(head.key, number: head.number, from: head.recipient)
             }
             stallMarks(of: records.map(\.record))
             _ = endCopying(slot)

@@ -90,6 +90,7 @@ extension ReplicaMachine {
                 slot: slot, version: version, batch, floor: floor, appended: appended,
                 answer: refusal == nil ? gateway : nil)
             actions.append(.append(records, isDurable: true, token: token))
+            pushUnsynced(batch, appended: appended, at: entry, into: &actions)
         } else if refusal == nil {
             actions.append(.send(gateway, .reply(GatewayReply(token: batch.token, kind: .replicated))))
         }
@@ -155,8 +156,9 @@ extension ReplicaMachine {
             let isNewStream = lacksBeginning == true && !isQuarantined(slot)
             reply(isNewStream ? .replicatedNewStream : .replicated, token: batch.token, to: answer, into: &actions)
         }
-        if let index { noteArrival(at: index) }
-        notifySessions(of: batch, appended: appended, slot: slot, into: &actions)
+        guard let index else { return }
+        noteArrival(at: index)
+        notifySessions(of: batch, appended: appended, at: index, into: &actions)
     }
 
     /// Whether the log has the batch's floor and all of its messages, apart from those just written.
@@ -194,7 +196,7 @@ extension ReplicaMachine {
         for subscription in entries.values[index].subscriptions.indices
         where entries.values[index].subscriptions[subscription].device == device {
             entries.values[index].subscriptions[subscription].acknowledge(acknowledge.key, upTo: acknowledge.upTo)
-            pump(user: acknowledge.user, device: device, slot: slot, fresh: nil, into: &actions)
+            pump(entry: index, subscription: subscription, into: &actions)
         }
     }
 

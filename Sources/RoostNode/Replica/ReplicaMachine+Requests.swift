@@ -13,9 +13,7 @@ extension ReplicaMachine {
     mutating func setConsent(_ consent: Consent, at index: Int, into actions: inout [ShardAction]) {
         let released = Set(entries.values[index].mailbox.setConsent(consent))
         guard !released.isEmpty else { return }
-        let user = entries.keys[index]
-        noteExpired(released, of: user, at: index)
-        let slot = entries.values[index].slot
+        noteExpired(released, of: entries.keys[index], at: index)
         for place in entries.values[index].subscriptions.indices {
             let device = entries.values[index].subscriptions[place].device
             let backlog = entries.values[index].mailbox.backlog(of: device).compactMap { key, stream in
@@ -27,7 +25,7 @@ extension ReplicaMachine {
             reply(
                 .subscribed(backlog), token: entries.values[index].subscriptions[place].session,
                 to: entries.values[index].subscriptions[place].gateway, into: &actions)
-            pump(user: user, device: device, slot: slot, fresh: nil, into: &actions)
+            pump(entry: index, subscription: place, into: &actions)
         }
     }
 
@@ -48,15 +46,14 @@ extension ReplicaMachine {
     /// Handles durable messages from a sender who needs permission. The recipient's devices are told only of the first
     /// one, and only by one replica.
     mutating func announceRequest(
-        of batch: ReplicaRequest.Replicate, appended: [Int], slot: Slot, at index: Int,
-        into actions: inout [ShardAction]
+        of batch: ReplicaRequest.Replicate, appended: [Int], at index: Int, into actions: inout [ShardAction]
     ) {
         guard let first = appended.first,
             entries.values[index].mailbox.beginsRequest(batch.key, number: batch.messages[first].number)
         else { return }
         for subscription in entries.values[index].subscriptions where subscription.mode == .full {
             reply(
-                .requested(slot: slot, by: batch.sender, group: nil), token: subscription.session,
+                .requested(slot: entries.values[index].slot, by: batch.sender, group: nil), token: subscription.session,
                 to: subscription.gateway, into: &actions)
         }
     }

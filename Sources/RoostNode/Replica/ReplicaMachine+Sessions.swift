@@ -74,7 +74,7 @@ extension ReplicaMachine {
         sendReceipts(
             of: request.user, to: request.device, wallTime: request.wallTime, slot: slot, into: &actions
         )
-        pump(user: request.user, device: request.device, slot: slot, fresh: nil, into: &actions)
+        pump(entry: index, subscription: entry.subscriptions.count - 1, into: &actions)
     }
 
     /// Tells a session if the token that it logged in with is no longer valid for its device.
@@ -105,19 +105,38 @@ extension ReplicaMachine {
 
     // MARK: Pushing
 
-    /// Handles durable messages: pushes them to the sessions, or announces their numbers.
-    mutating func notifySessions(
-        of batch: ReplicaRequest.Replicate, appended: [Int], slot: Slot, into actions: inout [ShardAction]
+    /// Pushes messages while the log writes them. Only `sent` promises that they are on disk.
+    mutating func pushUnsynced(
+        _ batch: ReplicaRequest.Replicate, appended: [Int], at entry: Int, into actions: inout [ShardAction]
     ) {
-        guard let entry = entries.index(forKey: batch.recipient) else { return }
+        for index in entries.values[entry].subscriptions.indices {
+            pump(entry: entry, subscription: index, fresh: (batch, appended), into: &actions)
+        }
+    }
+
+    /// Removes a message that the log refused.
+    mutating func withdraw(_ key: StreamKey, number: StreamNumber, from user: Address) {
+        guard let entry = entries.index(forKey: user) else { return }
+        entries.values[entry].mailbox.withdraw(key, number: number)
+        let last = entries.values[entry].mailbox.lastArrival
+        for index in entries.values[entry].subscriptions.indices
+        where entries.values[entry].subscriptions[index].cursor > last {
+            entries.values[entry].subscriptions[index].cursor = last
+        }
+    }
+
+    /// Handles durable messages: pushes those that had to wait, or announces their numbers.
+    mutating func notifySessions(
+        of batch: ReplicaRequest.Replicate, appended: [Int], at entry: Int, into actions: inout [ShardAction]
+    ) {
         if entries.values[entry].mailbox.consent.holdsBack(batch.sender) {
-            return announceRequest(of: batch, appended: appended, slot: slot, at: entry, into: &actions)
+            return announceRequest(of: batch, appended: appended, at: entry, into: &actions)
         }
         for index in entries.values[entry].subscriptions.indices {
             let device = entries.values[entry].subscriptions[index].device
             switch entries.values[entry].subscriptions[index].mode {
             case .full:
-                pump(user: batch.recipient, device: device, slot: slot, fresh: (batch, appended), into: &actions)
+                pump(entry: entry, subscription: index, fresh: (batch, appended), into: &actions)
             case .numbers:
                 // A session only keeps the highest number that it knows of.
                 guard let number = appended.lazy.map({ batch.messages[$0].number }).max() else { continue }
@@ -153,13 +172,11 @@ extension ReplicaMachine {
     /// Pushes the next messages for a device, in order of arrival, while its window is open. Bodies that are not in
     /// memory are read from the log first, and the push continues when they arrive.
     mutating func pump(
-        user: Address, device: DeviceID, slot: Slot, fresh: (batch: ReplicaRequest.Replicate, appended: [Int])?,
+        entry: Int, subscription index: Int, fresh: (batch: ReplicaRequest.Replicate, appended: [Int])? = nil,
         into actions: inout [ShardAction]
     ) {
-        guard let entry = entries.index(forKey: user),
-            let index = entries.values[entry].subscriptions.firstIndex(where: { $0.device == device })
-        else { return }
         guard entries.values[entry].subscriptions[index].mode == .full else { return }
+        let (slot, device) = (entries.values[entry].slot, entries.values[entry].subscriptions[index].device)
         let window = entries.values[entry].subscriptions[index].window
         var wanted: [PushItem] = []
         var wantedBytes = 0
@@ -172,8 +189,11 @@ extension ReplicaMachine {
                 let due = entries.values[entry].mailbox.next(
                     after: entries.values[entry].subscriptions[index].cursor, for: device)
             else { break }
+            let body = wanted.isEmpty ? ReplicaMachine.body(of: due.message, due.key, in: fresh) : nil
+            // The log cannot read this message yet, and nothing may overtake it.
+            guard body != nil || due.message.location != nil else { break }
             entries.values[entry].subscriptions[index].cursor = due.arrival
-            if let body = wanted.isEmpty ? ReplicaMachine.body(of: due.message, due.key, in: fresh) : nil {
+            if let body {
                 push(due, body: body, slot: slot, entry: entry, subscription: index, into: &actions)
             } else {
                 let pushed = entries.values[entry].subscriptions[index].flows[due.key]?.pushed ?? 0
@@ -187,7 +207,7 @@ extension ReplicaMachine {
         entries.values[entry].subscriptions[index].isReading = true
         let number = entries.values[entry].subscriptions[index].sessionNumber
         let token = newToken()
-        reads[token] = .push(slot: slot, user: user, device: device, sessionNumber: number, wanted)
+        reads[token] = .push(slot: slot, user: entries.keys[entry], device: device, sessionNumber: number, wanted)
         actions.append(.read(wanted.compactMap(\.message.location), token: token))
     }
 
@@ -218,7 +238,7 @@ extension ReplicaMachine {
         actions.append(.send(gateway, .reply(GatewayReply(token: session, kind: .push(push)))))
     }
 
-    /// Handles the bodies that ``pump(user:device:slot:fresh:into:)`` asked for.
+    /// Handles the bodies that ``pump(entry:subscription:fresh:into:)`` asked for.
     mutating func readForPush(
         user: Address, device: DeviceID, sessionNumber: SessionNumber, slot: Slot, _ items: [PushItem],
         bodies: [[UInt8]?], into actions: inout [ShardAction]
@@ -243,7 +263,7 @@ extension ReplicaMachine {
                     .send(subscription.gateway, .reply(GatewayReply(token: subscription.session, kind: kind))))
             }
         }
-        pump(user: user, device: device, slot: slot, fresh: nil, into: &actions)
+        pump(entry: entry, subscription: index, into: &actions)
     }
 
     /// Answers a fetch with the bodies read from the log, leaving out unreadable ones.
@@ -271,8 +291,8 @@ extension InboundStream {
     /// The stream's entry in a device's backlog.
     func backlog(_ key: StreamKey, of device: DeviceID) -> GatewayReply.Backlog {
         let watermark = watermark(of: device)
-        // A device that missed the last messages cannot get them, so its backlog must not wait for them.
-        let top = hasMissed(device) && pending.isEmpty ? watermark : lastReadable
+        // The backlog must not wait for messages that are held back, or for the last ones if the device missed them.
+        let top = isHeldBack || hasMissed(device) && pending.isEmpty ? watermark : lastReadable
         return GatewayReply.Backlog(key: key, sender: sender, watermark: watermark, top: top)
     }
 }

@@ -13,6 +13,14 @@ struct ShardCluster {
         let shard: Int
     }
 
+    /// What the logs of all nodes do with an append.
+    enum LogState {
+        case working
+        /// They answer when they work again.
+        case hanging
+        case refusing
+    }
+
     let shardCount: Int
     let ids: [NodeID]
     var machines: [[ShardMachine]] = []
@@ -38,6 +46,8 @@ struct ShardCluster {
     private var mailboxAnswers: [UInt64: MailboxAnswer] = [:]
     private var lastRequest: UInt64 = 0
     private var logs: [Int: [(record: LogRecord, location: LogLocation)]] = [:]
+    private var logState = LogState.working
+    private var hangingAppends: [(records: [LogRecord], token: UInt64, place: Place)] = []
     /// Nodes whose messages are delayed.
     private var slow: Set<Int> = []
     private var waiting: [(from: Int, to: Place, PeerMessage)] = []
@@ -162,6 +172,22 @@ struct ShardCluster {
         }
     }
 
+    /// Changes the state of all logs, and answers the appends that hang.
+    mutating func setLogs(_ state: LogState) {
+        logState = state
+        syncOnce()
+    }
+
+    /// Answers the appends that hang now, but not those that follow from them.
+    mutating func syncOnce() {
+        for (records, token, place) in exchange(&hangingAppends, with: []) {
+            var answer: [ShardAction] = []
+            log(records, token: token, at: place, into: &answer)
+            step(place) { _, _, actions, _ in actions = answer }
+        }
+        deliver()
+    }
+
     // MARK: Time
 
     private func clock(_ node: Int) -> Instant { now + .seconds(UInt64(node) * 5000) }
@@ -242,7 +268,12 @@ struct ShardCluster {
                 frames[token, default: []].append(frame)
             case .append(let records, let isDurable, let token):
                 if isDurable { syncs += 1 }
-                log(records, token: token, at: place, into: &actions)
+                switch logState {
+                case .working: log(records, token: token, at: place, into: &actions)
+                case .hanging: hangingAppends.append((records, token, place))
+                case .refusing:
+                    machines[place.node][place.shard].appendRefused(token, now: clock(place.node), into: &actions)
+                }
             case .read(let locations, let token):
                 let read = locations.map { bodies[Int($0.index)] }
                 machines[place.node][place.shard].read(token, bodies: read, now: clock(place.node), into: &actions)

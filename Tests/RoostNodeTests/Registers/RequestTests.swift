@@ -54,6 +54,19 @@ import Testing
         #expect(cluster.messages(reader) == [3])
     }
 
+    @Test mutating func `an owner that missed a block and a drop does not deliver the dropped messages`() {
+        cluster.change(bob, .accept(alice, at: 1))
+        cluster.leave(reader)
+        cluster.send(1, to: "bob", from: sender)
+        cluster.setCut(true, 1)
+        cluster.change(bob, .add(alice, .blocked))
+        #expect(cluster.ask(.drop(user: Address(bob), from: Address(alice))) == .erased)
+        cluster.setCut(false, 1)
+        let again = cluster.connect(bob, 2, at: 1)
+        #expect(cluster.frames[again.token]?.last == .drained)
+        #expect(cluster.messages(again).isEmpty)
+    }
+
     @Test mutating func `a contact needs no permission, unless the user accepts first messages from nobody`() {
         cluster.change(bob, .add(alice, .contacts))
         cluster.send(1, to: "bob", from: sender)
