@@ -103,6 +103,13 @@ import Testing
         #expect([1, 2, 3, 4, 16, 128].map(NodeSettings.defaultLoops) == [1, 1, 1, 2, 8, 8])
     }
 
+    @Test func `the poll interval can be turned off, and is at most 10 ms`() async throws {
+        #expect(try await NodeSettings.read(flags: ["poll-interval-ms": "0"], file: nil).pollIntervalMilliseconds == 0)
+        await #expect(throws: SettingsError.self) {
+            try await NodeSettings.read(flags: ["poll-interval-ms": "11"], file: nil)
+        }
+    }
+
     @Test func `the file may contain numbers, truth values and lists`() async throws {
         let file = FileManager.default.temporaryDirectory.appending(path: "roost-\(UUID().uuidString).json")
         try Data(#"{"loops": 2, "no-web": true, "seeds": ["10.0.0.1:7401", "10.0.0.2:7401"], "zone": "b"}"#.utf8)

@@ -34,6 +34,8 @@ public struct NodeSettings: Equatable, Sendable {
     /// Half of the cores that the process may use: the others run the log, password hashing and the kernel's network
     /// work. At most 8, because all loops share one log thread and each has its own links to all nodes.
     public static func defaultLoops(cores: Int) -> Int { min(max(cores / 2, 1), 8) }
+    /// How long an event loop with many active clients lets frames gather; 0 for not at all.
+    public var pollIntervalMilliseconds = 2
     /// The free space in bytes below which new messages are refused; 0 means 5 % of the disk, at least 1 GiB.
     public var freeBytesMin: Int
     /// The minimum level of log lines.
@@ -161,6 +163,7 @@ public struct NodeSettings: Equatable, Sendable {
                 connectionsPerAddress: try number("connections-per-address", 0),
                 servesWeb: try !isSet("no-web")))
         dataKey = text("data-key", defaults.dataKey)
+        pollIntervalMilliseconds = try number("poll-interval-ms", defaults.pollIntervalMilliseconds)
         try rates.check()
         try conversations.check()
         try media.check()
@@ -177,6 +180,9 @@ public struct NodeSettings: Equatable, Sendable {
         let costs = ScryptParameters.costs
         guard costs.contains(passwordCost) else {
             throw .invalid("password-cost", "\(passwordCost)", "\(costs.lowerBound) to \(costs.upperBound)")
+        }
+        guard pollIntervalMilliseconds <= 10 else {
+            throw .invalid("poll-interval-ms", "\(pollIntervalMilliseconds)", "0 to 10")
         }
         guard (1...64).contains(loops) else { throw .invalid("loops", "\(loops)", "1 to 64") }
         for (key, address) in [

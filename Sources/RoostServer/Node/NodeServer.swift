@@ -82,7 +82,7 @@ public struct NodeServer: Sendable {
         _ directory: DataDirectory, dataKey: DataKey?, health: NodeHealth, operators: AdminPort,
         registry: PrometheusRegistry
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops)
+        let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops, metricsDelegate: LoopPauses.Hook())
         let loops = Array(group.makeIterator())
         let controlLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
         health.watch((loops + [controlLoop]).map { LoopLiveness(of: $0) })
@@ -219,6 +219,9 @@ public struct NodeServer: Sendable {
         clients.connections = ClientPort.bounds(
             fileDescriptors: fileLimit, perAddress: settings.access.connectionsPerAddress)
         clients.work = settings.rates.sendsPerSecond > 0 ? Limits.clientWorkRate : nil
+        if settings.pollIntervalMilliseconds > 0 {
+            clients.pollInterval = .milliseconds(UInt64(settings.pollIntervalMilliseconds))
+        }
         let port = ClientPort(
             group: group, configuration: clients, health: health,
             onEvent: { counters.count($0) }

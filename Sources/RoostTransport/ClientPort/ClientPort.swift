@@ -54,9 +54,12 @@ public struct ClientPort: Sendable {
         listenerGuard = ListenerGuard(onEvent: onEvent)
         var loops: [ObjectIdentifier: ClientPortLoop] = [:]
         for loop in group.makeIterator() {
+            let pauses = configuration.pollInterval.map { LoopPauses(interval: $0, on: loop) }
+            let scheduler = configuration.work.map {
+                WorkScheduler(guaranteed: $0, on: loop, pauses: pauses, onEvent: onEvent)
+            }
             loops[ObjectIdentifier(loop)] = ClientPortLoop(
-                eventLoop: loop, delegate: delegate(loop),
-                scheduler: configuration.work.map { WorkScheduler(guaranteed: $0, on: loop, onEvent: onEvent) })
+                eventLoop: loop, delegate: delegate(loop), scheduler: scheduler, pauses: pauses)
         }
         self.loops = loops
     }

@@ -27,6 +27,8 @@ public struct ClientPortConfiguration: Sendable {
     public var connections: ConnectionBounds?
     /// The work that every client may always cause, for each event loop, see `WorkShares`; `nil` for no limits.
     public var work: Rate?
+    /// How long a loop with many active clients lets frames gather, see ``LoopPauses``; `nil` for not at all.
+    public var pollInterval: TimeSpan?
 
     /// Creates the default configuration.
     public init() {}

@@ -15,16 +15,19 @@ final class ClientPortLoop: @unchecked Sendable {
     private var spareBuffers: [ByteBuffer] = []
     /// Divides the loop's work among its clients; `nil` for no limits.
     let scheduler: WorkScheduler?
+    /// `nil` if the loop never pauses.
+    let pauses: LoopPauses?
 
     /// A spare buffer keeps its capacity up to this size; larger ones are freed.
     private static let spareBytesMax = 16 * 1024
     /// With the size above, spare buffers take at most 1 MiB per loop.
     private static let sparesMax = 64
 
-    init(eventLoop: any EventLoop, delegate: any ClientPortDelegate, scheduler: WorkScheduler?) {
+    init(eventLoop: any EventLoop, delegate: any ClientPortDelegate, scheduler: WorkScheduler?, pauses: LoopPauses?) {
         self.eventLoop = eventLoop
         self.delegate = delegate
         self.scheduler = scheduler
+        self.pauses = pauses
     }
 
     /// Writes the connection's frames once everything that is ready on the loop has been handled, so that all of them

@@ -66,6 +66,8 @@ struct NodeCommand: AsyncParsableCommand {
     var zone: String?
     @Option(help: "Number of event loops. Each serves a share of the slots. (default: half the cores, 1 to 8)")
     var loops: String?
+    @Option(help: "Milliseconds that frames may wait for others, 0 to 10. Waiting saves CPU time. (default: 2)")
+    var pollIntervalMs: String?
     @Option(help: "Refuse new messages below this many free bytes. (default: 5 % of the disk, at least 1 GiB)")
     var freeBytesMin: String?
     @Option(help: "Messages per second from one device; 0 for no limit. (default: 2000)")
@@ -183,6 +185,7 @@ struct NodeCommand: AsyncParsableCommand {
         flags["seeds"] = seeds
         flags["zone"] = zone
         flags["loops"] = loops
+        flags["poll-interval-ms"] = pollIntervalMs
         flags["free-bytes-min"] = freeBytesMin
         flags["log-level"] = logLevel
         flags["password-cost"] = passwordCost

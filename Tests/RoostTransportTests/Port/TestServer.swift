@@ -20,6 +20,8 @@ final class TestServer: Sendable {
     let health: SetHealth
     private let service: ServiceGroup
     private let running: Task<Void, any Error>
+    /// Its pauses must not delay other tests.
+    private static let pausingLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook())
 
     /// Runs `body` with a new server, then stops it gracefully.
     static func run(
@@ -47,7 +49,8 @@ final class TestServer: Sendable {
     ) async throws {
         // Each loop has its own shares of work, so tests of them use one loop.
         let loops = MultiThreadedEventLoopGroup.singleton
-        group = configuration.work == nil ? loops : loops.next()
+        let shared: any EventLoopGroup = configuration.work == nil ? loops : loops.next()
+        group = configuration.pollInterval == nil ? shared : TestServer.pausingLoop
         let log = EchoLog()
         let registers = MemoryRegisters()
         let mailboxes = FixedMailboxes()

@@ -9,14 +9,19 @@ final class WorkScheduler {
     }
 
     private let eventLoop: any EventLoop
+    private let pauses: LoopPauses?
     private let onEvent: @Sendable (ClientPortEvent) -> Void
     private var shares: WorkShares
     /// At most one for each connection, which it may outlive by its longest wait.
     private var waiters: [WorkShares.Ticket: Waiter] = [:]
     private var isTicking = false
 
-    init(guaranteed: Rate, on eventLoop: any EventLoop, onEvent: @escaping @Sendable (ClientPortEvent) -> Void) {
+    init(
+        guaranteed: Rate, on eventLoop: any EventLoop, pauses: LoopPauses?,
+        onEvent: @escaping @Sendable (ClientPortEvent) -> Void
+    ) {
         self.eventLoop = eventLoop
+        self.pauses = pauses
         self.onEvent = onEvent
         shares = WorkShares(guaranteed: guaranteed)
     }
@@ -48,7 +53,8 @@ final class WorkScheduler {
         let due = Instant.now + WorkShares.tickInterval
         eventLoop.assumeIsolated().scheduleTask(in: .roost(WorkShares.tickInterval)) { [self] in
             let (now, processorTime) = (Instant.now, ThreadClock.now)
-            shares.tick(lateness: now.since(due), processorTime: processorTime.since(before), now: now)
+            let lateness = now.since(max(due, pauses?.lastEnd ?? due))
+            shares.tick(lateness: lateness, processorTime: processorTime.since(before), now: now)
             isTicking = false
             if shares.needsTicks { scheduleTick(processorTime: processorTime) }
             while let ticket = shares.nextTurn(now: .now) {

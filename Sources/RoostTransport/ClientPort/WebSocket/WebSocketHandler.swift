@@ -94,6 +94,7 @@ final class WebSocketHandler: ChannelInboundHandler {
     func channelReadComplete(context: ChannelHandlerContext) {
         guard let connection, connection.isOpen else { return }
         loop.delegate.readCycleEnded(connection)
+        loop.pauses?.noteInput(of: connection)
         if waiting == nil, mustWait(connection) { waiting = ByteBuffer() }
     }
 
