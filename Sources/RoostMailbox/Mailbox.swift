@@ -460,7 +460,8 @@ public struct Mailbox: Sendable {
         for place in streams.values.indices where Mailbox.isFor(device, streams.keys[place]) {
             let watermark = streams.values[place].watermark(of: device)
             let isHeld = streams.values[place].pending.last.map { $0.number > watermark } ?? false
-            let hasSkipped = streams.values[place].skippedUpTo > streams.values[place].stored(by: device)
+            // The device's own mark, not the floor: another owner may have missed the deletion too.
+            let hasSkipped = streams.values[place].skippedUpTo > streams.values[place].mark(of: .device(device))
             guard hasSkipped || isHeld && !streams.values[place].isHeldBack else { continue }
             result.append((streams.keys[place], streams.values[place]))
         }

@@ -41,6 +41,12 @@ import Testing
         #expect(mailbox.backlog(of: 2).map(\.stream.top) == [5])
     }
 
+    @Test mutating func `a new device is told of them, even if the messages were deleted before`() {
+        _ = mailbox.acknowledge(key, from: sender, by: .deleted, upTo: 4, freed: &freed)
+        _ = mailbox.acknowledge(key, from: sender, by: .skipped, upTo: 4, freed: &freed)
+        #expect(mailbox.backlog(of: 3).map(\.stream.skippedUpTo) == [4], "another owner may have missed both")
+    }
+
     @Test mutating func `a message with a skipped number is treated as not meant for this mailbox`() {
         _ = mailbox.acknowledge(key, from: sender, by: .skipped, upTo: 4, freed: &freed)
         #expect(mailbox.decide(key, from: sender, number: 4, bodyHash: 4, isRetry: true) == .becomingDurable)
