@@ -73,6 +73,7 @@ final class LoadSender {
         guard upTo > sentUpTo, upTo <= writtenUpTo else { return }
         record(sentUpTo.next...upTo, into: &shard.sentLatency)
         sentUpTo = upTo
+        fill()
     }
 
     /// The receiver has all messages up to this number.
@@ -109,7 +110,9 @@ final class LoadSender {
     private func fill() {
         guard let link, !shard.isStopping, !retryIsDue else { return }
         let now = NIODeadline.now().uptimeNanoseconds
-        while deliveredUpTo.distance(to: writtenUpTo) < outstandingMax {
+        // A receipt can overtake `sent`. A message leaves the window only with both, so the disk limits the rate.
+        let doneUpTo = shard.target.tellsSent ? min(sentUpTo, deliveredUpTo) : deliveredUpTo
+        while doneUpTo.distance(to: writtenUpTo) < outstandingMax {
             let startsAt = shard.pace?.due(writtenUpTo.next, of: pair) ?? now
             guard startsAt <= now else { return }
             writtenUpTo = writtenUpTo.next
