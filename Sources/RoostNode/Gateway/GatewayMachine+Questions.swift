@@ -36,6 +36,8 @@ extension GatewayMachine {
                 // The client claims who sent the stream. The owners know, and a receipt goes only to the real sender.
                 guard facts.sender == sender else { return machine.readRefused(key, upTo: upTo, into: &output) }
                 if upTo > 0, upTo <= facts.watermark {
+                    // The session must know the stream: it reports the read again if its user stops hiding.
+                    machine.announced(key, from: sender, number: facts.watermark, watermark: facts.watermark)
                     output.append(.read(key, upTo: upTo, sender: sender))
                 } else if upTo == 0 || upTo > facts.top {
                     machine.readRefused(key, upTo: upTo, into: &output)

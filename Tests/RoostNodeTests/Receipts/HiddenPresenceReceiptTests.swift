@@ -97,6 +97,23 @@ import Testing
         #expect(cluster.receipts(one).map(\.readUpTo) == [1])
     }
 
+    @Test mutating func `a read of a message from an earlier connection is reported after a wrong hint`() {
+        let (one, earlier) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        cluster.send(1, to: "bob", from: one)
+        cluster.say(.ack(fromAlice, upTo: 1), earlier)
+        cluster.leave(earlier)
+        let reader = cluster.connect(bob, 2, at: 1)
+        _ = cluster.receipts(one)
+        // The read waits in the basket while the hint arrives.
+        cluster.say(.read(from: "alice", fromAlice, upTo: 1), reader)
+        cluster.setSlow(1, true)
+        cluster.reply(.settingsChanged(sharesReads: true, isOpen: false), by: 0, to: reader)
+        cluster.wait(milliseconds: 1000)
+        #expect(cluster.receipts(one).isEmpty)
+        cluster.setSlow(1, false)
+        #expect(cluster.receipts(one).map(\.readUpTo) == [1])
+    }
+
     @Test mutating func `a stranger gets no receipt until the person reads the message and shares reads`() {
         show(to: .contacts)
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
