@@ -58,6 +58,16 @@ import Testing
         #expect(senders(of: bob) == [alice.user, carol.user])
     }
 
+    @Test mutating func `a person with two devices waits for the sync`() throws {
+        let dave = try cluster.createUser("dave", devices: [1, 2])
+        let phone = cluster.connect(dave, 1, at: 1)
+        cluster.setLogs(.hanging)
+        cluster.send(1, to: "dave", from: alice)
+        #expect(cluster.messages(phone).isEmpty)
+        cluster.setLogs(.working)
+        #expect(cluster.messages(phone) == [1])
+    }
+
     @Test mutating func `a group's message arrives before the members' mailboxes are synced`() {
         cluster.send(1, to: group.text, from: alice)
         _ = cluster.received(carol)

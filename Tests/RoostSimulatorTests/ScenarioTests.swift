@@ -5,7 +5,7 @@ import Testing
 @Suite("Scenarios")
 struct ScenarioTests {
     private static let seeds: ClosedRange<UInt64> = 1...80
-    private static let seedsOfMutant: UInt64 = 60
+    private static let seedsOfMutant: UInt64 = 200
 
     @Test(arguments: Scenario.all.map(\.name)) func `a scenario without faults ends as planned`(name: String) throws {
         let scenario = try #require(Scenario.named(name))

@@ -90,6 +90,8 @@ extension ReplicaMachine {
                 slot: slot, version: version, batch, floor: floor, appended: appended,
                 answer: refusal == nil ? gateway : nil)
             actions.append(.append(records, isDurable: true, token: token))
+            // If the message is then lost and never repeated, a second device would wait for it for good.
+            guard entries.values[entry].mailbox.devices.count == 1 else { return }
             pushUnsynced(batch, appended: appended, at: entry, into: &actions)
         } else if refusal == nil {
             actions.append(.send(gateway, .reply(GatewayReply(token: batch.token, kind: .replicated))))
