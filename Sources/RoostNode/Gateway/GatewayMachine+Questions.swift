@@ -18,6 +18,12 @@ extension GatewayMachine {
     ) {
         let (session, user, device) = (asker.session, asker.user, asker.device)
         guard let index = sessions.index(forKey: session) else { return }
+        // The client is not waiting for an answer, so it would not notice the loss of its read.
+        if answers.end == .timedOut, case .checkRead(let key, let upTo, let sender) = purpose {
+            return step(session, now: now, into: &actions) { machine, output in
+                machine.checkRead(key, upTo: upTo, from: sender, now: now, into: &output)
+            }
+        }
         let facts = answers.accepted.map(\.answer).facts
         let error =
             answers.end == .reached
@@ -36,9 +42,7 @@ extension GatewayMachine {
                 // The client claims who sent the stream. The owners know, and a receipt goes only to the real sender.
                 guard facts.sender == sender else { return machine.readRefused(key, upTo: upTo, into: &output) }
                 if upTo > 0, upTo <= facts.watermark {
-                    // The session must know the stream: it reports the read again if its user stops hiding.
-                    machine.announced(key, from: sender, number: facts.watermark, watermark: facts.watermark)
-                    output.append(.read(key, upTo: upTo, sender: sender))
+                    machine.readConfirmed(key, upTo: upTo, from: sender, watermark: facts.watermark, into: &output)
                 } else if upTo == 0 || upTo > facts.top {
                     machine.readRefused(key, upTo: upTo, into: &output)
                 }
@@ -99,7 +103,7 @@ extension GatewayMachine {
             case .queryRead(let state):
                 machine.queryFailed(id: state.id, .init(to: state.to, stream: state.stream), code, text, into: &output)
             case .checkRead, .copyTop:
-                // A read is lost as if the client had never sent it. The next one covers it: receipts are maxima.
+                // An overloaded node loses the read. The next one covers it: receipts are maxima.
                 break
             }
         }

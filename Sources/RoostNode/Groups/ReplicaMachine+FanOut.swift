@@ -163,8 +163,9 @@ extension ReplicaMachine {
         // Each head lists its recipients in the same order as the request, so one pass over them is enough.
         let places = heads.map { head in entered.firstIndex { $0.number == head.number } ?? 0 }
         var next = Array(repeating: 0, count: heads.count)
+        var appended: [Int] = []
         for recipient in fanOut.recipients {
-            var appended: [Int] = []
+            appended.removeAll(keepingCapacity: true)
             for index in heads.indices
             where next[index] < heads[index].recipients.count && heads[index].recipients[next[index]] == recipient {
                 next[index] += 1

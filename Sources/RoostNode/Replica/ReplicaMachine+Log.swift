@@ -108,10 +108,8 @@ extension ReplicaMachine {
     mutating func read(_ token: UInt64, bodies: [[UInt8]?], into actions: inout [ShardAction]) {
         guard let purpose = reads.removeValue(forKey: token) else { return }
         switch purpose {
-        case .push(let slot, let user, let device, let sessionNumber, let items):
-            readForPush(
-                user: user, device: device, sessionNumber: sessionNumber, slot: slot, items, bodies: bodies,
-                into: &actions)
+        case .push(let user, let device, let sessionNumber, let items):
+            readForPush(user: user, device: device, sessionNumber: sessionNumber, items, bodies: bodies, into: &actions)
         case .headers(let user, let items, let checked):
             readForReport(of: user, items, bodies: bodies, checked: checked, into: &actions)
         case .fetch(let gateway, let token, let user, let device, let answer, let messages):

@@ -249,6 +249,9 @@ extension ReplicaMachine {
                 wanted.append(message)
             }
         }
+        if answer.watermark < fetch.from, let first = wanted.first, first.number > fetch.from {
+            noteGap(fetch, into: &actions)
+        }
         guard !wanted.isEmpty else {
             actions.append(.send(gateway, .reply(GatewayReply(token: fetch.token, kind: .fetched(answer)))))
             return

@@ -176,7 +176,7 @@ extension ReplicaMachine {
         into actions: inout [ShardAction]
     ) {
         guard entries.values[entry].subscriptions[index].mode == .full else { return }
-        let (slot, device) = (entries.values[entry].slot, entries.values[entry].subscriptions[index].device)
+        let device = entries.values[entry].subscriptions[index].device
         let window = entries.values[entry].subscriptions[index].window
         var wanted: [PushItem] = []
         var wantedBytes = 0
@@ -189,12 +189,16 @@ extension ReplicaMachine {
                 let due = entries.values[entry].mailbox.next(
                     after: entries.values[entry].subscriptions[index].cursor, for: device)
             else { break }
+            if entries.values[entry].subscriptions[index].isBehindGap(due) {
+                entries.values[entry].subscriptions[index].cursor = due.arrival
+                continue
+            }
             let body = wanted.isEmpty ? ReplicaMachine.body(of: due.message, due.key, in: fresh) : nil
             // The log cannot read this message yet, and nothing may overtake it.
             guard body != nil || due.message.location != nil else { break }
             entries.values[entry].subscriptions[index].cursor = due.arrival
             if let body {
-                push(due, body: body, slot: slot, entry: entry, subscription: index, into: &actions)
+                push(due, body: body, entry: entry, subscription: index, into: &actions)
             } else {
                 let pushed = entries.values[entry].subscriptions[index].flows[due.key]?.pushed ?? 0
                 if due.message.number > pushed {
@@ -207,7 +211,7 @@ extension ReplicaMachine {
         entries.values[entry].subscriptions[index].isReading = true
         let number = entries.values[entry].subscriptions[index].sessionNumber
         let token = newToken()
-        reads[token] = .push(slot: slot, user: entries.keys[entry], device: device, sessionNumber: number, wanted)
+        reads[token] = .push(user: entries.keys[entry], device: device, sessionNumber: number, wanted)
         actions.append(.read(wanted.compactMap(\.message.location), token: token))
     }
 
@@ -223,8 +227,7 @@ extension ReplicaMachine {
     }
 
     private mutating func push(
-        _ due: Mailbox.DueMessage, body: [UInt8], slot: Slot, entry: Int, subscription index: Int,
-        into actions: inout [ShardAction]
+        _ due: Mailbox.DueMessage, body: [UInt8], entry: Int, subscription index: Int, into actions: inout [ShardAction]
     ) {
         guard
             entries.values[entry].subscriptions[index].push(
@@ -233,14 +236,23 @@ extension ReplicaMachine {
         let gateway = entries.values[entry].subscriptions[index].gateway
         let session = entries.values[entry].subscriptions[index].session
         let push = GatewayReply.Push(
-            slot: slot, key: due.key, sender: due.sender, number: due.message.number, watermark: due.watermark,
-            lostFrom: due.lostFrom, sentAt: due.message.sentAt, body: body)
+            slot: entries.values[entry].slot, key: due.key, sender: due.sender, number: due.message.number,
+            watermark: due.watermark, lostFrom: due.lostFrom, sentAt: due.message.sentAt, body: body)
         actions.append(.send(gateway, .reply(GatewayReply(token: session, kind: .push(push)))))
+    }
+
+    /// Handles a device's fetch of a message that this replica lacks: other streams get the window.
+    mutating func noteGap(_ fetch: ReplicaRequest.Fetch, into actions: inout [ShardAction]) {
+        guard let entry = entries.index(forKey: fetch.user),
+            let index = entries.values[entry].subscriptions.firstIndex(where: { $0.device == fetch.device })
+        else { return }
+        entries.values[entry].subscriptions[index].noteGap(in: fetch.key, at: fetch.from)
+        pump(entry: entry, subscription: index, into: &actions)
     }
 
     /// Handles the bodies that ``pump(entry:subscription:fresh:into:)`` asked for.
     mutating func readForPush(
-        user: Address, device: DeviceID, sessionNumber: SessionNumber, slot: Slot, _ items: [PushItem],
+        user: Address, device: DeviceID, sessionNumber: SessionNumber, _ items: [PushItem],
         bodies: [[UInt8]?], into actions: inout [ShardAction]
     ) {
         guard let entry = entries.index(forKey: user),
@@ -250,14 +262,16 @@ extension ReplicaMachine {
         else { return }
         entries.values[entry].subscriptions[index].isReading = false
         for (item, body) in zip(items, bodies) {
-            guard let due = entries.values[entry].mailbox.due(item.message, item.key, for: device) else { continue }
+            guard let due = entries.values[entry].mailbox.due(item.message, item.key, for: device),
+                !entries.values[entry].subscriptions[index].isBehindGap(due)
+            else { continue }
             if let body {
-                push(due, body: body, slot: slot, entry: entry, subscription: index, into: &actions)
+                push(due, body: body, entry: entry, subscription: index, into: &actions)
             } else {
                 // Unreadable here: the gateway notices the gap and reads the message from another replica.
                 let subscription = entries.values[entry].subscriptions[index]
                 let kind = GatewayReply.Kind.announce(
-                    slot: slot, key: item.key, sender: item.sender, number: item.message.number,
+                    slot: entries.values[entry].slot, key: item.key, sender: item.sender, number: item.message.number,
                     watermark: due.watermark)
                 actions.append(
                     .send(subscription.gateway, .reply(GatewayReply(token: subscription.session, kind: kind))))

@@ -171,7 +171,7 @@ struct ReplicaMachine: Sendable {
     /// What to do after a read.
     enum ReadPurpose: Sendable {
         /// Push the bodies to a session.
-        case push(slot: Slot, user: Address, device: DeviceID, sessionNumber: SessionNumber, [PushItem])
+        case push(user: Address, device: DeviceID, sessionNumber: SessionNumber, [PushItem])
         /// Continue a report of what waits.
         case headers(user: Address, [PushItem], checked: [PushItem])
         /// Answer a fetch.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMailbox
 
 /// A client session that a replica pushes to.
 struct Subscription: Equatable, Sendable {
@@ -21,6 +22,8 @@ struct Subscription: Equatable, Sendable {
     var flows: [StreamKey: Flow] = [:]
     /// The total over ``flows``, and the bytes pushed by this replica.
     var outstanding = DeliveryLoad()
+    /// Per stream, a number that the session waits for and that this replica lacks. Later messages are not pushed.
+    private(set) var gaps: [StreamKey: StreamNumber] = [:]
 
     /// One stream's part of the window.
     struct Flow: Equatable, Sendable {
@@ -44,8 +47,28 @@ struct Subscription: Equatable, Sendable {
         return true
     }
 
+    /// Notes that the session waits for a message that this replica lacks. It has dropped the later ones, so they no
+    /// longer use the window. Otherwise a gap that nobody fills would hold up all other streams.
+    mutating func noteGap(in key: StreamKey, at number: StreamNumber) {
+        guard let flow = flows[key], flow.pushed > number else { return }
+        let kept = max(number.previous, flow.acknowledged)
+        outstanding.remove(messages: kept.distance(to: flow.pushed))
+        flows[key] = kept > flow.acknowledged ? Flow(pushed: kept, acknowledged: flow.acknowledged) : nil
+        gaps[key] = number
+    }
+
+    /// Whether the session would drop this message. It is `mutating` to avoid a copy for every message.
+    mutating func isBehindGap(_ due: Mailbox.DueMessage) -> Bool {
+        !gaps.isEmpty && gaps[due.key].map { due.watermark < $0 && $0 < due.message.number } == true
+    }
+
     /// Removes from the count what the device has stored.
     mutating func acknowledge(_ key: StreamKey, upTo: StreamNumber) {
+        if !gaps.isEmpty, let gap = gaps[key], upTo >= gap {
+            gaps[key] = nil
+            // The cursor has passed the messages behind the gap. `flows` prevents pushing anything twice.
+            cursor = 0
+        }
         guard let flow = flows[key], upTo > flow.acknowledged else { return }
         let stored = min(upTo, flow.pushed)
         outstanding.remove(messages: flow.acknowledged.distance(to: stored))

@@ -193,6 +193,29 @@ extension SessionMachine {
         deliveries[key]?.acknowledged ?? 0
     }
 
+    /// Asks the owners whether the device has stored what it reports as read. Call it again if they do not answer.
+    public mutating func checkRead(
+        _ key: StreamKey, upTo: StreamNumber, from sender: Address, now: Instant, into actions: inout [SessionAction]
+    ) {
+        guard isAuthenticated else { return }
+        guard let wait = questionBucket.take(Limits.questionRate, now: now) else {
+            return actions.append(.checkRead(key, upTo: upTo, sender: sender))
+        }
+        var error = SessionMachine.rateLimited("read", wait)
+        (error.stream, error.number) = (key.stream, upTo)
+        refuse(error, into: &actions)
+    }
+
+    /// The owners confirm a `read`: the device has stored the stream up to `watermark`.
+    public mutating func readConfirmed(
+        _ key: StreamKey, upTo: StreamNumber, from sender: Address, watermark: StreamNumber,
+        into actions: inout [SessionAction]
+    ) {
+        // ``reported`` must know the stream.
+        if state == .live { learn(key, from: sender, watermark: watermark, known: watermark) }
+        actions.append(.read(key, upTo: upTo, sender: sender))
+    }
+
     /// The check of a `read` failed: this device never received the message.
     public mutating func readRefused(_ key: StreamKey, upTo: StreamNumber, into actions: inout [SessionAction]) {
         refuse(
@@ -228,13 +251,7 @@ extension SessionMachine {
         noteRead(key, upTo: upTo)
         // Some owners may not know yet what the device stored in an earlier connection, but the others do.
         guard let delivery = deliveries[key], upTo <= delivery.released else {
-            if let wait = questionBucket.take(Limits.questionRate, now: now) {
-                var error = SessionMachine.rateLimited("read", wait)
-                (error.stream, error.number) = (key.stream, upTo)
-                return refuse(error, into: &actions)
-            }
-            actions.append(.checkRead(key, upTo: upTo, sender: sender))
-            return
+            return checkRead(key, upTo: upTo, from: sender, now: now, into: &actions)
         }
         guard upTo > 0, delivery.sender == sender else {
             readRefused(key, upTo: upTo, into: &actions)

@@ -171,7 +171,7 @@ extension Simulation {
             for stream in person.outbox {
                 for device in devices(of: stream.to) where people[device].first != nil {
                     guard !isDone(person.streamKey, stream.sentUpTo, device: device) else { continue }
-                    return "\(person.name)'s device \(device) lacks \(stream.sentUpTo) of \(person.name)"
+                    return "\(people[device].name)'s device \(device) lacks \(stream.sentUpTo) of \(person.name)"
                 }
                 let key = person.copyKey(to: people[stream.to].user)
                 for sibling in devices(of: first(of: person.index)) where sibling != person.index {
