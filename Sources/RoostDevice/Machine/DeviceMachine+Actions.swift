@@ -53,7 +53,9 @@ extension DeviceMachine {
                 step.history.append(.show(message, isRead: isRead || message.place.from == encryption.user))
             case .waiting(let place, let id): step.history.append(.waiting(place, id))
             case .lost(let place, let id): step.history.append(.lost(place, id))
-            case .notice(let notice): step.history.append(.notice(notice))
+            case .notice(let notice):
+                if notice == .restoredFromBackup { session.forgetIdleStreams() }
+                step.history.append(.notice(notice))
             case .save(let records): changes.formUnion(records)
             case .request(let kind): step.effects.append(.request(KeyRequest(kind: kind, connection: connection)))
             }

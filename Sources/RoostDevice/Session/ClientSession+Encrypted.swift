@@ -8,6 +8,13 @@ extension ClientSession {
         state.outbound.last { $0.to == to }
     }
 
+    /// Gives up the streams without unsent messages, because their next numbers may be used already. Later messages
+    /// begin new ones.
+    mutating func forgetIdleStreams() {
+        let busy = Set(state.outbound.filter { !$0.unsent.isEmpty }.map(\.to))
+        state.outbound.removeAll { !busy.contains($0.to) }
+    }
+
     /// Handles `STALE_KEYS`: takes back the refused message and all behind it, and frees their numbers. The later ones
     /// were encrypted for the same devices, and the nodes have given them up.
     ///
