@@ -12,6 +12,8 @@ final class MixedWorkload {
     let plan: MixedPlan
     let padding: [UInt8]
     var random: SeededRandom
+    /// Chooses the conversations. No draw depends on timing, so a seed gives the same mix of messages in each run.
+    private var choices: SeededRandom
     var counts = MixedCounts()
     /// The time from writing a message to its `sent`, in microseconds.
     var sentLatency = MixedWorkload.histogram
@@ -47,6 +49,7 @@ final class MixedWorkload {
         self.plan = plan
         self.leavingPercent = leavingPercent
         random = SeededRandom(seed: seed)
+        choices = SeededRandom(seed: seed &+ 2)
         var padding = SeededRandom(seed: seed &+ 1)
         self.padding = (0..<max(0, service.bodyBytes(forWire: bytes) - MixedMessage.headerBytes)).map { _ in
             UInt8(truncatingIfNeeded: padding.next())
@@ -123,7 +126,7 @@ final class MixedWorkload {
                 counts.toLargeGroups += 1
             }
         }
-        guard random.below(10) < MixedWorkload.typedOfTen else { return user.write(to: conversation) }
+        guard choices.below(10) < MixedWorkload.typedOfTen else { return user.write(to: conversation) }
         user.type(to: conversation)
         let bound = NIOLoopBound(user, eventLoop: loop)
         loop.scheduleTask(in: MixedWorkload.typingTime) { bound.value.write(to: conversation) }
@@ -131,10 +134,10 @@ final class MixedWorkload {
 
     /// Of a hundred messages, 80 go to one person, 15 to a small group and 5 to a large one.
     private func choose(for person: Int) -> Conversation {
-        let drawn = random.below(100)
+        let (drawn, place) = (choices.below(100), choices.below(1 << 30))
         let groups = drawn < 80 ? [] : drawn < 95 ? plan.smallGroups[person] : plan.largeGroups[person]
-        if !groups.isEmpty { return .group(groups[random.below(groups.count)]) }
+        if !groups.isEmpty { return .group(groups[place % groups.count]) }
         let contacts = plan.contacts[person]
-        return .person(contacts[random.below(contacts.count)])
+        return .person(contacts[place % contacts.count])
     }
 }
