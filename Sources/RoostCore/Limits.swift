@@ -109,8 +109,8 @@ public enum Limits {
     /// Rows in a rate table, as a power of two, with 8 accounts or addresses each: 512 KiB per kind of limit.
     public static let rateRowsLog2 = 12
     /// The work that a node always does for each account and each address, per event loop, see `WorkShares`: more
-    /// than a person causes. A small frame is one unit; this is enough for eight messages a second and 32 at once.
-    public static let clientWorkRate = Rate(burst: 1000, interval: .milliseconds(4))
+    /// than a person causes. A small frame is one unit; this is enough for 16 messages a second and 32 at once.
+    public static let clientWorkRate = Rate(burst: 1000, interval: .milliseconds(2))
     /// Work of a message to a person, a `query` and a `hello`: requests to all owners of a mailbox.
     public static let sendWork = 30
     /// Work of a message to a group.

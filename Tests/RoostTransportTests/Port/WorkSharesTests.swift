@@ -75,6 +75,18 @@ import Testing
         #expect((7...9).contains(rate) && delayed == 0)
     }
 
+    /// The day of chat of the benchmarks, at its highest rate. Every fifth message is to a group.
+    @Test func `a hundred people who write ten messages a second each never wait`() {
+        var shares = WorkShares(guaranteed: Limits.clientWorkRate)
+        var (random, now) = (SeededRandom(seed: 1), Instant.zero + .seconds(1000))
+        let waits = (0..<60_000).count { _ in
+            now = now + .milliseconds(1)
+            let work = random.below(5) == 0 ? Limits.groupSendWork : Limits.sendWork
+            return shares.charge(UInt64(1 + random.below(100)), UInt64(work + 2), now: now) != nil
+        }
+        #expect(waits == 0)
+    }
+
     @Test func `beside many people, busy clients get a sixteenth of their work`() {
         var loop = Loop()
         loop.people = 1600
