@@ -54,7 +54,7 @@ package struct World {
 
     /// Lets a random device take one step. Returns `false` if none has anything to do now.
     @discardableResult
-    package mutating func step() -> Bool {
+    mutating func step() -> Bool {
         if let broken = nodes.violations.first { violate(.nodes, broken.description) }
         guard violation == nil else { return false }
         for (connection, arrival) in nodes.takeArrivals() {

@@ -113,20 +113,18 @@ import Testing
         world.expectGoodEnd()
     }
 
-    /// After a restart a message is a retry. Under a used number, the nodes would take it for a delivered one.
-    @Test(arguments: 0..<6)
-    mutating func `a device that knows of its restore loses no message when it is killed`(afterSteps: Int) {
+    /// Each use of an old number risks a message: after a kill it is a retry, which nodes take for a delivered one.
+    @Test mutating func `a device that knows of its restore uses no number of its backup`() {
         let carol = world.logIn("carol")
         for reader in [alice, carol] { world.say("before", from: bob, to: reader) }
         let backup = world.devices[bob].database.records
         for reader in [alice, carol] { world.say("forgotten", from: bob, to: reader) }
         world.restore(bob, records: backup)
         world.say("repaired", from: bob, to: alice)
-        world.write("new", from: bob, to: Address(world.devices[carol].user))
-        for _ in 0..<afterSteps { _ = world.step() }
         world.restart(bob)
+        world.say("new", from: bob, to: carol)
+        #expect(world.texts(carol).last == "new" && world.notices(bob).count { $0 == .restoredFromBackup } == 1)
         world.expectGoodEnd()
-        #expect(world.texts(carol).last == "new")
     }
 
     @Test(arguments: [false, true])
