@@ -18,18 +18,14 @@ extension GatewayMachine {
     ) {
         let (session, user, device) = (asker.session, asker.user, asker.device)
         guard let index = sessions.index(forKey: session) else { return }
-        // The client is not waiting for an answer, so it would not notice the loss of its read.
-        if answers.end == .timedOut, case .checkRead(let key, let upTo, let sender) = purpose {
-            return step(session, now: now, into: &actions) { machine, output in
-                machine.checkRead(key, upTo: upTo, from: sender, now: now, into: &output)
-            }
-        }
         let facts = answers.accepted.map(\.answer).facts
         let error =
             answers.end == .reached
             ? refusal(of: purpose, facts, by: user, now: now)
             : ErrorFrame(.unavailable, "only \(answers.tally) answered in time: try again")
-        if let error { return failed(purpose, of: session, error, now: now, into: &actions) }
+        if let error {
+            return failed(purpose, of: session, error, isTimeout: answers.end == .timedOut, now: now, into: &actions)
+        }
         switch purpose {
         case .open(let key):
             step(session, now: now, into: &actions) { machine, output in
@@ -87,8 +83,8 @@ extension GatewayMachine {
 
     /// Tells the session that its question has no answer.
     mutating func failed(
-        _ purpose: GatewayCall.Purpose, of session: GatewayToken, _ error: ErrorFrame, now: Instant,
-        into actions: inout [ShardAction]
+        _ purpose: GatewayCall.Purpose, of session: GatewayToken, _ error: ErrorFrame, isTimeout: Bool = false,
+        now: Instant, into actions: inout [ShardAction]
     ) {
         if case .copyTop(let key, _) = purpose, sessions[session]?.mailboxesLeft[key] != nil {
             return failed(key, session: session, now: now, error.text, into: &actions)
@@ -102,6 +98,9 @@ extension GatewayMachine {
                 machine.queryFailed(id: id, key, code, text, retryAfterMilliseconds: wait, into: &output)
             case .queryRead(let state):
                 machine.queryFailed(id: state.id, .init(to: state.to, stream: state.stream), code, text, into: &output)
+            case .checkRead(let key, let upTo, let sender) where isTimeout:
+                // The client is not waiting for an answer, so it would not notice the loss of its read.
+                machine.checkRead(key, upTo: upTo, from: sender, now: now, into: &output)
             case .checkRead, .copyTop:
                 // An overloaded node loses the read. The next one covers it: receipts are maxima.
                 break

@@ -20,8 +20,7 @@ extension ReplicaMachine {
                 released.contains(key) ? stream.backlog(key, of: device) : nil
             }
             guard !backlog.isEmpty else { continue }
-            // The cursor has passed these messages, so it starts over. `flows` prevents pushing anything twice.
-            entries.values[index].subscriptions[place].cursor = 0
+            entries.values[index].subscriptions[place].rewind()
             reply(
                 .subscribed(backlog), token: entries.values[index].subscriptions[place].session,
                 to: entries.values[index].subscriptions[place].gateway, into: &actions)

@@ -62,12 +62,15 @@ struct Subscription: Equatable, Sendable {
         !gaps.isEmpty && gaps[due.key].map { due.watermark < $0 && $0 < due.message.number } == true
     }
 
+    /// Starts over, for messages that the cursor has passed without pushing them. Nothing is pushed twice, because
+    /// ``flows`` has what was pushed.
+    mutating func rewind() { cursor = 0 }
+
     /// Removes from the count what the device has stored.
     mutating func acknowledge(_ key: StreamKey, upTo: StreamNumber) {
         if !gaps.isEmpty, let gap = gaps[key], upTo >= gap {
             gaps[key] = nil
-            // The cursor has passed the messages behind the gap. `flows` prevents pushing anything twice.
-            cursor = 0
+            rewind()
         }
         guard let flow = flows[key], upTo > flow.acknowledged else { return }
         let stored = min(upTo, flow.pushed)

@@ -212,7 +212,7 @@ extension SessionMachine {
         into actions: inout [SessionAction]
     ) {
         // ``reported`` must know the stream.
-        if state == .live { learn(key, from: sender, watermark: watermark, known: watermark) }
+        announced(key, from: sender, number: watermark, watermark: watermark)
         actions.append(.read(key, upTo: upTo, sender: sender))
     }
 

@@ -49,6 +49,8 @@ struct ShardCluster {
     private var logState = LogState.working
     private var hangingAppends: [(records: [LogRecord], token: UInt64, place: Place)] = []
     /// Nodes whose messages are delayed.
+    /// `nil` while reads are answered at once.
+    private var hangingReads: [(bodies: [[UInt8]], token: UInt64, place: Place)]?
     private var slow: Set<Int> = []
     private var waiting: [(from: Int, to: Place, PeerMessage)] = []
     private var queue: [(from: Int, to: Place, PeerMessage)] = []
@@ -188,6 +190,16 @@ struct ShardCluster {
         deliver()
     }
 
+    /// Answers the logs' reads only after `body`.
+    mutating func withHangingReads(_ body: (inout ShardCluster) -> Void) {
+        hangingReads = []
+        body(&self)
+        for (bodies, token, place) in hangingReads.take() ?? [] {
+            step(place) { machine, now, actions, _ in machine.read(token, bodies: bodies, now: now, into: &actions) }
+        }
+        deliver()
+    }
+
     // MARK: Time
 
     private func clock(_ node: Int) -> Instant { now + .seconds(UInt64(node) * 5000) }
@@ -276,6 +288,7 @@ struct ShardCluster {
                 }
             case .read(let locations, let token):
                 let read = locations.map { bodies[Int($0.index)] }
+                if hangingReads?.append((read, token, place)) != nil { continue }
                 machines[place.node][place.shard].read(token, bodies: read, now: clock(place.node), into: &actions)
             case .close(let token, let code): closed[token] = code
             case .registerAnswer(let token, let answer): registerAnswers[token] = answer
