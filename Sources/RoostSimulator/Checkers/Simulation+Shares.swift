@@ -22,7 +22,13 @@ extension Simulation {
 
     /// A replica is about to log that a device has missed all messages of a stream that it had not stored.
     mutating func noteMissed(_ mark: ReplicaRequest.Acknowledge, by device: DeviceID, on index: Int) {
-        guard let place = people.firstIndex(where: { $0.user == mark.user && $0.device == device }) else { return }
+        guard let place = people.firstIndex(where: { $0.user == mark.user && $0.device == device }) else {
+            // The owners may know a device long before its link is confirmed.
+            guard let first = people.firstIndex(where: { $0.user == mark.user && $0.linking?.device == device })
+            else { return }
+            people[first].missedWhileLinking.merge([mark.key: mark.upTo], uniquingKeysWith: max)
+            return
+        }
         // A device has its own messages. The device itself counts too: this owner may have missed its acks.
         let isHad =
             mark.key.isCopy

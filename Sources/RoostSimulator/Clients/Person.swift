@@ -87,6 +87,8 @@ struct Person: Sendable {
     var watermarks: [StreamKey: StreamNumber] = [:]
     /// For each stream, the number up to which the owners dropped messages that the device had not stored.
     var missed: [StreamKey: StreamNumber] = [:]
+    /// The same for the device in ``linking``.
+    var missedWhileLinking: [StreamKey: StreamNumber] = [:]
     /// Messages on this connection that the device has stored and not acked yet.
     var unacknowledged: [StreamKey: StreamNumber] = [:]
     /// Messages on this connection since the last ack.

@@ -51,6 +51,7 @@ extension Simulation {
             left: options.messages / 2)
         second.first = first
         second.linkedAt = now
+        second.missed = exchange(&people[first].missedWhileLinking, with: [:])
         // In a scenario the device connects when the scenario says so.
         second.isResting = !cast.isEmpty
         second.knownFromConnection = 0
