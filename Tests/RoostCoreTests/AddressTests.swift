@@ -13,6 +13,20 @@ import Testing
         let address = try #require(Address(text))
         #expect(address.kind == kind)
         #expect("\(address)" == text)
+        #expect(address.length == text.utf8.count)
+    }
+
+    @Test func `addresses of groups keep their text and its order`() throws {
+        var random = SeededRandom(seed: 1)
+        let numbers = [0, 63, 64, UInt64.max] + (0..<200).map { random.next() >> UInt64($0 % 64) }
+        let texts =
+            numbers.flatMap { ["~" + hexadecimal($0), "~" + hexadecimal($0) + "/order"] } + ["zoe", "zoe/keys"]
+        #expect(texts.compactMap { Address($0) }.sorted().map(\.text) == texts.sorted())
+        for number in numbers {
+            let address = Address(group: GroupID(number))
+            #expect(address == Address("~" + hexadecimal(number)) && address.group == GroupID(number))
+            #expect(address.kind == .group && address.isGroup)
+        }
     }
 
     @Test(arguments: [

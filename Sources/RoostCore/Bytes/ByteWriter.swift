@@ -91,6 +91,14 @@ public struct ByteWriter: Sendable {
         }
     }
 
+    /// Writes an address as text.
+    public mutating func write(_ address: Address) {
+        address.withUTF8 { text in
+            writeCount(text.count)
+            bytes.append(contentsOf: text)
+        }
+    }
+
     /// Writes the bytes without a length.
     @inlinable
     public mutating func writeRaw(_ value: some Collection<UInt8>) {

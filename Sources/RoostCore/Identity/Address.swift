@@ -28,21 +28,41 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The maximum length of a part's name.
     private static let partLengthMax = 16
 
+    /// The text, with a group's number packed. Up to 15 bytes need no allocation, and a group's text has 17.
+    private let packed: String
+
     /// The address as written.
-    public let text: String
+    public var text: String {
+        packed.utf8.first == PackedGroup.mark ? withUTF8 { String(decoding: $0, as: UTF8.self) } : packed
+    }
+
+    /// The length of ``text`` in bytes.
+    public var length: Int {
+        var packed = packed
+        return packed.withUTF8 {
+            $0.count + ($0.first == PackedGroup.mark ? PackedGroup.textLength - PackedGroup.length : 0)
+        }
+    }
+
+    /// Calls `body` with the bytes of ``text``, without an allocation.
+    func withUTF8<Result>(_ body: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
+        var packed = packed
+        return packed.withUTF8 { $0.first == PackedGroup.mark ? PackedGroup.withText(of: $0, body) : body($0) }
+    }
 
     /// Parses an address; `nil` if it is invalid.
     public init?(_ text: String) {
         var text = text
-        guard text.withUTF8(Address.isAddress) else { return nil }
-        self.text = text
+        guard let address = text.withUTF8(Address.init(utf8:)) else { return nil }
+        self = address
     }
 
     /// Parses the bytes of an address; `nil` if they are invalid. Takes one pass and, for most names, no allocation:
     /// every message between nodes and every log record contains two addresses.
     init?(utf8 bytes: UnsafeBufferPointer<UInt8>) {
         guard Address.isAddress(bytes) else { return nil }
-        text = String(decoding: bytes, as: UTF8.self)
+        packed =
+            bytes.first == PackedGroup.mark ? PackedGroup.pack(text: bytes) : String(decoding: bytes, as: UTF8.self)
     }
 
     private static func isAddress(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
@@ -57,16 +77,16 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// The address of a user.
     public init(_ user: UserName) {
-        text = user.text
+        packed = user.text
     }
 
     /// The address of a group.
     public init(group: GroupID) {
-        text = "~" + hexadecimal(group)
+        packed = PackedGroup.pack(group.rawValue)
     }
 
     private init(checked text: String) {
-        self.text = text
+        packed = text
     }
 
     /// The register that stores who has this e-mail address. Upper and lower case are equal.
@@ -87,34 +107,25 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// The kind of the address.
     public var kind: Kind {
-        var text = text
-        if text.withUTF8({ $0.contains(UInt8(ascii: "/")) }) { return .part }
-        return switch text.utf8.first {
-        case UInt8(ascii: "~"): .group
+        var packed = packed
+        if packed.withUTF8({ $0.contains(UInt8(ascii: "/")) }) { return .part }
+        return switch packed.utf8.first {
+        case PackedGroup.mark: .group
         case UInt8(ascii: "@"), UInt8(ascii: "+"): .claim
         default: .user
         }
     }
 
     /// Whether this is a group's address. Faster than ``kind``, because every message asks.
-    public var isGroup: Bool { text.utf8.first == UInt8(ascii: "~") && text.utf8.count == Address.groupLength }
-
-    /// The length of a group's address: `~` and 16 digits.
-    private static let groupLength = 17
+    public var isGroup: Bool { packed.utf8.first == PackedGroup.mark && packed.utf8.count == PackedGroup.length }
 
     /// The user; `nil` if this is no user's address.
-    public var user: UserName? { UserName(text) }
+    public var user: UserName? { UserName(packed) }
 
     /// The group; `nil` if this is no group's address.
     public var group: GroupID? {
-        var text = text
-        return text.withUTF8 { bytes in
-            guard Address.isGroup(bytes) else { return nil }
-            // All bytes are known to be digits. Those above 9 start with `a`, which is 0x61.
-            var id: UInt64 = 0
-            for byte in bytes[1...] { id = id << 4 | UInt64(byte & 0xF) + (byte > UInt8(ascii: "9") ? 9 : 0) }
-            return GroupID(id)
-        }
+        var packed = packed
+        return isGroup ? GroupID(packed.withUTF8(PackedGroup.number(in:))) : nil
     }
 
     /// The text that determines the place on the ring: for a part, that of its user or group.
@@ -124,8 +135,7 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// The hash of ``placeText``, without making that text.
     var placeHash: UInt64 {
-        var text = text
-        return text.withUTF8 { bytes in
+        withUTF8 { bytes in
             let count = bytes.firstIndex(of: UInt8(ascii: "/")) ?? bytes.count
             return SHA256.first64(UnsafeRawBufferPointer(start: bytes.baseAddress, count: count))
         }
@@ -140,7 +150,8 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
     }
 
     private static func isGroup(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
-        bytes.count == groupLength && bytes.first == UInt8(ascii: "~") && bytes.dropFirst().allSatisfy(isDigit)
+        bytes.count == PackedGroup.textLength && bytes.first == PackedGroup.mark
+            && bytes.dropFirst().allSatisfy(isDigit)
     }
 
     private static func isClaim(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
@@ -158,7 +169,7 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// Sorts by bytes.
     public static func < (left: Address, right: Address) -> Bool {
-        left.text < right.text
+        left.packed < right.packed
     }
 
     /// The address as written.

@@ -76,8 +76,8 @@ public struct MessageHeader: Equatable, Sendable {
             writer.writeNumber(about.sentAt)
         }
         if let origin {
-            writer.writeText(origin.author.text)
-            writer.writeText(origin.to.text)
+            writer.write(origin.author)
+            writer.write(origin.to)
             writer.write(origin.key)
             writer.writeNumber(origin.number)
         }

@@ -148,8 +148,8 @@ public enum ReplicaRecord: Equatable, Sendable {
         switch self {
         case .message(let message):
             kind = message.expiry == .never ? .message : .expiringMessage
-            writer.writeText(message.recipient.text)
-            writer.writeText(message.sender.text)
+            writer.write(message.recipient)
+            writer.write(message.sender)
             writer.write(message.key)
             writer.writeNumber(message.number)
             writer.writeFixed(message.bodyHash)
@@ -157,22 +157,22 @@ public enum ReplicaRecord: Equatable, Sendable {
             if message.expiry != .never { writer.writeFixed(message.expiry.seconds) }
         case .watermark(let watermark):
             kind = .watermark
-            writer.writeText(watermark.user.text)
-            writer.writeText(watermark.sender.text)
+            writer.write(watermark.user)
+            writer.write(watermark.sender)
             writer.write(watermark.key)
             watermark.reader.encode(to: &writer)
             writer.writeNumber(watermark.upTo)
             if watermark.reader == .deleted { writer.writeFixed(watermark.lastSentAtSeconds) }
         case .receipt(let receipt):
             kind = receipt.progress.isPlain ? .receipt : .fullReceipt
-            writer.writeText(receipt.user.text)
-            writer.writeText(receipt.reader.text)
+            writer.write(receipt.user)
+            writer.write(receipt.reader)
             writer.write(receipt.key)
             writer.writePlain(receipt.progress)
             if kind == .fullReceipt { writer.writeRest(receipt.progress) }
         case .register(let key, let state):
             kind = .register
-            writer.writeText(key.text)
+            writer.write(key)
             writer.writeRaw(state.encode())
         case .merged(let slot, let version):
             kind = .merged
@@ -190,26 +190,26 @@ public enum ReplicaRecord: Equatable, Sendable {
             }
         case .lost(let loss):
             kind = .lost
-            writer.writeText(loss.user.text)
-            writer.writeText(loss.sender.text)
+            writer.write(loss.user)
+            writer.write(loss.sender)
             writer.write(loss.key)
             writer.writeNumber(loss.from)
             writer.writeNumber(loss.upTo)
         case .lastSeen(let user, let time):
             kind = .lastSeen
-            writer.writeText(user.text)
+            writer.write(user)
             writer.writeNumber(time)
         case .fanOut(let fanOut):
             kind = fanOut.expiry == .never ? .fanOut : .expiringFanOut
-            writer.writeText(fanOut.group.text)
-            writer.writeText(fanOut.author.text)
+            writer.write(fanOut.group)
+            writer.write(fanOut.author)
             writer.writeNumber(fanOut.number)
             writer.writeNumber(fanOut.sentAt)
             if fanOut.expiry != .never { writer.writeFixed(fanOut.expiry.seconds) }
             writer.writeCount(fanOut.recipients.count)
             for recipient in fanOut.recipients {
                 writer.writeFixed(recipient.slot.index)
-                writer.writeText(recipient.member.text)
+                writer.write(recipient.member)
                 writer.writeNumber(recipient.since)
             }
         }

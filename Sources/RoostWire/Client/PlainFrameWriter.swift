@@ -10,9 +10,9 @@ enum PlainFrameWriter {
     static func write(_ frame: ServerFrame, to output: inout ByteWriter) -> Bool {
         switch frame {
         case .sent(let to, let stream, let upTo, let sentAt):
-            let bytes = size(to.text) + size(stream) + size(upTo) + size(sentAt)
+            let bytes = size(to) + size(stream) + size(upTo) + size(sentAt)
             output.begin(3, bytes)
-            output.write(1, to.text)
+            output.write(1, to)
             output.write(2, stream)
             output.write(3, upTo)
             output.write(4, sentAt)
@@ -21,10 +21,10 @@ enum PlainFrameWriter {
         case .receipt(let receipt):
             guard receipt.expired.runs.isEmpty else { return false }
             let bytes =
-                size(receipt.reader.text) + size(receipt.key.stream) + size(receipt.deliveredUpTo)
+                size(receipt.reader) + size(receipt.key.stream) + size(receipt.deliveredUpTo)
                 + size(receipt.readUpTo) + (receipt.key.device == 0 ? 0 : 10)
             output.begin(5, bytes)
-            output.write(1, receipt.reader.text)
+            output.write(1, receipt.reader)
             output.write(2, receipt.key.stream)
             output.write(3, receipt.deliveredUpTo)
             output.write(4, receipt.readUpTo)
@@ -48,10 +48,10 @@ enum PlainFrameWriter {
             + (origin.map(sizeOfPart) ?? 0)
             + (header.lifetimeSeconds > 0 ? 1 + size(UInt64(header.lifetimeSeconds)) : 0)
         let bytes =
-            size(message.from.text) + sizeOfFixed(message.key.device) + size(message.key.stream) + size(message.number)
+            size(message.from) + sizeOfFixed(message.key.device) + size(message.key.stream) + size(message.number)
             + (body.isEmpty ? 0 : sizeOfPart(body.count)) + size(message.sentAt) + size(message.lostFrom)
         output.begin(4, bytes + ofHeader)
-        output.write(1, message.from.text)
+        output.write(1, message.from)
         output.writeFixedField(2, message.key.device)
         output.write(3, message.key.stream)
         output.write(4, message.number)
@@ -71,8 +71,8 @@ enum PlainFrameWriter {
         if header.isForwarded { output.write(9, 1) }
         if let author = header.origin, let origin {
             output.begin(10, origin)
-            output.write(1, author.author.text)
-            output.write(2, author.to.text)
+            output.write(1, author.author)
+            output.write(2, author.to)
             output.writeFixedField(3, author.key.device)
             output.write(4, author.key.stream)
             output.write(5, author.number)
@@ -90,7 +90,7 @@ enum PlainFrameWriter {
     }
 
     private static func size(_ origin: MessageOrigin) -> Int {
-        size(origin.author.text) + size(origin.to.text) + sizeOfFixed(origin.key.device) + size(origin.key.stream)
+        size(origin.author) + size(origin.to) + sizeOfFixed(origin.key.device) + size(origin.key.stream)
             + size(origin.number)
     }
 
@@ -108,8 +108,8 @@ enum PlainFrameWriter {
 
     private static func sizeOfFixed(_ value: DeviceID) -> Int { value == 0 ? 0 : 9 }
 
-    /// The size of a text field of less than 128 bytes; every address is shorter.
-    private static func size(_ text: String) -> Int { 2 + text.utf8.count }
+    /// An address has less than 128 bytes, so its length takes one.
+    private static func size(_ address: Address) -> Int { 2 + address.length }
 }
 
 /// Fields with a number below 16, whose tag takes one byte.
@@ -138,8 +138,8 @@ extension ByteWriter {
     }
 
     @inline(__always)
-    fileprivate mutating func write(_ field: UInt8, _ text: String) {
+    fileprivate mutating func write(_ field: UInt8, _ address: Address) {
         write(field << 3 | 2)
-        writeText(text)
+        write(address)
     }
 }

@@ -123,10 +123,6 @@ extension ByteWriter {
     mutating func write(_ slot: Slot) {
         writeFixed(slot.index)
     }
-
-    mutating func write(_ name: Address) {
-        writeText(name.text)
-    }
 }
 
 extension ByteReader {
