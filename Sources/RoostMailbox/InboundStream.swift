@@ -101,6 +101,25 @@ public struct InboundStream: Equatable, Sendable {
         }
     }
 
+    /// Raises a reader's watermark. Returns false if the reader was that far already.
+    mutating func raise(_ reader: StreamReader, to upTo: StreamNumber, freed: inout FreedSpace) -> Bool {
+        guard upTo > progress(of: reader) else { return false }
+        switch reader {
+        case .person: break
+        case .missed: missedUpTo = max(missedUpTo, upTo)
+        case .device: top = max(top, upTo)
+        case .skipped: (top, skippedUpTo) = (max(top, upTo), upTo)
+        case .deleted: (top, floor) = (max(top, upTo), max(floor, upTo))
+        }
+        if let index = watermarks.firstIndex(where: { $0.reader == reader }) {
+            freed.add(segment: watermarks[index].segment, bytes: PendingMessage.headBytesEstimate)
+            (watermarks[index].upTo, watermarks[index].segment) = (upTo, nil)
+        } else {
+            watermarks.append(.init(reader: reader, upTo: upTo, segment: nil))
+        }
+        return true
+    }
+
     /// The index of `number` in ``pending``, or where to insert it.
     func position(of number: StreamNumber) -> Int {
         // Almost every message is the newest of its stream.

@@ -31,15 +31,18 @@ extension Mailbox {
     /// Starts a deletion check for all queued streams.
     public mutating func beginDeletionCheck() {
         for key in uncheckedStreams {
-            modifyStream(key) { $0.isUnchecked = false }
-            if let upTo = streams[key]?.fullyAckedUpTo { streamsInCheck.append((key, upTo)) }
+            guard let place = streams.index(forKey: key) else { continue }
+            streams.values[place].isUnchecked = false
+            streamsInCheck.append((key, streams.values[place].fullyAckedUpTo))
         }
         uncheckedStreams = []
     }
 
     /// Queues the streams again, because the check was not confirmed in time.
     public mutating func repeatDeletionCheck() {
-        for (key, _) in streamsInCheck { queueForCheck(key) }
+        for (key, _) in streamsInCheck {
+            if let place = streams.index(forKey: key) { queueForCheck(at: place) }
+        }
         streamsInCheck = []
     }
 
@@ -50,21 +53,19 @@ extension Mailbox {
     public mutating func confirmed(freed: inout FreedSpace) -> [Floor] {
         var floors: [Floor] = []
         for (key, upTo) in streamsInCheck {
-            guard let (sender, fullyAcked) = streams[key].map({ ($0.sender, $0.fullyAckedUpTo) }) else { continue }
-            let upTo = min(upTo, fullyAcked)
-            floors += noteMissed(key, from: sender, upTo: upTo, freed: &freed)
+            guard let place = streams.index(forKey: key) else { continue }
+            let (sender, upTo) = (streams.values[place].sender, min(upTo, streams.values[place].fullyAckedUpTo))
+            floors += noteMissed(at: place, upTo: upTo, freed: &freed)
             if acknowledge(key, from: sender, by: .deleted, upTo: upTo, freed: &freed) {
                 floors.append(Floor(key: key, sender: sender, upTo: upTo))
             }
-            queueForCheck(key)
+            queueForCheck(at: place)
         }
         streamsInCheck = []
         return floors
     }
 
-    private mutating func queueForCheck(_ key: StreamKey) {
-        var isQueued = false
-        modifyStream(key) { isQueued = $0.becomesUnchecked() }
-        if isQueued { uncheckedStreams.append(key) }
+    mutating func queueForCheck(at place: Int) {
+        if streams.values[place].becomesUnchecked() { uncheckedStreams.append(streams.keys[place]) }
     }
 }

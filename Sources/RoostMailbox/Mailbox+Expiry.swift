@@ -40,25 +40,20 @@ extension Mailbox {
     public mutating func expire(
         _ key: StreamKey, number: StreamNumber, bodyBytes: Int, location: LogLocation, freed: inout FreedSpace
     ) -> Bool {
-        var dropped: Int?
-        var isFullyAcked = false
-        let place = modifyStream(key) { stream in
-            let index = stream.position(of: number)
-            guard index < stream.pending.count, stream.pending[index].number == number else { return }
-            let old = stream.pending[index]
-            freed.add(old)
-            dropped = Int(old.bodyBytes) - bodyBytes
-            isFullyAcked = number <= stream.fullyAckedUpTo
-            stream.pending[index].bodyBytes = UInt32(bodyBytes)
-            stream.pending[index].expiry = .expired
-            stream.pending[index].location = location
-            stream.pending[index].isShared = false
+        guard let place = streams.index(forKey: key), let old = streams.values[place].entry(number) else {
+            return false
         }
-        guard let place, let dropped else { return false }
+        freed.add(old)
+        let index = streams.values[place].position(of: number)
+        streams.values[place].pending[index].bodyBytes = UInt32(bodyBytes)
+        streams.values[place].pending[index].expiry = .expired
+        streams.values[place].pending[index].location = location
+        streams.values[place].pending[index].isShared = false
+        let dropped = Int(old.bodyBytes) - bodyBytes
         shorten(number, by: dropped, at: place)
         doNotCount(key, number: number)
         heldBytes -= dropped
-        if isFullyAcked { fullyAckedBytes -= dropped }
+        if number <= streams.values[place].fullyAckedUpTo { fullyAckedBytes -= dropped }
         return true
     }
 }

@@ -16,8 +16,8 @@ extension Mailbox {
 
     /// Cancels the drop for lagging devices. The set of devices has changed, and a new one may still need those
     /// messages.
-    mutating func resetLapsed(_ key: StreamKey) {
-        modifyStream(key) { $0.lapsedUpTo = 0 }
+    mutating func resetLapsed(at place: Int) {
+        streams.values[place].lapsedUpTo = 0
     }
 
     private mutating func giveUpOldest(downTo limit: Volume, keepsLatest: Bool) {
@@ -35,15 +35,14 @@ extension Mailbox {
             passed.insert(place)
             excess -= Volume(messages: 1, bytes: Int(message.bodyBytes))
         }
-        for place in passed.sorted() { updateFullyAcked(streams.keys[place]) }
+        for place in passed.sorted() { updateFullyAcked(at: place) }
     }
 
     /// Notes which devices miss messages that are about to be deleted.
     /// - Returns: the marks to log, ahead of the mark for the deletion.
-    mutating func noteMissed(
-        _ key: StreamKey, from sender: Address, upTo: StreamNumber, freed: inout FreedSpace
-    ) -> [Floor] {
-        guard let stream = streams[key], stream.lapsedUpTo > 0 else { return [] }
+    mutating func noteMissed(at place: Int, upTo: StreamNumber, freed: inout FreedSpace) -> [Floor] {
+        guard streams.values[place].lapsedUpTo > 0 else { return [] }
+        let (key, stream, sender) = (streams.keys[place], streams.values[place], streams.values[place].sender)
         var marks: [Floor] = []
         for device in devices where Mailbox.isFor(device, key) && stream.watermark(of: device) < upTo {
             // The second mark is the device's position. It is needed if the device started at the floor and has stored

@@ -8,13 +8,11 @@ extension Mailbox {
     public mutating func lose(
         _ key: StreamKey, from sender: Address, _ run: LostNumbers, freed: inout FreedSpace
     ) -> LostNumbers? {
-        var whole: LostNumbers?
-        modifyStream(key, sender: sender) { stream in
-            // Numbers of a group's stream are final: nobody can send another message under them.
-            guard !stream.isOfGroup || run.upTo > stream.goneUpTo else { return }
-            whole = stream.lose(run, freed: &freed)
-        }
-        dropPending(key, from: run.from, upTo: run.upTo, freed: &freed)
+        let place = ensureStream(key, from: sender)
+        // Numbers of a group's stream are final: nobody can send another message under them.
+        let isFinal = streams.values[place].isOfGroup && run.upTo <= streams.values[place].goneUpTo
+        let whole = isFinal ? nil : streams.values[place].lose(run, freed: &freed)
+        dropPending(at: place, from: run.from, upTo: run.upTo, freed: &freed)
         return whole
     }
 

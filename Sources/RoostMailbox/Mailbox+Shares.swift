@@ -62,8 +62,7 @@ extension Mailbox {
     }
 
     /// Removes messages from their authors' shares that some device has stored now.
-    mutating func releaseStoredShares(_ key: StreamKey) {
-        guard let place = streams.index(forKey: key) else { return }
+    mutating func releaseStoredShares(at place: Int) {
         let (before, upTo) = (streams.values[place].shareReleasedUpTo, streams.values[place].deliveredUpTo)
         guard upTo > before else { return }
         let first = streams.values[place].position(of: before.next)

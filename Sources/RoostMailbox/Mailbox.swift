@@ -100,15 +100,13 @@ public struct Mailbox: Sendable {
         }
         devices = active
         receipts.forgetAllBut(active)
-        for key in streams.keys.sorted() {
-            modifyStream(key) { stream in
-                for watermark in stream.watermarks where watermark.reader.isOne(of: removed) {
-                    freed.add(segment: watermark.segment, bytes: PendingMessage.headBytesEstimate)
-                }
-                stream.watermarks.removeAll { $0.reader.isOne(of: removed) }
+        for place in placesByKey {
+            for watermark in streams.values[place].watermarks where watermark.reader.isOne(of: removed) {
+                freed.add(segment: watermark.segment, bytes: PendingMessage.headBytesEstimate)
             }
-            resetLapsed(key)
-            updateFullyAcked(key, freed: &freed)
+            streams.values[place].watermarks.removeAll { $0.reader.isOne(of: removed) }
+            resetLapsed(at: place)
+            updateFullyAcked(at: place, freed: &freed)
         }
     }
 
@@ -119,9 +117,9 @@ public struct Mailbox: Sendable {
         devices.append(device)
         devices.sort()
         guard isAccountKnown else { return }
-        for key in streams.keys.sorted() {
-            resetLapsed(key)
-            updateFullyAcked(key, freed: &freed)
+        for place in placesByKey {
+            resetLapsed(at: place)
+            updateFullyAcked(at: place, freed: &freed)
         }
     }
 
@@ -182,14 +180,14 @@ public struct Mailbox: Sendable {
     }
 
     /// The position up to which all active devices have stored the stream.
-    private func lowestStored(_ key: StreamKey, of stream: InboundStream) -> StreamNumber {
+    private func lowestStored(at place: Int) -> StreamNumber {
         var lowest: StreamNumber?
-        for device in devices where Mailbox.isFor(device, key) {
-            let stored = stream.stored(by: device)
+        for device in devices where Mailbox.isFor(device, streams.keys[place]) {
+            let stored = streams.values[place].stored(by: device)
             lowest = min(lowest ?? stored, stored)
         }
         // The stream is for none of the devices, so all of it can be deleted.
-        return lowest ?? (devices.isEmpty ? stream.floor : stream.top)
+        return lowest ?? streams.values[place].top
     }
 
     /// Whether a device receives a stream. Copies of its own messages do not go back to it.
@@ -230,7 +228,7 @@ public struct Mailbox: Sendable {
             fullyAckedBytes += bodyBytes
         }
         // There may be no device that needs the copy.
-        if key.isCopy { updateFullyAcked(key) }
+        if key.isCopy { updateFullyAcked(at: place) }
     }
 
     /// Notes the location of a durable message in the log. Returns false if the message is already deleted or has
@@ -290,42 +288,20 @@ public struct Mailbox: Sendable {
         _ key: StreamKey, from sender: Address, by reader: StreamReader, upTo: StreamNumber, freed: inout FreedSpace
     ) -> Bool {
         guard !reader.isOne(of: formerDevices) else { return false }
-        var rose = false
-        modifyStream(key, sender: sender) { stream in
-            guard upTo > stream.progress(of: reader) else { return }
-            rose = true
-            switch reader {
-            case .person: break
-            case .missed: stream.missedUpTo = max(stream.missedUpTo, upTo)
-            case .device: stream.top = max(stream.top, upTo)
-            case .skipped:
-                stream.top = max(stream.top, upTo)
-                stream.skippedUpTo = upTo
-            case .deleted:
-                stream.top = max(stream.top, upTo)
-                stream.floor = max(stream.floor, upTo)
-            }
-            if let index = stream.watermarks.firstIndex(where: { $0.reader == reader }) {
-                freed.add(segment: stream.watermarks[index].segment, bytes: PendingMessage.headBytesEstimate)
-                stream.watermarks[index].upTo = upTo
-                stream.watermarks[index].segment = nil
-            } else {
-                stream.watermarks.append(.init(reader: reader, upTo: upTo, segment: nil))
-            }
-        }
-        guard rose else { return false }
+        let place = ensureStream(key, from: sender)
+        guard streams.values[place].raise(reader, to: upTo, freed: &freed) else { return false }
         switch reader {
         case .person, .missed: return true
-        case .skipped: dropGone(key, freed: &freed)
+        case .skipped: dropGone(at: place, freed: &freed)
         case .deleted:
-            releaseStoredShares(key)
-            dropGone(key, freed: &freed)
+            releaseStoredShares(at: place)
+            dropGone(at: place, freed: &freed)
         case .device(let device):
-            releaseStoredShares(key)
-            modifyStream(key) { $0.forgetMissed(by: device, freed: &freed) }
+            releaseStoredShares(at: place)
+            streams.values[place].forgetMissed(by: device, freed: &freed)
             subscribed(device, freed: &freed)
         }
-        updateFullyAcked(key, freed: &freed)
+        updateFullyAcked(at: place, freed: &freed)
         return true
     }
 
@@ -355,40 +331,32 @@ public struct Mailbox: Sendable {
     }
 
     /// Recomputes the fully acked position of a stream. If the devices can never change, deletes up to there.
-    private mutating func updateFullyAcked(_ key: StreamKey, freed: inout FreedSpace) {
-        updateFullyAcked(key)
-        if hasFixedDevices { dropGone(key, freed: &freed) }
+    private mutating func updateFullyAcked(at place: Int, freed: inout FreedSpace) {
+        updateFullyAcked(at: place)
+        if hasFixedDevices { dropGone(at: place, freed: &freed) }
     }
 
-    mutating func updateFullyAcked(_ key: StreamKey) {
+    mutating func updateFullyAcked(at place: Int) {
         let isCertain = isAccountKnown && !devices.isEmpty
-        guard
-            let lowest = streams[key].map({ isCertain ? max(lowestStored(key, of: $0), $0.lapsedUpTo) : $0.floor })
-        else { return }
-        let isFixed = hasFixedDevices
-        var more = (messages: 0, bytes: 0)
-        var isQueued = false
-        modifyStream(key) { stream in
-            if isFixed { stream.floor = max(stream.floor, lowest) }
-            more = stream.updateFullyAcked(upTo: max(lowest, stream.goneUpTo))
-            isQueued = stream.becomesUnchecked()
-        }
+        let lowest =
+            isCertain ? max(lowestStored(at: place), streams.values[place].lapsedUpTo) : streams.values[place].floor
+        if hasFixedDevices { streams.values[place].floor = max(streams.values[place].floor, lowest) }
+        let more = streams.values[place].updateFullyAcked(upTo: max(lowest, streams.values[place].goneUpTo))
         fullyAckedMessages += more.messages
         fullyAckedBytes += more.bytes
-        if isQueued { uncheckedStreams.append(key) }
+        queueForCheck(at: place)
     }
 
-    private mutating func dropGone(_ key: StreamKey, freed: inout FreedSpace) {
-        guard let gone = streams[key]?.goneUpTo else { return }
-        modifyStream(key) { if $0.isOfGroup { $0.forgetLost(upTo: gone, freed: &freed) } }
-        dropPending(key, from: 1, upTo: gone, freed: &freed)
+    private mutating func dropGone(at place: Int, freed: inout FreedSpace) {
+        let gone = streams.values[place].goneUpTo
+        if streams.values[place].isOfGroup { streams.values[place].forgetLost(upTo: gone, freed: &freed) }
+        dropPending(at: place, from: 1, upTo: gone, freed: &freed)
     }
 
     /// Drops the held messages with these numbers.
     mutating func dropPending(
-        _ key: StreamKey, from first: StreamNumber, upTo last: StreamNumber, freed: inout FreedSpace
+        at place: Int, from first: StreamNumber, upTo last: StreamNumber, freed: inout FreedSpace
     ) {
-        guard let place = streams.index(forKey: key) else { return }
         let range = streams.values[place].position(of: first)..<streams.values[place].position(of: last.next)
         guard !range.isEmpty else { return }
         for index in range {
@@ -471,24 +439,19 @@ public struct Mailbox: Sendable {
 
     // MARK: Storage
 
+    /// The indices of all streams, in the order of their keys.
+    private var placesByKey: [Int] { streams.values.indices.sorted { streams.keys[$0] < streams.keys[$1] } }
+
     /// The index of a stream, which is created if necessary.
-    private mutating func ensureStream(_ key: StreamKey, from sender: Address) -> Int {
+    mutating func ensureStream(_ key: StreamKey, from sender: Address) -> Int {
         streams.index(forKey: key)
             ?? streams.append(
                 InboundStream(sender: sender, isCopy: key.isCopy, isHeldBack: consent.holdsBack(sender)), forKey: key)
     }
 
-    /// Changes a stream in place and returns its index. Creates the stream if it is new and a sender is given.
-    @discardableResult
-    mutating func modifyStream(
-        _ key: StreamKey, sender: Address? = nil, _ change: (inout InboundStream) -> Void
-    ) -> Int? {
-        guard
-            let place = streams.index(forKey: key)
-                ?? sender.map({ ensureStream(key, from: $0) })
-        else { return nil }
-        change(&streams.values[place])
-        return place
+    /// Changes a stream in place, if it exists.
+    mutating func modifyStream(_ key: StreamKey, _ change: (inout InboundStream) -> Void) {
+        if let place = streams.index(forKey: key) { change(&streams.values[place]) }
     }
 }
 

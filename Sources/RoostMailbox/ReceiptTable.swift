@@ -66,8 +66,7 @@ public struct ReceiptTable: Equatable, Sendable {
     /// Notes what a device knows. Does nothing if there is no receipt with this key.
     /// - Returns: whether that is new.
     public mutating func learn(_ key: Key, _ known: ReceiptProgress.Known) -> Bool {
-        guard entries[key] != nil else { return false }
-        return modify(key) { $0.progress.learn(known) }
+        entries[key]?.progress.learn(known) ?? false
     }
 
     /// Removes the knowledge of devices that no longer belong to the account.

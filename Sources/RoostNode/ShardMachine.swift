@@ -74,12 +74,15 @@ public struct ShardMachine: Sendable {
 
     // MARK: Time
 
-    /// When to call ``timerFired(now:wallTime:into:)`` next.
+    /// When to call ``timerFired(now:wallTime:into:)`` next. The getter is `mutating` although it changes nothing:
+    /// otherwise the caller would copy the whole machine after each step.
     public var nextDeadline: Instant {
-        // At most three at a time: with more, `min` takes an array.
-        let roles = min(gateway.nextDeadline, replica.nextDeadline, presence.nextDeadline)
-        let copies = min(handoff.nextDeadline, deletionCheck.nextDeadline, sequencer.nextDeadline)
-        return min(roles, copies, min(reach.nextDeadline, wallClocks.nextQuestion))
+        mutating get {
+            // At most three at a time: with more, `min` takes an array.
+            let roles = min(gateway.nextDeadline, replica.nextDeadline, presence.nextDeadline)
+            let copies = min(handoff.nextDeadline, deletionCheck.nextDeadline, sequencer.nextDeadline)
+            return min(roles, copies, min(reach.nextDeadline, wallClocks.nextQuestion))
+        }
     }
 
     /// Whether this node serves clients: it reaches a majority of the owners of most slots, or did so a few seconds

@@ -140,10 +140,10 @@ final class ConnectedNodes {
         let end = now + span
         while true {
             var next = Instant.distantFuture
-            for node in machines.indices { next = min(next, ConnectedNodes.nextDeadline(of: &machines[node])) }
+            for node in machines.indices { next = min(next, machines[node].nextDeadline) }
             guard next <= end else { break }
             now = max(now, next)
-            for node in machines.indices where ConnectedNodes.nextDeadline(of: &machines[node]) <= now {
+            for node in machines.indices where machines[node].nextDeadline <= now {
                 let start = timerSteps == nil ? 0 : ConnectedNodes.processorTime
                 act(node) { machine, now, actions in
                     machine.timerFired(now: now, wallTime: ConnectedNodes.wall, into: &actions)
@@ -153,9 +153,6 @@ final class ConnectedNodes {
         }
         now = end
     }
-
-    /// Reads the machine in place, without a copy.
-    private static func nextDeadline(of machine: inout ShardMachine) -> Instant { machine.nextDeadline }
 
     /// Handles an event, and everything that follows from it on all nodes.
     private func act(_ node: Int, _ event: (inout ShardMachine, Instant, inout [ShardAction]) -> Void) {

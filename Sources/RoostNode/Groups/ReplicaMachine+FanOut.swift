@@ -227,7 +227,7 @@ extension ReplicaMachine {
         var head = head
         head.recipients.removeAll { recipient in
             let key = StreamKey.ofGroup(head.group, since: recipient.since)
-            let entry = entries[recipient.member]?.mailbox.streams[key]?.entry(head.number)
+            let entry = stream(key, of: recipient.member)?.entry(head.number)
             return entry?.location != location
         }
         return head

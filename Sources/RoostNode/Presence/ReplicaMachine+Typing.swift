@@ -40,10 +40,10 @@ extension ReplicaMachine {
 
     /// Sends a user's sessions the typing notices that are due.
     mutating func sendTypingNotices(to user: Address, now: Instant, into actions: inout [ShardAction]) {
-        guard let entry = entries[user], !entry.subscriptions.isEmpty else { return }
+        guard let index = entries.index(forKey: user), !entries.values[index].subscriptions.isEmpty else { return }
         for typing in presence.typings.due(for: user, now: now) {
-            for subscription in entry.subscriptions {
-                send(typing, to: subscription, of: entry.slot, now: now, into: &actions)
+            for subscription in entries.values[index].subscriptions {
+                send(typing, to: subscription, of: entries.values[index].slot, now: now, into: &actions)
             }
         }
     }

@@ -58,15 +58,16 @@ extension ReplicaMachine {
     func isLive(_ record: ReplicaRecord, at location: LogLocation) -> Bool {
         switch record {
         case .message(let head):
-            return entries[head.recipient]?.mailbox.streams[head.key]?.entry(head.number)?.location == location
+            return stream(head.key, of: head.recipient)?.entry(head.number)?.location == location
         case .watermark(let watermark):
-            let stream = entries[watermark.user]?.mailbox.streams[watermark.key]
+            let stream = stream(watermark.key, of: watermark.user)
             return stream?.watermarks.contains {
                 $0.reader == watermark.reader && $0.upTo == watermark.upTo && $0.segment == location.segment
             } ?? false
         case .receipt(let receipt):
             let key = ReceiptTable.Key(stream: receipt.key, reader: receipt.reader)
-            return entries[receipt.user]?.mailbox.receipts.isLive(key, receipt.progress, in: location.segment) ?? false
+            guard let index = entries.index(forKey: receipt.user) else { return false }
+            return entries.values[index].mailbox.receipts.isLive(key, receipt.progress, in: location.segment)
         case .register(let key, let state):
             return registers[key].map { $0.durable == state && $0.segment == location.segment } ?? false
         case .lastSeen(let user, let time):
@@ -76,7 +77,7 @@ extension ReplicaMachine {
         case .restored(let slot, _):
             return repairs[slot]?.segment == location.segment
         case .lost(let loss):
-            let lost = entries[loss.user]?.mailbox.streams[loss.key]?.lost
+            let lost = stream(loss.key, of: loss.user)?.lost
             return lost?.contains {
                 $0.from == loss.from && $0.upTo == loss.upTo && $0.segment == location.segment
             } ?? false

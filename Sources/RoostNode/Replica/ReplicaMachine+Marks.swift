@@ -83,7 +83,7 @@ extension ReplicaMachine {
     func dated(_ watermark: ReplicaRequest.Acknowledge) -> ReplicaRequest.Acknowledge {
         guard watermark.reader == .deleted else { return watermark }
         var watermark = watermark
-        watermark.lastSentAtSeconds = entries[watermark.user]?.mailbox.streams[watermark.key]?.lastSentAtSeconds ?? 0
+        watermark.lastSentAtSeconds = stream(watermark.key, of: watermark.user)?.lastSentAtSeconds ?? 0
         return watermark
     }
 

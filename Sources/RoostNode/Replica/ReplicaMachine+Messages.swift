@@ -209,21 +209,20 @@ extension ReplicaMachine {
         _ question: ReplicaRequest.Question, to gateway: NodeID, into actions: inout [ShardAction]
     ) {
         var facts = GatewayReply.StreamFacts()
+        let index = entries.index(forKey: question.mailbox)
         facts.exists =
             registers[question.mailbox].map { !$0.durable.value.isEmpty } ?? false
-            && entries[question.mailbox]?.accountState.isGone != true
+            && index.map { entries.values[$0].accountState.isGone } != true
         facts.keys = keysVersion(of: question.mailbox)
-        if let mailbox = entries[question.mailbox]?.mailbox {
-            if let stream = mailbox.streams[question.key] {
-                facts.top = stream.top
-                facts.watermark = question.device.map(stream.watermark) ?? stream.goneUpTo
-                facts.deliveredUpTo = mayNotice(stream.sender, of: question.mailbox) ? stream.deliveredUpTo : 0
-                facts.sender = stream.sender
-            }
-            if let reader = question.reader {
-                let receipt = mailbox.receipts.entries[.init(stream: question.key, reader: reader)]
-                facts.receipt = receipt?.progress.known(toNoneBut: []) ?? ReceiptProgress()
-            }
+        if let stream = stream(question.key, of: question.mailbox) {
+            facts.top = stream.top
+            facts.watermark = question.device.map(stream.watermark) ?? stream.goneUpTo
+            facts.deliveredUpTo = mayNotice(stream.sender, of: question.mailbox) ? stream.deliveredUpTo : 0
+            facts.sender = stream.sender
+        }
+        if let index, let reader = question.reader {
+            let receipt = entries.values[index].mailbox.receipts.entries[.init(stream: question.key, reader: reader)]
+            facts.receipt = receipt?.progress.known(toNoneBut: []) ?? ReceiptProgress()
         }
         actions.append(.send(gateway, .reply(GatewayReply(token: question.token, kind: .facts(facts)))))
     }
@@ -231,7 +230,7 @@ extension ReplicaMachine {
     mutating func fetch(_ fetch: ReplicaRequest.Fetch, from gateway: NodeID, into actions: inout [ShardAction]) {
         var answer = GatewayReply.Fetched(key: fetch.key, sender: nil, watermark: 0, messages: [])
         var wanted: [PendingMessage] = []
-        if let stream = entries[fetch.user]?.mailbox.streams[fetch.key] {
+        if let stream = stream(fetch.key, of: fetch.user) {
             answer.sender = stream.sender
             answer.watermark = fetch.device.map(stream.watermark) ?? stream.goneUpTo
             var bytes = 0

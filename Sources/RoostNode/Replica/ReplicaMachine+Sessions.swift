@@ -286,7 +286,7 @@ extension ReplicaMachine {
         _ messages: [PendingMessage], bodies: [[UInt8]?], into actions: inout [ShardAction]
     ) {
         var answer = answer
-        let stream = entries[user]?.mailbox.streams[answer.key]
+        let stream = stream(answer.key, of: user)
         for (message, body) in zip(messages, bodies) {
             guard let body else {
                 answer.isDamaged = true

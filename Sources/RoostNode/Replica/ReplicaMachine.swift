@@ -207,6 +207,11 @@ struct ReplicaMachine: Sendable {
         return index
     }
 
+    /// A stream of a user's mailbox. Reading it through `entries[user]` would copy the whole entry.
+    func stream(_ key: StreamKey, of user: Address) -> InboundStream? {
+        entries.index(forKey: user).flatMap { entries.values[$0].mailbox.streams[key] }
+    }
+
     /// The users of a slot with an entry, by name.
     func users(of slot: Slot) -> [Address] {
         let row = Int(slot.index)

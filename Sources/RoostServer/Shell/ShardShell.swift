@@ -248,7 +248,7 @@ final class ShardShell: @unchecked Sendable {
     }
 
     private func schedule() {
-        let deadline = ShardShell.nextDeadline(of: &machine)
+        let deadline = machine.nextDeadline
         guard deadline < timerDeadline else { return }
         timer?.cancel()
         timerDeadline = deadline
@@ -260,9 +260,6 @@ final class ShardShell: @unchecked Sendable {
             }
         }
     }
-
-    /// Takes the machine `inout`: reading a property of the stored machine would copy all of it after every step.
-    private static func nextDeadline(of machine: inout ShardMachine) -> Instant { machine.nextDeadline }
 
     // MARK: Node
 

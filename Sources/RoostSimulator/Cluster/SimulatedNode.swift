@@ -78,10 +78,10 @@ final class SimulatedNode {
     /// Whether it accepts events now.
     var isRunning: Bool { isUp && !isPaused }
 
-    /// When the shard's next timer is due. The machines are large, so they are read in place.
-    var shardDeadline: Instant { withUnsafePointer(to: &shard) { $0.pointee.nextDeadline } }
+    /// When the shard's next timer is due.
+    var shardDeadline: Instant { shard.nextDeadline }
 
-    /// When the control machine's next timer is due.
+    /// When the control machine's next timer is due. The machine is large, so it is read in place.
     var controlDeadline: Instant { withUnsafePointer(to: &control) { $0.pointee.nextDeadline } }
 
     /// The digest of a slot that it reports to other owners.

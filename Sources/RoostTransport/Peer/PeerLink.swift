@@ -26,6 +26,8 @@ public final class PeerLink {
     private static let heartbeat = TimeAmount.milliseconds(500)
     /// A link counts as dead after this many unanswered heartbeats.
     private static let silentHeartbeatsMax = 6
+    /// A written buffer up to this size is used again.
+    private static let keptBytesMax = 16 * 1024
 
     /// The node at the other end.
     public let peer: NodeID
@@ -82,9 +84,13 @@ public final class PeerLink {
     /// limit.
     public func flush() {
         guard case .up(let channel) = state, pending.readableBytes > 0 else { return }
-        let buffer = pending
-        pending = channel.allocator.buffer(capacity: 0)
+        var buffer = exchange(&pending, with: ByteBuffer())
         channel.writeAndFlush(buffer, promise: nil)
+        if pending.readableBytes == 0, buffer.capacity <= PeerLink.keptBytesMax,
+            buffer.modifyIfUniquelyOwned({ $0.clear() }) != nil
+        {
+            pending = buffer
+        }
         guard !channel.isWritable else { return }
         delegate.peerMisbehaved(address, "does not read what it is sent: link reset")
         channel.close(promise: nil)
