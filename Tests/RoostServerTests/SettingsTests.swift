@@ -103,6 +103,11 @@ import Testing
         #expect([1, 2, 3, 4, 16, 128].map(NodeSettings.defaultLoops) == [1, 1, 1, 2, 8, 8])
     }
 
+    @Test func `the log waits for four poll intervals, or not at all`() async throws {
+        #expect(try await NodeSettings.read(flags: [:], file: nil).syncInterval == .milliseconds(16))
+        #expect(try await NodeSettings.read(flags: ["poll-interval-ms": "0"], file: nil).syncInterval.nanoseconds == 0)
+    }
+
     @Test func `the poll interval can be turned off, and is at most 10 ms`() async throws {
         #expect(try await NodeSettings.read(flags: ["poll-interval-ms": "0"], file: nil).pollIntervalMilliseconds == 0)
         await #expect(throws: SettingsError.self) {

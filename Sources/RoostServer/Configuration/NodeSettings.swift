@@ -35,7 +35,9 @@ public struct NodeSettings: Equatable, Sendable {
     /// work. At most 8, because all loops share one log thread and each has its own links to all nodes.
     public static func defaultLoops(cores: Int) -> Int { min(max(cores / 2, 1), 8) }
     /// How long an event loop with many active clients lets frames gather; 0 for not at all.
-    public var pollIntervalMilliseconds = 2
+    public var pollIntervalMilliseconds = 4
+    /// How long the log lets records gather: four polls, because a sync costs more CPU time than a poll.
+    public var syncInterval: TimeSpan { .milliseconds(4 * UInt64(pollIntervalMilliseconds)) }
     /// The free space in bytes below which new messages are refused; 0 means 5 % of the disk, at least 1 GiB.
     public var freeBytesMin: Int
     /// The minimum level of log lines.

@@ -119,6 +119,7 @@ public struct NodeServer: Sendable {
         let logRouter = LogCompletionRouter()
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, logger: logger)
         var options = LogOptions(shardCount: machines.count, freeBytesMin: settings.freeBytesMin)
+        options.syncInterval = settings.syncInterval
         options.keyring = dataKey?.keyring
         options.onCorruption = { logRouter.damaged(repairs.damaged($0)) }
         let log = try LogService.open(directory, options: options, logger: logger) { entry in

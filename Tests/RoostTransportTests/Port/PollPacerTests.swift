@@ -29,7 +29,7 @@ struct PollPacerTests {
     }
 
     @Test mutating func `the pauses are shorter when frames gather faster`() {
-        #expect((990...1010).contains(polls(clients: 400, inputsPerSecond: 16_000)))
+        #expect((990...1010).contains(polls(clients: 400, inputsPerSecond: 8000)))
     }
 
     @Test mutating func `a loop whose work fills the interval does not pause`() {

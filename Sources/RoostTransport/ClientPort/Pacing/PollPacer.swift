@@ -9,7 +9,7 @@ package struct PollPacer {
     /// The loop pauses while about this many clients were active in the latest period.
     private static let clientsMin = 8
     /// A pause is at most as long as this many inputs take to arrive: more would save little.
-    private static let inputsMax: UInt64 = 16
+    private static let inputsMax: UInt64 = 8
     private static let period = TimeSpan.seconds(1)
 
     private let intervalMax: TimeSpan
