@@ -84,8 +84,13 @@ extension GatewayMachine {
     /// Handles an owner that refused a subscription or a receipt because it uses another version of the slot.
     mutating func stale(_ token: GatewayToken, by owner: NodeID, epoch: Epoch, now: Instant) {
         receiptRefused(token, by: owner)
-        guard let soon = retryTime(afterStale: epoch, now: now), let time = sessions[token]?.subscription?.retryAt
-        else { return }
-        sessions[token]?.subscription?.retryAt = min(time, soon)
+        guard let ring, let subscribed = sessions[token]?.subscription else { return }
+        // Answers name no version, so a late one to the previous subscription may have been counted for this one.
+        if let place = ring.owners(of: subscribed.slot).firstIndex(of: owner), subscribed.isTaken(by: place) {
+            sessions[token]?.subscription?.unconfirmed |= 1 << UInt8(place)
+            unsubscribedSessions.append(token)
+        }
+        guard let soon = retryTime(afterStale: epoch, now: now) else { return }
+        sessions[token]?.subscription?.retryAt = min(subscribed.retryAt, soon)
     }
 }
