@@ -29,10 +29,13 @@ extension Simulation {
             people[first].missedWhileLinking.merge([mark.key: mark.upTo], uniquingKeysWith: max)
             return
         }
-        // A device has its own messages. The device itself counts too: this owner may have missed its acks.
+        // A device has its own messages. The device itself counts too: this owner may have missed its acks. It may also
+        // have missed an erasure, and know only that some device is past those numbers.
         let isHad =
             mark.key.isCopy
-            || everyDevice(of: first(of: place)).contains { people[$0].watermarks[mark.key] ?? 0 >= mark.upTo }
+            || everyDevice(of: first(of: place)).contains {
+                reach(people[$0].watermarks[mark.key] ?? 0, mark.key, on: $0) >= mark.upTo
+            }
         guard options.laggingMessages > 0, isHad else {
             return violate(
                 .dropped, "n\(index) drops \(mark.upTo) of \(mark.key) for \(people[place].name)'s device \(place)")
