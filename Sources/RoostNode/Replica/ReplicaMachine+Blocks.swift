@@ -18,7 +18,7 @@ extension ReplicaMachine {
             consent.owner = user
             consent.people = people
             setConsent(consent, at: index, into: &actions)
-            if wasOpen != entries.values[index].isOpen { sendSettings(at: index, into: &actions) }
+            if wasOpen != entries.values[index].isOpen { sendSettings(at: index, wasOpen: wasOpen, into: &actions) }
         } catch {
             // Written by a later version: keep the known lists.
         }

@@ -45,8 +45,9 @@ extension ReplicaMachine {
     }
 
     /// Tells the user's sessions this owner's view of the privacy settings.
-    func sendSettings(at index: Int, into actions: inout [ShardAction]) {
+    mutating func sendSettings(at index: Int, wasOpen: Bool, into actions: inout [ShardAction]) {
         let entry = entries.values[index]
+        if entry.isOpen, !wasOpen, !entry.subscriptions.isEmpty { recentlyOpened.insert(entries.keys[index]) }
         for subscription in entry.subscriptions {
             reply(
                 .settingsChanged(sharesReads: entry.sharesReads, isOpen: entry.isOpen), token: subscription.session,

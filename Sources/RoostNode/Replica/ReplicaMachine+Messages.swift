@@ -190,7 +190,9 @@ extension ReplicaMachine {
             freed: &freed)
         if rose { logMark(.watermark(acknowledge), slot: slot, into: &actions) }
         // Also for a repeated ack: its first receipt may be lost, or this owner may have left it to the gateway.
-        if !ReplicaMachine.isOpen(&entries.values[index]) { noteHidden(acknowledge, at: index) }
+        if !ReplicaMachine.isOpen(&entries.values[index]) || recentlyOpened.contains(acknowledge.user) {
+            noteHidden(acknowledge, at: index)
+        }
         if rose, acknowledge.reader == .person { sendSeen(acknowledge, slot: slot, into: &actions) }
         entries.values[index].mailbox.dropForLaggingDevices(limit: limits.lagging)
         noteFullyAcked(at: index)

@@ -44,7 +44,8 @@ extension ReplicaMachine {
 
     /// When to call ``timerFired(now:wallTime:into:)`` next.
     var nextDeadline: Instant {
-        min(min(timers.retry, timers.receipts, timers.expiry), timers.announcements, presence.nextDeadline)
+        let own = min(min(timers.retry, timers.receipts, timers.expiry), timers.announcements)
+        return min(own, presence.nextDeadline, recentlyOpened.nextDeadline)
     }
 
     /// Sets the timers that there is work for. Call it after each event.
@@ -60,6 +61,7 @@ extension ReplicaMachine {
         if presence.nextUpkeep == .distantFuture, needsUpkeep {
             presence.nextUpkeep = now + PresenceRegistry.sessionAuditInterval
         }
+        recentlyOpened.schedule(now: now)
     }
 
     /// Does the work that is due. Without a time of day, nothing expires.
@@ -83,5 +85,6 @@ extension ReplicaMachine {
             announceOverdue(into: &actions)
         }
         if now >= presence.nextDeadline { keepUpPresence(now: now, into: &actions) }
+        recentlyOpened.timerFired(now: now)
     }
 }

@@ -105,7 +105,7 @@ extension ReplicaMachine {
         consent.firstMessages = account.profile.privacy.firstMessages
         setConsent(consent, at: index, into: &actions)
         if sharedReads != entry.sharesReads || wasOpen != entries.values[index].isOpen {
-            sendSettings(at: index, into: &actions)
+            sendSettings(at: index, wasOpen: wasOpen, into: &actions)
         }
         noteFullyAcked(at: index)
         return actions

@@ -109,6 +109,7 @@ struct ReplicaMachine: Sendable {
     var expired: [ExpiredMessages] = []
     /// Receipts of people who do not show their presence to everybody.
     var notices: [Notice] = []
+    var recentlyOpened = RecentlyOpened()
     /// The version at which each slot was last merged, according to the log. A restart need not copy it again.
     var mergedVersions: [Slot: SlotVersion] = [:]
 

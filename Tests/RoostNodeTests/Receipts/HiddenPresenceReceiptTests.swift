@@ -84,6 +84,21 @@ import Testing
         #expect(cluster.receipts(one).map(\.deliveredUpTo) == [1])
     }
 
+    /// Regression: seed 75781.
+    @Test(arguments: [0, 31_000])
+    mutating func `owners send receipts for a while after the person has stopped hiding`(milliseconds: UInt64) {
+        show(to: .nobody)
+        let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
+        cluster.send(1, to: "bob", from: one)
+        cluster.setSlow(1, true)
+        show(to: .everyone)
+        cluster.wait(milliseconds: milliseconds)
+        cluster.say(.ack(fromAlice, upTo: 1), reader)
+        cluster.leave(reader)
+        cluster.setSlow(1, false)
+        #expect(cluster.receipts(one).map(\.deliveredUpTo) == (milliseconds == 0 ? [1] : []))
+    }
+
     /// Regression: seed 12180.
     @Test mutating func `a read is reported however long the gateway takes to learn that nothing is hidden`() {
         let (one, reader) = (cluster.connect(alice, 1), cluster.connect(bob, 2, at: 1))
