@@ -195,7 +195,12 @@ public struct InboundStream: Equatable, Sendable {
 
     /// The entry with this number, if the message is held here.
     public func entry(_ number: StreamNumber) -> PendingMessage? {
+        index(of: number).map { pending[$0] }
+    }
+
+    /// The index of a message in ``pending``; `nil` if it is not there.
+    func index(of number: StreamNumber) -> Int? {
         let index = position(of: number)
-        return index < pending.count && pending[index].number == number ? pending[index] : nil
+        return index < pending.count && pending[index].number == number ? index : nil
     }
 }

@@ -40,11 +40,11 @@ extension Mailbox {
     public mutating func expire(
         _ key: StreamKey, number: StreamNumber, bodyBytes: Int, location: LogLocation, freed: inout FreedSpace
     ) -> Bool {
-        guard let place = streams.index(forKey: key), let old = streams.values[place].entry(number) else {
+        guard let place = streams.index(forKey: key), let index = streams.values[place].index(of: number) else {
             return false
         }
+        let old = streams.values[place].pending[index]
         freed.add(old)
-        let index = streams.values[place].position(of: number)
         streams.values[place].pending[index].bodyBytes = UInt32(bodyBytes)
         streams.values[place].pending[index].expiry = .expired
         streams.values[place].pending[index].location = location

@@ -251,12 +251,17 @@ extension GatewayMachine {
     ) {
         guard let ring, let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription
         else { return }
-        sessions.values[index].subscription?.unconfirmed |= 1 << UInt8(place)
+        unconfirm(token, at: place)
         let soon = now + GatewayMachine.retryInterval
         sessions.values[index].subscription?.retryAt =
             subscribed.retryAt > now ? min(subscribed.retryAt, soon) : soon
-        unsubscribedSessions.append(token)
         sendSubscribe(token, to: ring.owners(of: subscribed.slot)[place], into: &actions)
+    }
+
+    /// Notes that an owner may have forgotten the session. The next retry asks it again.
+    mutating func unconfirm(_ token: GatewayToken, at place: Int) {
+        sessions[token]?.subscription?.unconfirmed |= 1 << UInt8(place)
+        unsubscribedSessions.append(token)
     }
 }
 

@@ -87,8 +87,7 @@ extension GatewayMachine {
         guard let ring, let subscribed = sessions[token]?.subscription else { return }
         // Answers name no version, so a late one to the previous subscription may have been counted for this one.
         if let place = ring.owners(of: subscribed.slot).firstIndex(of: owner), subscribed.isTaken(by: place) {
-            sessions[token]?.subscription?.unconfirmed |= 1 << UInt8(place)
-            unsubscribedSessions.append(token)
+            unconfirm(token, at: place)
         }
         guard let soon = retryTime(afterStale: epoch, now: now) else { return }
         sessions[token]?.subscription?.retryAt = min(subscribed.retryAt, soon)

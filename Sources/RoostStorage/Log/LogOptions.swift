@@ -15,7 +15,8 @@ public struct LogOptions: Sendable {
     /// Decides which segments are cleaned, and how much disk space is reserved for it.
     public var policy = CleanerPolicy()
     /// The time from one sync to the next while few records arrive. It is also the most that this delays a record.
-    public var syncInterval = TimeSpan.milliseconds(16)
+    /// By default no record waits.
+    public var syncInterval = TimeSpan.milliseconds(0)
     /// How long a lazy record waits for a durable one to share its write.
     public var lazyWriteDelay = TimeSpan.milliseconds(20)
     /// The longest time between the write and the sync of a lazy record.
