@@ -117,15 +117,20 @@ let package = Package(
         layer("RoostFiles", ["RoostCore"]),
 
         // L2: composed machines and wire formats
+        layer("RoostControl", ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", orderedCollections]),
+        layer("RoostRegisters", ["RoostCore", "RoostConsensus"]),
         layer(
             "RoostNode",
             [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostMailbox", "RoostLog",
+                "RoostCore", "RoostRing", "RoostConsensus", "RoostRegisters", "RoostMailbox", "RoostLog",
                 "RoostSession", deques, heaps, orderedCollections,
             ]),
         layer(
             "RoostWire",
-            ["RoostCore", "RoostSession", "RoostNode", "RoostMembership", "RoostRing", "RoostConsensus", protobuf],
+            [
+                "RoostCore", "RoostSession", "RoostControl", "RoostNode", "RoostMembership", "RoostRing",
+                "RoostConsensus", protobuf,
+            ],
             exclude: ["Client/generate", "Client/roost.proto"]),
         layer("RoostPush", ["RoostCore", "RoostMailbox", deques, heaps]),
         layer("RoostMedia", ["RoostCore", "RoostFiles"]),
@@ -138,7 +143,8 @@ let package = Package(
         layer(
             "RoostTransport",
             [
-                "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", nioCore,
+                "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl", "RoostRegisters", "RoostNode",
+                "RoostWire", "CWebFiles", nioCore,
                 nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes,
                 nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL", "CZlib", "RoostPush",
             ]),
@@ -163,7 +169,8 @@ let package = Package(
         layer(
             "RoostServer",
             [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostNode",
+                "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
+                "RoostRegisters", "RoostNode",
                 "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus", "RoostFiles", "RoostMedia", "RoostS3",
                 "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals, configuration,
                 hummingbird, hummingbirdCore, "RoostPush", "RoostPushSender",
@@ -195,12 +202,13 @@ let package = Package(
             "RoostSimulator",
             [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostConsensus", "RoostLog",
-                "RoostSession", "RoostNode", "RoostWire",
+                "RoostSession", "RoostControl", "RoostRegisters", "RoostNode", "RoostWire",
             ]),
         layer(
             "RoostDeviceSimulator",
             [
-                "RoostCore", "RoostConsensus", "RoostSession", "RoostNode", "RoostEncryption", "RoostDevice",
+                "RoostCore", "RoostConsensus", "RoostSession", "RoostRegisters", "RoostNode", "RoostEncryption",
+                "RoostDevice",
                 "RoostSimulator",
             ]),
         .executableTarget(
@@ -227,7 +235,8 @@ let package = Package(
         layer(
             "RoostFuzzing",
             [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession", "RoostNode",
+                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession",
+                "RoostControl", "RoostRegisters", "RoostNode",
                 "RoostWire", "RoostFiles", "RoostMedia", "RoostSimulator",
             ]),
         .executableTarget(
@@ -252,11 +261,13 @@ let package = Package(
         tests("RoostConsensusTests", ["RoostCore", "RoostConsensus"]),
         tests("RoostMembershipTests", ["RoostCore", "RoostMembership"]),
         tests("RoostMailboxTests", ["RoostCore", "RoostMailbox"]),
+        tests("RoostControlTests", ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostControl"]),
+        tests("RoostRegistersTests", ["RoostCore", "RoostConsensus", "RoostRegisters"]),
         tests(
             "RoostNodeTests",
             [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostMailbox", "RoostSession",
-                "RoostNode",
+                "RoostCore", "RoostRing", "RoostConsensus", "RoostMailbox", "RoostSession",
+                "RoostRegisters", "RoostNode",
             ]),
         tests("RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
         tests("RoostDeviceSimulatorTests", ["RoostCore", "RoostEncryption", "RoostDevice", "RoostDeviceSimulator"]),
@@ -267,7 +278,8 @@ let package = Package(
         tests(
             "RoostTransportTests",
             [
-                "RoostCore", "RoostConsensus", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire",
+                "RoostCore", "RoostConsensus", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl",
+                "RoostRegisters", "RoostNode", "RoostWire",
                 "RoostTransport", "RoostFuzzing", nioCore, nioPosix, logging, lifecycle, hummingbird,
             ]),
         tests("RoostS3Tests", ["RoostCore", "RoostS3", nioCore]),
@@ -290,7 +302,8 @@ let package = Package(
         tests("RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption"]),
         tests("RoostDeviceTests", ["RoostCore", "RoostSession", "RoostEncryption", "RoostDevice"]),
         tests(
-            "RoostWireTests", ["RoostCore", "RoostConsensus", "RoostRing", "RoostSession", "RoostNode", "RoostWire"]),
+            "RoostWireTests",
+            ["RoostCore", "RoostConsensus", "RoostRing", "RoostSession", "RoostControl", "RoostNode", "RoostWire"]),
         tests(
             "RoostConnectionTests",
             [

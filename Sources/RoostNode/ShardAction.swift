@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 import RoostSession
 
 /// A shard's instructions to its shell, which carries them out in order.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostRegisters
 import RoostRing
 import RoostSession
 

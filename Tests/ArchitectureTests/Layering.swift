@@ -32,15 +32,22 @@ enum Layering {
         Layer(name: "RoostFiles", level: 1, needs: ["RoostCore"]),
 
         Layer(
+            name: "RoostControl", level: 2, needs: ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus"],
+            products: ["OrderedCollections"]),
+        Layer(name: "RoostRegisters", level: 2, needs: ["RoostCore", "RoostConsensus"]),
+        Layer(
             name: "RoostNode", level: 2,
             needs: [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostMailbox", "RoostLog",
+                "RoostCore", "RoostRing", "RoostConsensus", "RoostRegisters", "RoostMailbox", "RoostLog",
                 "RoostSession",
             ],
             products: ["DequeModule", "HeapModule", "OrderedCollections"]),
         Layer(
             name: "RoostWire", level: 2,
-            needs: ["RoostCore", "RoostSession", "RoostNode", "RoostMembership", "RoostRing", "RoostConsensus"],
+            needs: [
+                "RoostCore", "RoostSession", "RoostControl", "RoostNode", "RoostMembership", "RoostRing",
+                "RoostConsensus",
+            ],
             products: ["SwiftProtobuf"]),
         Layer(
             name: "RoostPush", level: 2, needs: ["RoostCore", "RoostMailbox"], products: ["DequeModule", "HeapModule"]),
@@ -61,7 +68,8 @@ enum Layering {
         Layer(
             name: "RoostTransport", level: 3,
             needs: [
-                "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostNode", "RoostWire", "CWebFiles", "COpenSSL",
+                "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl", "RoostRegisters", "RoostNode",
+                "RoostWire", "CWebFiles", "COpenSSL",
                 "CZlib", "RoostPush",
             ],
             products: [
@@ -80,13 +88,14 @@ enum Layering {
             name: "RoostSimulator", level: 3,
             needs: [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostConsensus", "RoostLog",
-                "RoostSession", "RoostNode", "RoostWire",
+                "RoostSession", "RoostControl", "RoostRegisters", "RoostNode", "RoostWire",
             ]),
 
         Layer(
             name: "RoostServer", level: 4,
             needs: [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostNode",
+                "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
+                "RoostRegisters", "RoostNode",
                 "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus", "RoostFiles", "RoostMedia", "RoostS3",
                 "COpenSSL", "RoostPush", "RoostPushSender",
             ],
@@ -108,7 +117,8 @@ enum Layering {
         Layer(
             name: "RoostDeviceSimulator", level: 4,
             needs: [
-                "RoostCore", "RoostConsensus", "RoostSession", "RoostNode", "RoostEncryption", "RoostDevice",
+                "RoostCore", "RoostConsensus", "RoostSession", "RoostRegisters", "RoostNode", "RoostEncryption",
+                "RoostDevice",
                 "RoostSimulator",
             ]),
         Layer(name: "RoostOperator", level: 4, needs: [], system: platform),
@@ -143,7 +153,8 @@ enum Layering {
         Layer(
             name: "RoostFuzzing", level: 4,
             needs: [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession", "RoostNode",
+                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession",
+                "RoostControl", "RoostRegisters", "RoostNode",
                 "RoostWire", "RoostFiles", "RoostMedia", "RoostSimulator",
             ]),
         Layer(name: "roost-fuzz", level: 5, needs: ["RoostCore", "RoostFuzzing"], system: platform),
@@ -163,6 +174,8 @@ enum Layering {
         "RoostS3 needs RoostTLS": "all outgoing connections check certificates in the same way",
         "RoostPushSender needs RoostTLS": "all outgoing connections check certificates in the same way",
         "RoostWire needs RoostNode": "RoostNode declares the messages between nodes, RoostWire encodes them",
+        "RoostWire needs RoostControl": "RoostControl declares hellos and votes, RoostWire encodes them",
+        "RoostNode needs RoostRegisters": "RoostRegisters says what a change does, RoostNode has the owners decide it",
         "RoostDevice needs RoostEncryption": "RoostDevice joins the encryption to the session with a node",
     ]
 

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostNode
+import RoostRegisters
 
 /// What people do. Each call returns before the devices have finished the work.
 extension World {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 import RoostSession
 import RoostSimulator
 

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostNode
+import RoostRegisters
 
 /// The HTTP resources, on the registers of the nodes. Chains stay too short for pages.
 extension World {

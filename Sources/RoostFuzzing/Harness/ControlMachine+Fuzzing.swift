@@ -1,6 +1,6 @@
+import RoostControl
 import RoostCore
 import RoostMembership
-import RoostNode
 import RoostRing
 import RoostWire
 

@@ -1,6 +1,8 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostSimulator
 

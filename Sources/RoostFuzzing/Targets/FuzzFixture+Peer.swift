@@ -1,4 +1,5 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
 import RoostMembership
 import RoostNode

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 import RoostSimulator
 
 /// The kinds of register, by address, and the changes that apply to each.

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// Asks the other owners whether they have the same accounts, before messages that all devices have stored are deleted.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 import RoostSession
 
 /// Writing to somebody accepts them: their answer is not a message request, whatever the settings say.

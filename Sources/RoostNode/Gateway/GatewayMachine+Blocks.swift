@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// Batches from a blocked sender. The sender gets the usual answers, but nothing is delivered.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 import RoostSession
 
 /// Reads a user's privacy settings for ``SessionPrivacy``: first the account, then the lists of people.

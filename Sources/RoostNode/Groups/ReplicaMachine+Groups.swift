@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostRegisters
 import RoostRing
 
 /// Groups on the replica side: the group mailboxes that this replica holds.

@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostRing
 
 /// One node in the answer of `GET /admin/v1/status` and in `roost status --json`.

@@ -1,5 +1,5 @@
 import HTTPTypes
-import RoostNode
+import RoostControl
 import RoostRing
 
 /// Why an operator's request fails: a code for programs and a sentence for people.

@@ -1,5 +1,5 @@
 import Hummingbird
-import RoostNode
+import RoostControl
 import RoostRing
 import RoostTransport
 

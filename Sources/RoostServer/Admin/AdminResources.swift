@@ -2,9 +2,9 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RoostControl
 import RoostCore
 import RoostMembership
-import RoostNode
 import RoostRing
 import RoostTransport
 

@@ -1,6 +1,7 @@
 import Hummingbird
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostTransport
 

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// The answer of `GET /admin/v1/group` and of `roost group show --json`: a group's members, but no messages.
 public struct GroupAnswer: Codable, Equatable, Sendable {

@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostRing
 
 /// The answer of `POST /admin/v1/ring/change`: the change is decided.

@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 
 /// The body of `POST /admin/v1/ring/plan` and `POST /admin/v1/ring/change`.
 struct RingChangeBody: Decodable {

@@ -1,9 +1,11 @@
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RoostControl
 import RoostCore
 import RoostMembership
 import RoostNode
+import RoostRegisters
 import RoostTransport
 
 /// The admin resources for users. Only the admin port serves them.

@@ -1,7 +1,7 @@
 import Configuration
 import NIOCore
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostTransport
 import SystemPackage
 

@@ -1,5 +1,6 @@
 import Metrics
 import NIOCore
+import RoostControl
 import RoostCore
 import RoostNode
 import RoostRing

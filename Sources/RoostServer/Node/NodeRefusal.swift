@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostRing
 
 /// Why a node must not serve with its data directory. It refuses to start, or stops with ``exitCode``.

@@ -5,6 +5,7 @@ import Logging
 import Metrics
 import NIOCore
 import NIOPosix
+import RoostControl
 import RoostCore
 import RoostLog
 import RoostMembership

@@ -1,6 +1,7 @@
 import NIOCore
+import RoostControl
 import RoostCore
-import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostTransport
 

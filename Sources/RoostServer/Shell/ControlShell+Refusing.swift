@@ -1,8 +1,8 @@
 import Logging
 import NIOCore
+import RoostControl
 import RoostCore
 import RoostMembership
-import RoostNode
 import RoostRing
 import RoostStorage
 import RoostTransport

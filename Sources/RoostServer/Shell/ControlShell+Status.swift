@@ -1,4 +1,5 @@
 import NIOCore
+import RoostControl
 import RoostCore
 import RoostMembership
 import RoostNode

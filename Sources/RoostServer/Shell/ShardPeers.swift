@@ -1,5 +1,6 @@
 import Logging
 import NIOCore
+import RoostControl
 import RoostCore
 import RoostNode
 import RoostTransport

@@ -1,6 +1,8 @@
 import NIOCore
+import RoostControl
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostSession
 import RoostStorage

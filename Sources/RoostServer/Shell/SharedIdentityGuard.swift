@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostStorage
 import Synchronization
 

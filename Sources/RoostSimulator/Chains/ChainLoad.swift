@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// Devices that append to the same device chains through several nodes at once, and others that read them.
 struct ChainLoad: Sendable {

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// Device chains that grow at several nodes at once, far enough for their old entries to move to pages.
 extension Simulation {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// I7: checks a history of operations on one account: is there an order, compatible with real time, in which each
 /// answer is right?

@@ -1,3 +1,4 @@
+import RoostControl
 import RoostNode
 import RoostWire
 

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 extension AccountLoad.Operation {
     /// One line for the report of a violation.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// The account operations of a run, with the times of request and answer. The check that registers are linearizable
 /// uses them.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 extension Simulation {
     /// Account names that operations compete for.

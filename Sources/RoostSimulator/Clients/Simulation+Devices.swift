@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// People link a second device in the middle of a run. In the simulation it is a separate person with the same name.
 extension Simulation {

@@ -1,6 +1,6 @@
+import RoostControl
 import RoostCore
 import RoostLog
-import RoostNode
 import RoostRing
 
 /// A copy of a node's data directory at some time.

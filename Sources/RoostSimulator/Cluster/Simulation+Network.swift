@@ -1,3 +1,4 @@
+import RoostControl
 import RoostCore
 import RoostMembership
 import RoostNode

@@ -1,3 +1,4 @@
+import RoostControl
 import RoostCore
 import RoostLog
 import RoostNode

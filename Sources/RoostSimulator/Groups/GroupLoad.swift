@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// The groups of a run: the requested changes of their lists, and the messages that their members got.
 struct GroupLoad: Sendable {

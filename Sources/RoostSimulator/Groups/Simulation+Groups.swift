@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostSession
 
 /// Groups of the people in a run, and changes of their member lists.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostSession
 
 /// The connections and requests of the clients of a ``SimulatedCluster``.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostSession
 
 /// The nodes of a ``Simulation``, with the faults of a seed, for clients that are simulated elsewhere.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// E-mail addresses and telephone numbers that several accounts take from each other at the same time. Some clients
 /// vanish between two steps.

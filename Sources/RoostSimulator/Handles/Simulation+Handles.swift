@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// Accounts that take handles from each other.
 extension Simulation {

@@ -1,7 +1,9 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
 import RoostMailbox
 import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostSession
 

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// People add others as contacts, block them, and erase conversations.
 extension Simulation {

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostRegisters
 import RoostRing
 
 /// People who restrict who may write first. Messages from others wait, and arrive after the sender is accepted.

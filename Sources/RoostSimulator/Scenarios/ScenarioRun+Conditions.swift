@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// The evaluation and description of conditions.
 extension ScenarioRun {

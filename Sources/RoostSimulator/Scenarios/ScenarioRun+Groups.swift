@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// Groups, and changes of their members.
 extension ScenarioRun {

@@ -1,7 +1,7 @@
 import NIOCore
 import NIOPosix
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostWire
 
 /// Asks which node answers at a peer address: one connection, one hello each way, then it closes. The answer proves

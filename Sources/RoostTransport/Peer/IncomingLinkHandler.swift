@@ -1,6 +1,6 @@
 import NIOCore
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostWire
 
 /// The receiving end of another node's link to this one.

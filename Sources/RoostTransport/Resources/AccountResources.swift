@@ -2,7 +2,7 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// `/v1/users` and `/v1/sessions`: accounts and their logged-in devices.
 struct AccountResources: Sendable {

@@ -1,4 +1,4 @@
-import RoostNode
+import RoostRegisters
 
 extension RegisterAnswer {
     /// The value, or the error for the client. `refusal` maps a refused change to that error.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 extension RegisterService {
     /// Reads the register before it writes. A change that is refused, or was already made, leaves nothing behind and

@@ -1,4 +1,4 @@
-import RoostNode
+import RoostRegisters
 
 /// Accounts and groups, stored in registers on the owners of each slot.
 public protocol RegisterService: Sendable {

@@ -1,6 +1,6 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostRing
 
 /// Encodes the messages between nodes about the cluster: a kind byte, then the kind's fields in declaration order.

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostRegisters
 import Testing
 
 /// A group's member list and its changes.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostSession
 import Testing
 

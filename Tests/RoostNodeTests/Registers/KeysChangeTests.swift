@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostRegisters
 import Testing
 
 /// Changes to published keys. The entries have no valid signatures: those are checked before.

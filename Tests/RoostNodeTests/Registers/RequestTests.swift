@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostSession
 import Testing

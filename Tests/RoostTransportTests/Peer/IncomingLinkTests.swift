@@ -1,8 +1,8 @@
 import Glibc
 import NIOCore
 import NIOEmbedded
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostTransport
 import RoostWire
 import Testing

@@ -1,5 +1,6 @@
 import NIOCore
 import NIOPosix
+import RoostControl
 import RoostCore
 import RoostFiles
 import RoostMedia

@@ -1,5 +1,6 @@
 import NIOCore
 import NIOEmbedded
+import RoostControl
 import RoostCore
 import RoostFiles
 import RoostFuzzing

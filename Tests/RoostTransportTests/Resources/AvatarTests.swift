@@ -2,6 +2,7 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostNode
+import RoostRegisters
 import RoostTransport
 import Testing
 

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostTransport
 import Synchronization
 

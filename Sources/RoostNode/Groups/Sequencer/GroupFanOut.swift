@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// Messages being sent to the same set of members.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// The result of a sequencer's reads: which messages and changes get the next numbers, and in which order.

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// The second half of a round: sending numbered items to the mailboxes, and removing them from the sequence.

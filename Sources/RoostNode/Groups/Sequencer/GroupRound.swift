@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// One round of a group's sequencer, from reading the current state to removing finished numbers from the sequence. The

@@ -1,6 +1,6 @@
 import HTTPTypes
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// Adds people to groups or invites them first, as their settings demand.
 extension GroupAccess {

@@ -1,6 +1,6 @@
 import Foundation
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// Reads and changes groups for the resources.
 struct GroupAccess: Sendable {

@@ -1,6 +1,7 @@
 import HTTPTypes
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// Removes an account that is being deleted from its groups.
 ///

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// `/v1/groups`: the caller's groups, and changes to a group as a whole.
 struct GroupResources: Sendable {

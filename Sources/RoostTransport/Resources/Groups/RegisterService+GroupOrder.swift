@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 extension RegisterService {
     /// The progress of a group's message order; `nil` when its owners cannot be reached, or their data cannot be read.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// Reads and changes the public keys that users have published.
 struct KeyAccess: Sendable {

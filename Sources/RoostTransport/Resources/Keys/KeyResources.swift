@@ -2,7 +2,7 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// `/v1/users/{name}/keys` and `/v1/me/keys`: the signed list of a user's devices, and their prekeys.
 struct KeyResources: Sendable {

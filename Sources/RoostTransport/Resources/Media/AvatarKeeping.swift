@@ -2,7 +2,7 @@ import HTTPTypes
 import RoostCore
 import RoostFiles
 import RoostMedia
-import RoostNode
+import RoostRegisters
 import RoostRing
 
 /// Keeps the pictures of profiles and groups, which are files like any other.

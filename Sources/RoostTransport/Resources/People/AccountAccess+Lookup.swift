@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// Finds people by name, within the limit that keeps accounts from guessing names.
 extension AccountAccess {

@@ -1,7 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// Reads and changes accounts for the resources. Register results become values, or errors for the client.
 struct AccountAccess: Sendable {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// A cleanup step before an account is deleted, for example leaving its groups. It may be called again for the same
 /// user, and then does the rest.

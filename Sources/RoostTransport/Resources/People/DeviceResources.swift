@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// `/v1/devices`: the devices of the caller.
 struct DeviceResources: Sendable {

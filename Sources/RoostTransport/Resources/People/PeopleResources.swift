@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostNode
+import RoostRegisters
 
 /// `/v1/contacts` and `/v1/blocks`: the caller's contacts and block list.
 struct PeopleResources: Sendable {

@@ -1,7 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// `/v1/me`: the caller's own profile, and the deletion of its account.
 struct ProfileResources: Sendable {

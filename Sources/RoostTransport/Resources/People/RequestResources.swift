@@ -3,6 +3,7 @@ import Hummingbird
 import NIOCore
 import RoostCore
 import RoostNode
+import RoostRegisters
 import RoostWire
 
 /// `/v1/requests`: people who want to write to the caller, or to add it to a group, and must ask first.

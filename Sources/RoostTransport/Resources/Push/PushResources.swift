@@ -3,6 +3,7 @@ import Hummingbird
 import RoostCore
 import RoostNode
 import RoostPush
+import RoostRegisters
 
 /// `/v1/push/key` and `/v1/devices/{device}/push`: subscriptions to push notifications.
 struct PushResources: Sendable {

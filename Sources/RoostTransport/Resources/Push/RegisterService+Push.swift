@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostPush
+import RoostRegisters
 
 extension RegisterService {
     /// Changes a register by compare and swap, and returns the new value. `change` runs again after a conflict.

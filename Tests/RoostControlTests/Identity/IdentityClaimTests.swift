@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import Testing
 
 /// Which of two running processes with the same identity must stop.

@@ -1,7 +1,7 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
 import RoostMembership
-import RoostNode
 import RoostRing
 import Testing
 

@@ -1,4 +1,4 @@
-import RoostNode
+import RoostControl
 import Testing
 
 @Suite struct ClockComparisonTests {

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostRegisters
 
 /// Registers without a cluster. Each request is carried out at once, which gives the same guarantee as real registers:
 /// linearizability.

@@ -1,6 +1,6 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
-import RoostNode
 import RoostRing
 import Testing
 

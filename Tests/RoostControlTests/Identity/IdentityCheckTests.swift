@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import Testing
 
 /// What follows from an answer at an address where another process with the node's identity may run.

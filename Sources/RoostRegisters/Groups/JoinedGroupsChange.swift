@@ -50,7 +50,7 @@ public enum JoinedGroupsChange: RegisterChange, Equatable, Sendable {
 
 extension JoinedGroups {
     /// Decodes the list in a register's value; `nil` if this version cannot read it.
-    init?(stored value: [UInt8]) {
+    public init?(stored value: [UInt8]) {
         do throws(ByteReaderError) {
             self = try JoinedGroups(decoding: value)
         } catch {

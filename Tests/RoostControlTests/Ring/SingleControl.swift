@@ -1,7 +1,7 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
 import RoostMembership
-import RoostNode
 import RoostRing
 
 /// A single control machine in a ring of three, whose every message is checked. Time only passes if it is moved.

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostRegisters
 import Testing
 
 /// The register that assigns numbers to a group's messages.

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostRegisters
 import Testing
 
 /// Changes to accounts, handles and lists. Applying one twice has the effect of applying it once, and refusals have a

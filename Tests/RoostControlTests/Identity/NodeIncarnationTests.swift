@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import Testing
 
 /// Which directories are older than what their node has reported, and which only look like it.

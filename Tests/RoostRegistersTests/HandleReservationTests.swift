@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
 import Testing
 
 /// Claiming an e-mail address or a telephone number while others do the same, or stop halfway.

@@ -1,5 +1,5 @@
+import RoostControl
 import RoostCore
-import RoostNode
 import Testing
 
 /// Which links are accepted, depending on what the two ends remember of each other.

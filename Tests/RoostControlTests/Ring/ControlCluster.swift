@@ -1,7 +1,7 @@
 import RoostConsensus
+import RoostControl
 import RoostCore
 import RoostMembership
-import RoostNode
 import RoostRing
 
 /// The control machines of a cluster. The network delays, reorders, duplicates and loses messages. Disk writes take
