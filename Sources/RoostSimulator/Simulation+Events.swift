@@ -165,9 +165,9 @@ extension Simulation {
     /// Bytes that have arrived at a stopped process stay in its socket, even if the link breaks.
     private func arrived(_ event: Event) -> Event {
         guard case .peerBytes(let from, let to, let link, let incarnation, let bytes) = event,
-            links[linkIndex(from, to)]?.number == link
+            network.link(Route(from, to)) == link
         else { return event }
-        return .peerBytes(from: from, to: to, link: Link.arrived, incarnation: incarnation, bytes)
+        return .peerBytes(from: from, to: to, link: VirtualNetwork.arrived, incarnation: incarnation, bytes)
     }
 
     private mutating func handle(_ fault: Fault) {

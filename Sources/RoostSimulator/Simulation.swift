@@ -71,12 +71,7 @@ public struct Simulation {
     /// The latest copy of the directory on each machine.
     var copies: [Int: DirectoryCopy] = [:]
     var people: [Person] = []
-    var links: [Int: Link] = [:]
-    var nextLink = 0
-    /// The number of cuts in each direction between two nodes. It is a count because cuts overlap.
-    var cuts: [Int: Int] = [:]
-    /// The same for links whose bytes are held back.
-    var clogs: [Int: Int] = [:]
+    var network = VirtualNetwork()
     var isFaulty = false
     var violations: [Violation] = []
     var repeated = 0
@@ -84,6 +79,9 @@ public struct Simulation {
     /// When the last frame of each connection and direction arrives: frames do not overtake each other.
     var lastClientArrival: [Int: Instant] = [:]
     var record = RunRecord()
+    var epochs = EpochChain()
+    var fence = FenceCheck()
+    var mutantMemory = MutantMemory()
     var accounts = AccountLoad()
     var groupLoad = GroupLoad()
     var relations = RelationLoad()
@@ -171,6 +169,10 @@ public struct Simulation {
     mutating func violate(_ rule: Invariant, _ text: String) {
         trace.note(now, .violation, UInt64(violations.count), saying: "VIOLATION \(rule.rawValue): \(text)")
         violations.append(Violation(rule: rule, text: text))
+    }
+
+    mutating func violate(_ found: [Violation]) {
+        for violation in found { violate(violation.rule, violation.text) }
     }
 
     /// Handles all events until `end`, or until a rule is violated.

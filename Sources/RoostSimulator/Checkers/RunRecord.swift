@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 import RoostRing
 
 /// The facts about a run that the checkers remember.
@@ -8,27 +7,6 @@ struct RunRecord {
     struct Stream: Hashable, Sendable {
         let sender: Int
         let reader: Int
-    }
-
-    /// A slot at one of its versions.
-    struct VersionedSlot: Hashable, Sendable {
-        let slot: Slot
-        let version: SlotVersion
-    }
-
-    /// A node that copies a slot.
-    struct Copying: Hashable, Sendable {
-        let node: Int
-        let of: VersionedSlot
-    }
-
-    /// A session that a node has subscribed at an owner.
-    struct Subscriber: Hashable, Sendable {
-        let node: Int
-        let owner: Int
-        let session: GatewayToken
-        let version: SlotVersion
-        let isPushed: Bool
     }
 
     /// The number up to which any gateway reported each stream as `sent`, whether or not the client heard it.
@@ -57,22 +35,4 @@ struct RunRecord {
     var reportedLost: [Stream: Set<StreamNumber>] = [:]
     /// How often a data directory was refused.
     var refused = 0
-    /// Requests that need answers from a majority, by the gateway's token.
-    var requests: [GatewayToken: ReplicaRequest] = [:]
-    /// Slots that are being copied, by the token of each request.
-    var pulls: [GatewayToken: VersionedSlot] = [:]
-    /// For a mutant: the nodes that have confirmed a batch, by its token.
-    var keepers: [GatewayToken: Set<Int>] = [:]
-    /// For a mutant: the only node from which a new owner has copied a slot.
-    var onlySources: [Copying: Int] = [:]
-    /// For a mutant: the sessions that nodes have subscribed since they reached the owner.
-    var subscribers: Set<Subscriber> = []
-    /// Every ring that any node adopted.
-    var epochs: [Epoch: EpochRecord] = [:]
-    /// The highest epoch that each node ever adopted.
-    var adopted: [NodeID: Epoch] = [:]
-    /// The current ring: the highest that any node adopted.
-    var ring: RingTable?
-    /// The record of the current ring.
-    var ringRecord: EpochRecord?
 }

@@ -11,7 +11,7 @@ extension Simulation {
 
     /// The first difference between copies; `nil` if there is none.
     var unequalCopies: String? {
-        guard let ring = record.ring, let slots = record.ringRecord?.slots else { return nil }
+        guard let ring = epochs.ring, let slots = epochs.record?.slots else { return nil }
         let running = nodes.filter(\.isUp)
         for slot in slots.indices.map({ Slot($0) }) {
             let owners = ring.owners(of: slot)

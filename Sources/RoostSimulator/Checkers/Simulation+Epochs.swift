@@ -1,43 +1,22 @@
 import RoostCore
 import RoostRing
 
-/// I5 and I6: the chain of rings, and the shape of each.
+/// What a new ring means for the messages that were `sent`.
 extension Simulation {
     /// A node has adopted a ring.
     mutating func checkAdoption(of ring: EpochRecord, _ table: RingTable, on index: Int) {
         // The ring of an outdated directory is not one that its node has adopted last.
         guard nodes[index].foreignDirectory == nil else { return }
-        let node = nodes[index].id
-        let before = record.adopted[node] ?? 0
-        if ring.number < before {
-            violate(.epochChain, "n\(index) falls from epoch \(before) to \(ring.number)")
-        }
-        record.adopted[node] = ring.number
-        guard let known = record.epochs[ring.number] else {
-            record.epochs[ring.number] = ring
-            return checkNew(ring, table)
-        }
-        if known != ring { violate(.epochChain, "n\(index) adopts another record of epoch \(ring.number)") }
-    }
-
-    private mutating func checkNew(_ ring: EpochRecord, _ table: RingTable) {
-        if let previous = record.epochs[ring.number.previous], !ring.follows(previous) {
-            violate(.epochChain, "epoch \(ring.number) does not follow from epoch \(previous.number)")
-        }
-        if let next = record.epochs[ring.number.next], !next.follows(ring) {
-            violate(.epochChain, "epoch \(next.number) does not follow from epoch \(ring.number)")
-        }
-        checkShape(of: ring)
+        let isNew = epochs.record(of: ring.number) == nil
+        violate(epochs.adopt(ring, table, by: nodes[index].id, index: index))
+        guard isNew else { return }
         noteLostMajority(ring)
-        guard ring.number > record.ring?.epoch ?? 0 else { return }
-        record.ring = table
-        record.ringRecord = ring
-        checkKept("epoch \(ring.number) is current")
+        if ring.number == epochs.ring?.epoch { checkKept("epoch \(ring.number) is current") }
     }
 
     /// A loss was accepted: messages that none of the remaining owners has may be missing from now on, and no others.
     private mutating func noteLostMajority(_ ring: EpochRecord) {
-        guard let previous = record.epochs[ring.number.previous] else { return }
+        guard let previous = epochs.record(of: ring.number.previous) else { return }
         for (place, entry) in previous.slots.enumerated() {
             let left = entry.owners.map { previous.members[Int($0)].id }.filter { !isLost($0) }
             let owners = ring.slots[place].owners.map { ring.members[Int($0)].id }
@@ -65,31 +44,6 @@ extension Simulation {
             } else if number <= sent {
                 record.excused[stream, default: []].insert(number)
             }
-        }
-    }
-
-    /// Owners are distinct members. While nothing moves, each slot has all of its owners and the shares differ by at
-    /// most one.
-    private mutating func checkShape(of ring: EpochRecord) {
-        let steady = ring.isAtRest
-        let wanted = Placement.replicaCount(members: ring.members.count)
-        var shares = [Int](repeating: 0, count: ring.members.count)
-        for (slot, entry) in ring.slots.enumerated() {
-            guard Set(entry.owners).count == entry.owners.count, !entry.owners.isEmpty else {
-                return violate(.ring, "epoch \(ring.number): slot \(slot) has the owners \(entry.owners)")
-            }
-            if steady, entry.owners.count != wanted {
-                return violate(
-                    .ring, "epoch \(ring.number): slot \(slot) has \(entry.owners.count) of \(wanted) owners")
-            }
-            for owner in entry.owners { shares[Int(owner)] += 1 }
-        }
-        guard steady else { return }
-        // The shares of two zones may have to differ; those within a zone must not.
-        for zone in Set(ring.members.map(\.zone)).sorted() {
-            let own = zip(ring.members, shares).filter { $0.0.zone == zone }.map(\.1)
-            guard let most = own.max(), let least = own.min(), most - least > 1 else { continue }
-            violate(.ring, "epoch \(ring.number): shares from \(least) to \(most) in zone \(zone)")
         }
     }
 }

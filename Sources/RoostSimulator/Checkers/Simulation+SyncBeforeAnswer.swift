@@ -8,7 +8,7 @@ extension Simulation {
     /// Checks an answer that leaves a replica.
     mutating func checkSynced(_ reply: GatewayReply, by index: Int) {
         if case .fanOutStored(let slots) = reply.kind { return checkFanOutStored(slots, token: reply.token, by: index) }
-        guard let request = record.requests[reply.token] else { return }
+        guard let request = fence.request(reply.token) else { return }
         let disk = nodes[index].disk.index
         switch (reply.kind, request.kind) {
         case (.replicated, .replicate(let batch)), (.replicatedNewStream, .replicate(let batch)):

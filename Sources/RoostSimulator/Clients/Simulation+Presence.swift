@@ -155,7 +155,7 @@ extension Simulation {
 
     /// A node with sessions whose death the cluster survives.
     private var doomedNode: Int? {
-        guard let owners = record.ring?.owners(of: Slot(0)), owners.currentCount >= 3 else { return nil }
+        guard let owners = epochs.ring?.owners(of: Slot(0)), owners.currentCount >= 3 else { return nil }
         for person in people where person.index % 3 == 1 {
             if case .online(let node, _) = person.link { return node }
         }

@@ -100,14 +100,8 @@ extension Simulation {
     mutating func healEverything() {
         trace.note(now, .healAll, saying: "everything heals")
         isFaulty = false
-        for (held, isCut) in [(cuts, true), (clogs, false)] {
-            for index in held.keys.sorted() {
-                let (from, to) = (index / nodes.count, index % nodes.count)
-                for _ in 0..<(held[index] ?? 0) {
-                    if isCut { heal(from: from, to: to, both: false) } else { unclog(from: from, to: to) }
-                }
-            }
-        }
+        for route in network.cuts.sorted() { heal(from: route.from, to: route.to, both: false) }
+        for route in network.clogs.sorted() { unclog(from: route.from, to: route.to) }
         stopForeignNodes()
         for index in nodes.indices {
             if nodes[index].isPaused { resume(index, incarnation: nodes[index].incarnation) }
@@ -129,8 +123,8 @@ extension Simulation {
             .fault(.resume(node: index, incarnation: node.incarnation)),
             at: now + .milliseconds(UInt64(random.below(Simulation.pauseMillisecondsMax))))
         for other in nodes.indices where other != index {
-            breakLink(from: other, to: index, after: Link.timeout, within: 500)
-            breakLink(from: index, to: other, after: Link.timeout, within: 500)
+            breakLink(from: other, to: index, after: VirtualNetwork.timeout, within: 500)
+            breakLink(from: index, to: other, after: VirtualNetwork.timeout, within: 500)
         }
         for session in node.sessions.values.sorted(by: { $0.connection < $1.connection }) where random.below(2) == 0 {
             eventQueue.add(

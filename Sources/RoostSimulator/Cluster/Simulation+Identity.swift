@@ -54,8 +54,8 @@ extension Simulation {
     mutating func sendPositions() {
         eventQueue.add(.heartbeat, at: now + Simulation.heartbeat)
         for from in nodes.indices where nodes[from].isRunning {
-            for to in nodes.indices where nodes[to].isRunning && links[linkIndex(from, to)] != nil && !isHeld(from, to)
-            {
+            for to in nodes.indices where nodes[to].isRunning {
+                guard network.link(Route(from, to)) != nil, !network.isBlocked(Route(from, to)) else { continue }
                 sendPosition(of: from, to: to)
             }
         }
@@ -121,7 +121,7 @@ extension Simulation {
     /// The hello of the process at an address, if one answers.
     private mutating func answer(at address: String, to index: Int) -> PeerHello? {
         guard let host = SimulatedNode.host(of: address), let other = process(at: host), other != index,
-            nodes[other].isRunning, !isCut(index, other), !isCut(other, index)
+            nodes[other].isRunning, !network.isCutEitherWay(Route(index, other))
         else { return nil }
         if case .refused = nodes[other].identityGuard.validate(
             hello(of: index, to: nodes[other].id), cluster: nodes[other].control.cluster)

@@ -4,33 +4,8 @@ import RoostMembership
 import RoostNode
 import RoostWire
 
-/// One node's link to another, with the behaviour of TCP: ordered while it is open, and all bytes in flight are lost
-/// when it breaks.
-struct Link: Sendable {
-    /// The link number for bytes that had already arrived when the link broke.
-    static let arrived = -1
-    /// The longest silence before a link is closed.
-    static let timeout = TimeSpan.seconds(3)
-
-    /// Distinguishes this connection from earlier ones of the same pair.
-    let number: Int
-    /// When the last message in flight arrives; the next one arrives later.
-    var lastArrival: Instant
-    /// Messages that were sent while the network was cut: TCP keeps them until it heals or the link is closed.
-    var held: [[UInt8]] = []
-    /// The size of these messages.
-    var heldBytes = 0
-}
-
 extension Simulation {
-    func linkIndex(_ from: Int, _ to: Int) -> Int { from * nodes.count + to }
-
-    func isCut(_ from: Int, _ to: Int) -> Bool { cuts[linkIndex(from, to)] != nil }
-
-    /// Whether a link's bytes are blocked: TCP needs both directions.
-    func isHeld(_ from: Int, _ to: Int) -> Bool {
-        isCut(from, to) || isCut(to, from) || clogs[linkIndex(from, to)] != nil
-    }
+    typealias Route = VirtualNetwork.Route
 
     mutating func latency() -> TimeSpan {
         TimeSpan(nanoseconds: 20_000 + random.next() % (UInt64(options.latencyMilliseconds) * 1_000_000))
@@ -45,7 +20,7 @@ extension Simulation {
         let bytes = datagram.encode()
         checkDatagramLimit(bytes.count, from: from)
         let sealed = nodes[from].gossipCipher.seal(bytes, with: SimulatedNode.keyring)
-        guard !isCut(from, to), !percent(options.datagramLossPercent) else { return }
+        guard !network.isCut(Route(from, to)), !percent(options.datagramLossPercent) else { return }
         let arriving: GossipDatagram
         do {
             arriving = try GossipDatagram(decoding: nodes[to].gossipCipher.open(sealed, with: SimulatedNode.keyring))
@@ -77,20 +52,15 @@ extension Simulation {
     // MARK: Links
 
     mutating func dial(from: Int, to: Int) {
-        guard nodes[from].isUp, !nodes[to].isLost, nodes[from].peers.contains(to), links[linkIndex(from, to)] == nil
+        guard nodes[from].isUp, !nodes[to].isLost, nodes[from].peers.contains(to), network.link(Route(from, to)) == nil
         else {
             return
         }
-        guard nodes[to].isRunning, !isCut(from, to), !isCut(to, from) else {
+        guard nodes[to].isRunning, !network.isCutEitherWay(Route(from, to)), let hello = introduce(from, to: to) else {
             eventQueue.add(.dial(from: from, to: to), at: now + .milliseconds(200 + UInt64(random.below(800))))
             return
         }
-        guard let hello = introduce(from, to: to) else {
-            eventQueue.add(.dial(from: from, to: to), at: now + .milliseconds(200 + UInt64(random.below(800))))
-            return
-        }
-        nextLink += 1
-        links[linkIndex(from, to)] = Link(number: nextLink, lastArrival: now)
+        network.open(Route(from, to), now: now)
         let boot = hello.incarnation.boot
         let peer = hello.node
         let known = nodes[from].boots.updateValue(boot, forKey: peer)
@@ -102,15 +72,15 @@ extension Simulation {
     }
 
     mutating func breakLink(from: Int, to: Int, after span: TimeSpan = .milliseconds(0), within milliseconds: Int) {
-        guard let link = links[linkIndex(from, to)] else { return }
+        guard let link = network.link(Route(from, to)) else { return }
         eventQueue.add(
-            .linkLost(from: from, to: to, link: link.number),
+            .linkLost(from: from, to: to, link: link),
             at: now + span + .milliseconds(UInt64(random.below(milliseconds + 1))))
     }
 
     mutating func linkLost(from: Int, to: Int, link number: Int) {
-        guard let link = links[linkIndex(from, to)], link.number == number else { return }
-        links[linkIndex(from, to)] = nil
+        guard network.link(Route(from, to)) == number else { return }
+        network.close(Route(from, to))
         guard nodes[from].isUp else { return }
         trace.note(now, .linkDown, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) link down")
         let peer = nodes[to].id
@@ -124,33 +94,26 @@ extension Simulation {
     }
 
     mutating func send(_ frame: PeerFrame, from: Int, to: Int) {
-        let index = linkIndex(from, to)
-        guard let link = links[index] else { return }
+        guard network.link(Route(from, to)) != nil else { return }
         checkForeignNode(frame, from: from)
         var writer = ByteWriter()
         PeerFrame.write(frame, to: &writer)
         checkFrameLimit(writer.count, from: from)
-        guard !isHeld(from, to), link.held.isEmpty else {
-            links[index]?.held.append(writer.bytes)
-            links[index]?.heldBytes += writer.count
-            checkLinkLimit(link.heldBytes + writer.count, from: from)
-            return
-        }
+        if let waiting = network.hold(writer.bytes, on: Route(from, to)) { return checkLinkLimit(waiting, from: from) }
         transmit(writer.bytes, from: from, to: to)
     }
 
     private mutating func transmit(_ bytes: [UInt8], from: Int, to: Int) {
-        guard let link = links[linkIndex(from, to)] else { return }
-        let arrival = max(now + latency(), link.lastArrival + TimeSpan(nanoseconds: 1))
-        links[linkIndex(from, to)]?.lastArrival = arrival
+        guard let link = network.link(Route(from, to)) else { return }
+        let arrival = network.arrival(on: Route(from, to), earliest: now + latency())
         eventQueue.add(
-            .peerBytes(from: from, to: to, link: link.number, incarnation: nodes[to].incarnation, bytes), at: arrival)
+            .peerBytes(from: from, to: to, link: link, incarnation: nodes[to].incarnation, bytes), at: arrival)
     }
 
     mutating func peerBytes(from: Int, to: Int, link: Int, incarnation: Int, _ bytes: [UInt8]) {
         // Messages in flight are lost when a link breaks, even if the other end is a new incarnation.
         guard nodes[to].isUp, nodes[to].incarnation == incarnation,
-            link == Link.arrived || links[linkIndex(from, to)]?.number == link
+            link == VirtualNetwork.arrived || network.link(Route(from, to)) == link
         else { return }
         let peer = nodes[from].id
         observer?(
@@ -197,47 +160,35 @@ extension Simulation {
 
     mutating func cut(from: Int, to: Int, both: Bool) {
         trace.note(now, .cut, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) cut\(both ? " both ways" : "")")
-        cuts[linkIndex(from, to), default: 0] += 1
-        if both { cuts[linkIndex(to, from), default: 0] += 1 }
+        network.cut(Route(from, to))
+        if both { network.cut(Route(to, from)) }
         // A link is closed after too long a silence.
-        for (one, other) in [(from, to), (to, from)] {
-            guard let link = links[linkIndex(one, other)] else { continue }
-            eventQueue.add(
-                .linkLost(from: one, to: other, link: link.number),
-                at: now + Link.timeout + .milliseconds(UInt64(random.below(500))))
-        }
+        breakLink(from: from, to: to, after: VirtualNetwork.timeout, within: 499)
+        breakLink(from: to, to: from, after: VirtualNetwork.timeout, within: 499)
     }
 
     mutating func heal(from: Int, to: Int, both: Bool) {
         trace.note(now, .heal, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) healed")
-        Simulation.release(linkIndex(from, to), of: &cuts)
-        if both { Simulation.release(linkIndex(to, from), of: &cuts) }
+        network.heal(Route(from, to))
+        if both { network.heal(Route(to, from)) }
         flow(from: from, to: to)
         flow(from: to, to: from)
     }
 
     mutating func clog(from: Int, to: Int) {
         trace.note(now, .clog, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) clogged")
-        clogs[linkIndex(from, to), default: 0] += 1
-        breakLink(from: from, to: to, after: Link.timeout, within: 500)
+        network.clog(Route(from, to))
+        breakLink(from: from, to: to, after: VirtualNetwork.timeout, within: 500)
     }
 
     mutating func unclog(from: Int, to: Int) {
         trace.note(now, .heal, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) flows")
-        Simulation.release(linkIndex(from, to), of: &clogs)
+        network.unclog(Route(from, to))
         flow(from: from, to: to)
-    }
-
-    private static func release(_ index: Int, of held: inout [Int: Int]) {
-        guard let count = held[index] else { return }
-        held[index] = count > 1 ? count - 1 : nil
     }
 
     /// Delivers the blocked messages, if nothing blocks them any more.
     private mutating func flow(from: Int, to: Int) {
-        guard let link = links[linkIndex(from, to)], !isHeld(from, to) else { return }
-        links[linkIndex(from, to)]?.held = []
-        links[linkIndex(from, to)]?.heldBytes = 0
-        for bytes in link.held { transmit(bytes, from: from, to: to) }
+        for bytes in network.takeUnblocked(on: Route(from, to)) { transmit(bytes, from: from, to: to) }
     }
 }

@@ -92,7 +92,7 @@ extension Simulation {
                     at: now + .milliseconds(UInt64(random.below(50))))
             }
             for other in nodes.indices where other != index { breakLink(from: other, to: index, within: 50) }
-            for other in nodes.indices { links[linkIndex(index, other)] = nil }
+            for other in nodes.indices { network.close(Route(index, other)) }
             accounts.nodeDied(index)
             groupLoad.nodeDied(index)
             handleLoad.nodeDied(index)
@@ -164,7 +164,32 @@ extension Simulation {
         for (sender, altered) in tampered(message, from: from, to: index) {
             let before = actions.count
             nodes[index].shard.peerSent(altered, from: nodes[sender].id, now: clock(index), into: &actions)
-            checkFence(message, on: index, actions[before...])
+            guard case .request(let request) = message,
+                let wrong = FenceCheck.served(request, by: index, ring: nodes[index].table, actions[before...])
+            else { continue }
+            violate(.fence, wrong)
+        }
+    }
+
+    /// A node sends a message: requests are remembered and answers are checked.
+    private mutating func noteSent(_ message: PeerMessage, from index: Int, to peer: NodeID) {
+        switch message {
+        case .request(let request):
+            if mutant != nil { mutantMemory.sent(request) }
+            if let wrong = fence.sent(request, by: index) { violate(.fence, wrong) }
+            if case .finish(let finish) = request.kind {
+                for stream in finish.streams {
+                    groupLoad.finished[stream.key] = max(groupLoad.finished[stream.key] ?? 0, stream.upTo)
+                }
+            }
+        case .reply(let reply):
+            checkSynced(reply, by: index)
+        case .presence:
+            if peer != nodes[index].id { record.presenceMessages += 1 }
+        case .fanOut(let fanOut):
+            noteFanOut(fanOut)
+        case .subscribeAgain:
+            break
         }
     }
 
@@ -245,7 +270,7 @@ extension Simulation {
         nodes[index].peers = peers.compactMap { place(of: $0.node, at: $0.address) }
         for to in nodes[index].peers where !known.contains(to) {
             // If a node has moved to another address, the links to its old one are closed.
-            for before in known where nodes[before].id == nodes[to].id { links[linkIndex(index, before)] = nil }
+            for before in known where nodes[before].id == nodes[to].id { network.close(Route(index, before)) }
             eventQueue.add(.dial(from: index, to: to), at: now + latency())
         }
     }

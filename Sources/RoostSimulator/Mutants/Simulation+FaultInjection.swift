@@ -23,7 +23,7 @@ extension Simulation {
             }
             return [(from, .fanOut(fanOut))]
         case .subscribeAgain:
-            record.subscribers = record.subscribers.filter { $0.node != index || $0.owner != from }
+            mutantMemory.forgetSubscriptions(of: index, at: from)
             return mutant == .subscriptionLost ? [] : [(from, message)]
         case .presence(let presence):
             return [(from, .presence(tamper(for: mutant, with: presence)))]
@@ -65,10 +65,7 @@ extension Simulation {
             let first = nodes[index].table?.owners(of: request.slot).first
             guard first == nodes[index].id else { return [] }
         case (.subscribedOnce, .subscribe(let subscribe)):
-            let subscriber = RunRecord.Subscriber(
-                node: from, owner: index, session: subscribe.session, version: request.version,
-                isPushed: subscribe.mode == .full)
-            guard record.subscribers.insert(subscriber).inserted else { return [] }
+            guard mutantMemory.isFirst(subscribe, version: request.version, of: from, at: index) else { return [] }
         case (.gapBelieved, .collect(var collect)):
             collect.keys = []
             tampered.kind = .collect(collect)
@@ -116,22 +113,21 @@ extension Simulation {
         var tampered = reply
         switch (mutant, reply.kind) {
         case (.anyTwoOfBoth, .replicated):
-            record.keepers[reply.token, default: []].insert(from)
-            guard record.keepers[reply.token]?.count == 2, let request = record.requests[reply.token],
+            guard mutantMemory.confirmed(reply.token, by: from) == 2, let request = fence.request(reply.token),
                 let table = nodes[index].table
             else { break }
             return table.owners(of: request.slot).compactMap { places[$0] }.map { ($0, .reply(reply)) }
         case (.snapshotFromOneOwner, .page), (.oldCopyDroppedAtOnce, .page):
-            guard let pull = record.pulls[reply.token], isPageLost(of: mutant, pull, from: from, to: index) else {
+            guard let pull = mutantMemory.pull(reply.token), isPageLost(of: mutant, pull, from: from, to: index) else {
                 break
             }
             tampered.kind = .page(CopyPage(items: [], next: nil))
         case (.minorityCounts, .replicated), (.readFromOne, .registerRead), (.erasedAtOne, .erased):
-            guard let request = record.requests[reply.token], let table = nodes[index].table else { break }
+            guard let request = fence.request(reply.token), let table = nodes[index].table else { break }
             let other = table.owners(of: request.slot).compactMap { places[$0] }.first { $0 != from }
             return [from, other].compactMap { $0 }.map { ($0, .reply(reply)) }
         case (.readBeforeSync, .registerRead):
-            guard case .readRegister(_, let key) = record.requests[reply.token]?.kind,
+            guard case .readRegister(_, let key) = fence.request(reply.token)?.kind,
                 let state = nodes[from].earlyVotes[key]
             else { break }
             tampered.kind = .registerRead(promised: state.promised, accepted: state.accepted, value: state.value)
@@ -165,7 +161,7 @@ extension Simulation {
             tampered.token = nodes[index].sessions.keys.min() ?? reply.token
         case (.promiseBroken, .registerAccepted):
             // The reply has the ballot of the request.
-            guard case .acceptRegister(_, _, let ballot, _) = record.requests[reply.token]?.kind else { break }
+            guard case .acceptRegister(_, _, let ballot, _) = fence.request(reply.token)?.kind else { break }
             tampered.kind = .registerAccepted(ballot)
         default:
             break
@@ -225,7 +221,7 @@ extension Simulation {
 
     /// Whether an owner's page of a copy is withheld from the node that copies.
     private mutating func isPageLost(
-        of mutant: Mutant, _ pull: RunRecord.VersionedSlot, from: Int, to index: Int
+        of mutant: Mutant, _ pull: MutantMemory.VersionedSlot, from: Int, to index: Int
     ) -> Bool {
         guard let owners = nodes[index].table?.owners(of: pull.slot), owners.isNext(nodes[index].id) else {
             return false
@@ -233,10 +229,7 @@ extension Simulation {
         guard mutant == .snapshotFromOneOwner else { return !owners.isNext(nodes[from].id) }
         // The node's own copy counts as one.
         guard !owners.isCurrent(nodes[index].id) else { return true }
-        let copying = RunRecord.Copying(node: index, of: pull)
-        let source = record.onlySources[copying] ?? from
-        record.onlySources[copying] = source
-        return source != from
+        return !mutantMemory.isFirstSource(from, of: pull, for: index)
     }
 
     /// The result of a hello: a broken node accepts links that it should refuse.

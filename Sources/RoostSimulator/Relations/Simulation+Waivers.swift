@@ -57,7 +57,7 @@ extension Simulation {
     mutating func noteSilenced(_ stream: RunRecord.Stream, _ number: StreamNumber) {
         let pair = RelationLoad.Pair(owner: stream.reader, other: first(of: stream.sender))
         guard relations.standings[pair]?.isBlocked == true, relations.first(of: pair.owner)?.ends(pair) != true,
-            let key = people[pair.owner].user.people, let ring = record.ring
+            let key = people[pair.owner].user.people, let ring = epochs.ring
         else { return }
         let slot = ring.slot(of: key)
         // A confirmed value was accepted by a majority. If all owners have accepted the same value, it is this one.
@@ -85,7 +85,7 @@ extension Simulation {
         }
         let sender = first(of: stream.sender)
         let name = "\(people[device].name) got \(number) of \(people[sender].name)"
-        if !isCopy, let version = relations.silenced[stream]?[number], let ring = record.ring,
+        if !isCopy, let version = relations.silenced[stream]?[number], let ring = epochs.ring,
             ring.version(of: ring.slot(of: people[stream.reader].user)) == version
         {
             return violate(.blocks, "\(name), whom it had blocked before the message was written")

@@ -82,7 +82,7 @@ extension Simulation {
     /// Operators react to lost nodes, and resume paused moves after all faults have healed.
     mutating func look() {
         eventQueue.add(.look, at: now + Simulation.lookInterval)
-        guard let ring = record.ringRecord, let index = operatorsNode() else { return }
+        guard let ring = epochs.record, let index = operatorsNode() else { return }
         if !isFaulty, ring.handoff.isPaused { return ask(.resume, at: index) }
         let dead = ring.members.map(\.id).filter(isLost)
         if isMajorityLost(in: ring, with: dead) { return ask(.acceptLoss(dead), at: index) }
@@ -129,7 +129,7 @@ extension Simulation {
 
     /// The first unfinished change of the ring; `nil` if there is none.
     var unfinishedRing: String? {
-        guard let ring = record.ringRecord else { return nil }
+        guard let ring = epochs.record else { return nil }
         if ring.members.contains(where: { isLost($0.id) }) { return "a node whose disk is lost is still a member" }
         if !ring.isAtRest { return "the ring of epoch \(ring.number) is not at rest" }
         for node in nodes where node.isUp && ring.members.contains(where: { $0.id == node.id }) {

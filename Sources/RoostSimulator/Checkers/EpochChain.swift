@@ -1,0 +1,61 @@
+import RoostCore
+import RoostRing
+
+/// I5 and I6: the rings that nodes have adopted form one chain, and each has the right shape.
+struct EpochChain: Sendable {
+    private var records: [Epoch: EpochRecord] = [:]
+    /// The highest epoch that each node ever adopted.
+    private var adopted: [NodeID: Epoch] = [:]
+    /// The current ring: the highest that any node adopted.
+    private(set) var ring: RingTable?
+    /// The record of the current ring.
+    private(set) var record: EpochRecord?
+
+    /// The record of an epoch; `nil` if no node has adopted it.
+    func record(of epoch: Epoch) -> EpochRecord? { records[epoch] }
+
+    /// Notes that a node has adopted a ring, and returns what is wrong with that.
+    mutating func adopt(_ new: EpochRecord, _ table: RingTable, by node: NodeID, index: Int) -> [Violation] {
+        var faults: [String] = []
+        if let before = adopted.updateValue(new.number, forKey: node), new.number < before {
+            faults.append("n\(index) falls from epoch \(before) to \(new.number)")
+        }
+        if let known = records[new.number] {
+            if known != new { faults.append("n\(index) adopts another record of epoch \(new.number)") }
+            return faults.map { Violation(rule: .epochChain, text: $0) }
+        }
+        records[new.number] = new
+        if new.number > ring?.epoch ?? 0 { (ring, record) = (table, new) }
+        for case (let earlier?, let later?) in [(records[new.number.previous], new), (new, records[new.number.next])]
+        where !later.follows(earlier) {
+            faults.append("epoch \(later.number) does not follow from epoch \(earlier.number)")
+        }
+        let shape = EpochChain.wrongShape(of: new).map { [Violation(rule: .ring, text: $0)] }
+        return faults.map { Violation(rule: .epochChain, text: $0) } + (shape ?? [])
+    }
+
+    /// Owners are distinct members. While nothing moves, each slot has all of its owners and the shares differ by at
+    /// most one.
+    private static func wrongShape(of ring: EpochRecord) -> String? {
+        let steady = ring.isAtRest
+        let wanted = Placement.replicaCount(members: ring.members.count)
+        var shares = [Int](repeating: 0, count: ring.members.count)
+        for (slot, entry) in ring.slots.enumerated() {
+            guard Set(entry.owners).count == entry.owners.count, !entry.owners.isEmpty else {
+                return "epoch \(ring.number): slot \(slot) has the owners \(entry.owners)"
+            }
+            if steady, entry.owners.count != wanted {
+                return "epoch \(ring.number): slot \(slot) has \(entry.owners.count) of \(wanted) owners"
+            }
+            for owner in entry.owners { shares[Int(owner)] += 1 }
+        }
+        guard steady else { return nil }
+        // The shares of two zones may have to differ; those within a zone must not.
+        for zone in Set(ring.members.map(\.zone)).sorted() {
+            let own = zip(ring.members, shares).filter { $0.0.zone == zone }.map(\.1)
+            guard let most = own.max(), let least = own.min(), most - least > 1 else { continue }
+            return "epoch \(ring.number): shares from \(least) to \(most) in zone \(zone)"
+        }
+        return nil
+    }
+}

@@ -1,0 +1,74 @@
+import RoostConsensus
+import RoostCore
+import RoostNode
+import RoostRing
+
+/// I4: answers are counted together only within one slot version, and a replica serves no other version than its own.
+struct FenceCheck: Sendable {
+    private var requests: [GatewayToken: ReplicaRequest] = [:]
+
+    /// The latest request with this token, if its answers are counted towards a majority.
+    func request(_ token: GatewayToken) -> ReplicaRequest? { requests[token] }
+
+    /// Notes a request that a node sends. Returns what is wrong with it; `nil` if nothing is.
+    mutating func sent(_ request: ReplicaRequest, by index: Int) -> String? {
+        guard let token = request.countedToken, let known = requests.updateValue(request, forKey: token),
+            known.version != request.version, known.ballot == request.ballot
+        else { return nil }
+        return "n\(index) asks under versions \(known.version) and \(request.version) as one operation: \(request.kind)"
+    }
+
+    /// Checks what a replica does with a request. One with another version must change nothing and get no answer that
+    /// counts. Returns what is wrong; `nil` if nothing is.
+    static func served(
+        _ request: ReplicaRequest, by index: Int, ring: RingTable?, _ actions: ArraySlice<ShardAction>
+    ) -> String? {
+        guard request.countedToken != nil else { return nil }
+        let version = ring?.version(of: request.slot)
+        guard version != request.version else { return nil }
+        let replica = "n\(index), at version \(version ?? 0) of slot \(request.slot),"
+        for action in actions {
+            switch action {
+            case .append:
+                return "\(replica) logs for a request of \(request.version)"
+            case .send(_, .reply(let reply)):
+                if case .stale = reply.kind { continue }
+                return "\(replica) serves a request of \(request.version)"
+            case .send, .frame, .close, .read, .freed, .cleaned, .merged, .restored, .lost, .registerAnswer,
+                .mailboxAnswer:
+                continue
+            }
+        }
+        return nil
+    }
+}
+
+extension ReplicaRequest {
+    /// The ballot of a register's round: answers are counted separately for each ballot.
+    fileprivate var ballot: Ballot? {
+        switch kind {
+        case .prepareRegister(_, _, let ballot), .acceptRegister(_, _, let ballot, _): ballot
+        case .replicate, .ask, .askUnread, .askRequests, .askReaders, .fetch, .readRegister, .subscribe, .unsubscribe,
+            .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .compare, .confirm, .collect, .finish,
+            .accountCheck,
+            .erase:
+            nil
+        }
+    }
+
+    /// The gateway's token of a request whose answers are counted towards a majority.
+    fileprivate var countedToken: GatewayToken? {
+        switch kind {
+        case .replicate(let batch): batch.token
+        case .ask(let question): question.token
+        case .askUnread(let token, _), .askRequests(let token, _), .askReaders(let token, _): token
+        case .fetch(let fetch): fetch.token
+        case .readRegister(let token, _), .prepareRegister(let token, _, _), .acceptRegister(let token, _, _, _): token
+        case .collect(let collect): collect.token
+        case .finish(let finish): finish.token
+        case .accountCheck(let accountCheck): accountCheck.token
+        case .erase(let erase): erase.token
+        case .subscribe, .unsubscribe, .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .compare, .confirm: nil
+        }
+    }
+}
