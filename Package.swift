@@ -144,9 +144,9 @@ let package = Package(
             "RoostTransport",
             [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl", "RoostRegisters", "RoostNode",
-                "RoostWire", "CWebFiles", nioCore,
-                nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes,
-                nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL", "CZlib", "RoostPush",
+                "RoostWire", "CWebFiles", nioCore, nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird,
+                hummingbirdCore, httpTypes, nioHTTPTypes, nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL",
+                "CZlib", "RoostPush",
             ]),
         layer(
             "RoostConnection",
@@ -170,10 +170,9 @@ let package = Package(
             "RoostServer",
             [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
-                "RoostRegisters", "RoostNode",
-                "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus", "RoostFiles", "RoostMedia", "RoostS3",
-                "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals, configuration,
-                hummingbird, hummingbirdCore, "RoostPush", "RoostPushSender",
+                "RoostRegisters", "RoostNode", "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus",
+                "RoostFiles", "RoostMedia", "RoostS3", "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle,
+                lifecycleSignals, configuration, hummingbird, hummingbirdCore, "RoostPush", "RoostPushSender",
             ]),
 
         layer("RoostOperator"),
@@ -208,8 +207,7 @@ let package = Package(
             "RoostDeviceSimulator",
             [
                 "RoostCore", "RoostConsensus", "RoostSession", "RoostRegisters", "RoostNode", "RoostEncryption",
-                "RoostDevice",
-                "RoostSimulator",
+                "RoostDevice", "RoostSimulator",
             ]),
         .executableTarget(
             name: "roost-sim", dependencies: ["RoostCore", "RoostSimulator", "RoostDeviceSimulator", arguments],
@@ -236,8 +234,8 @@ let package = Package(
             "RoostFuzzing",
             [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession",
-                "RoostControl", "RoostRegisters", "RoostNode",
-                "RoostWire", "RoostFiles", "RoostMedia", "RoostSimulator",
+                "RoostControl", "RoostRegisters", "RoostNode", "RoostWire", "RoostFiles", "RoostMedia",
+                "RoostSimulator",
             ]),
         .executableTarget(
             name: "roost-fuzz", dependencies: ["RoostCore", "RoostFuzzing"], swiftSettings: instrumented,
@@ -266,8 +264,8 @@ let package = Package(
         tests(
             "RoostNodeTests",
             [
-                "RoostCore", "RoostRing", "RoostConsensus", "RoostMailbox", "RoostSession",
-                "RoostRegisters", "RoostNode",
+                "RoostCore", "RoostRing", "RoostConsensus", "RoostMailbox", "RoostSession", "RoostRegisters",
+                "RoostNode",
             ]),
         tests("RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
         tests("RoostDeviceSimulatorTests", ["RoostCore", "RoostEncryption", "RoostDevice", "RoostDeviceSimulator"]),
@@ -279,8 +277,8 @@ let package = Package(
             "RoostTransportTests",
             [
                 "RoostCore", "RoostConsensus", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl",
-                "RoostRegisters", "RoostNode", "RoostWire",
-                "RoostTransport", "RoostFuzzing", nioCore, nioPosix, logging, lifecycle, hummingbird,
+                "RoostRegisters", "RoostNode", "RoostWire", "RoostTransport", "RoostFuzzing", nioCore, nioPosix,
+                logging, lifecycle, hummingbird,
             ]),
         tests("RoostS3Tests", ["RoostCore", "RoostS3", nioCore]),
         tests("RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),

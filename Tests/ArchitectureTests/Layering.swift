@@ -69,8 +69,7 @@ enum Layering {
             name: "RoostTransport", level: 3,
             needs: [
                 "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl", "RoostRegisters", "RoostNode",
-                "RoostWire", "CWebFiles", "COpenSSL",
-                "CZlib", "RoostPush",
+                "RoostWire", "CWebFiles", "COpenSSL", "CZlib", "RoostPush",
             ],
             products: [
                 "NIOCore", "NIOPosix", "NIOHTTP1", "NIOWebSocket", "Logging", "Hummingbird", "HummingbirdCore",
@@ -95,9 +94,8 @@ enum Layering {
             name: "RoostServer", level: 4,
             needs: [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
-                "RoostRegisters", "RoostNode",
-                "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus", "RoostFiles", "RoostMedia", "RoostS3",
-                "COpenSSL", "RoostPush", "RoostPushSender",
+                "RoostRegisters", "RoostNode", "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus",
+                "RoostFiles", "RoostMedia", "RoostS3", "COpenSSL", "RoostPush", "RoostPushSender",
             ],
             products: [
                 "NIOCore", "NIOPosix", "Logging", "Metrics", "ServiceLifecycle", "UnixSignals", "Configuration",
@@ -118,8 +116,7 @@ enum Layering {
             name: "RoostDeviceSimulator", level: 4,
             needs: [
                 "RoostCore", "RoostConsensus", "RoostSession", "RoostRegisters", "RoostNode", "RoostEncryption",
-                "RoostDevice",
-                "RoostSimulator",
+                "RoostDevice", "RoostSimulator",
             ]),
         Layer(name: "RoostOperator", level: 4, needs: [], system: platform),
 
@@ -154,8 +151,8 @@ enum Layering {
             name: "RoostFuzzing", level: 4,
             needs: [
                 "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession",
-                "RoostControl", "RoostRegisters", "RoostNode",
-                "RoostWire", "RoostFiles", "RoostMedia", "RoostSimulator",
+                "RoostControl", "RoostRegisters", "RoostNode", "RoostWire", "RoostFiles", "RoostMedia",
+                "RoostSimulator",
             ]),
         Layer(name: "roost-fuzz", level: 5, needs: ["RoostCore", "RoostFuzzing"], system: platform),
         Layer(
