@@ -31,4 +31,9 @@ struct Roost: AsyncParsableCommand {
             MediaCommand.self, LogCommand.self,
             KeyCommand.self, DemoCommand.self,
         ])
+
+    static func main() async {
+        Libcrypto.skipCleanupAtExit()
+        await main(nil)
+    }
 }
