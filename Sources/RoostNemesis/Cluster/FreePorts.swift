@@ -1,18 +1,33 @@
 import Foundation
+import Synchronization
 
 /// Free ports on loopback, for both TCP and UDP.
 ///
 /// They are below the range that the kernel uses for outgoing connections (from 32768): the port of a stopped node must
 /// still be free when it restarts.
+///
+/// A port comes up again only after all others. Clients keep calling the port of a stopped node, and would disturb the
+/// node of another test that got it.
 package enum FreePorts {
+    private static let range = 20_000..<32_000
+    /// Starts at a random port, so that two processes seldom meet.
+    private static let last = Mutex(Int.random(in: range))
+
     /// Returns this many different ports.
     package static func take(_ count: Int) -> [Int] {
         var ports: [Int] = []
         while ports.count < count {
-            let port = Int.random(in: 20_000..<32_000)
-            if !ports.contains(port), isFree(port, SOCK_STREAM), isFree(port, SOCK_DGRAM) { ports.append(port) }
+            let port = next()
+            if isFree(port, SOCK_STREAM), isFree(port, SOCK_DGRAM) { ports.append(port) }
         }
         return ports
+    }
+
+    private static func next() -> Int {
+        last.withLock { port in
+            port = range.contains(port + 1) ? port + 1 : range.lowerBound
+            return port
+        }
     }
 
     private static func isFree(_ port: Int, _ kind: __socket_type) -> Bool {
