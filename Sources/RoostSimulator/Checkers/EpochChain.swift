@@ -9,7 +9,7 @@ struct EpochChain: Sendable {
     /// The current ring: the highest that any node adopted.
     private(set) var ring: RingTable?
     /// The record of the current ring.
-    private(set) var record: EpochRecord?
+    var record: EpochRecord? { ring.flatMap { records[$0.epoch] } }
 
     /// The record of an epoch; `nil` if no node has adopted it.
     func record(of epoch: Epoch) -> EpochRecord? { records[epoch] }
@@ -20,18 +20,20 @@ struct EpochChain: Sendable {
         if let before = adopted.updateValue(new.number, forKey: node), new.number < before {
             faults.append("n\(index) falls from epoch \(before) to \(new.number)")
         }
+        var shape: String?
         if let known = records[new.number] {
             if known != new { faults.append("n\(index) adopts another record of epoch \(new.number)") }
-            return faults.map { Violation(rule: .epochChain, text: $0) }
+        } else {
+            records[new.number] = new
+            if new.number > ring?.epoch ?? 0 { ring = table }
+            let (previous, next) = (records[new.number.previous], records[new.number.next])
+            for case (let earlier?, let later?) in [(previous, new), (new, next)] where !later.follows(earlier) {
+                faults.append("epoch \(later.number) does not follow from epoch \(earlier.number)")
+            }
+            shape = EpochChain.wrongShape(of: new)
         }
-        records[new.number] = new
-        if new.number > ring?.epoch ?? 0 { (ring, record) = (table, new) }
-        for case (let earlier?, let later?) in [(records[new.number.previous], new), (new, records[new.number.next])]
-        where !later.follows(earlier) {
-            faults.append("epoch \(later.number) does not follow from epoch \(earlier.number)")
-        }
-        let shape = EpochChain.wrongShape(of: new).map { [Violation(rule: .ring, text: $0)] }
-        return faults.map { Violation(rule: .epochChain, text: $0) } + (shape ?? [])
+        let violations = faults.map { Violation(rule: .epochChain, text: $0) }
+        return shape.map { violations + [Violation(rule: .ring, text: $0)] } ?? violations
     }
 
     /// Owners are distinct members. While nothing moves, each slot has all of its owners and the shares differ by at
