@@ -438,8 +438,10 @@ public struct ShardMachine: Sendable {
         replica.isLive(record, at: location)
     }
 
-    /// How many messages of a sender wait behind a number that this copy lacks.
-    public func messagesBehindGaps(from sender: Address) -> Int { replica.messagesBehindGaps(from: sender) }
+    /// How many messages of a sender wait behind a number that this copy lacks, in one mailbox or in all.
+    public func messagesBehindGaps(from sender: Address, to recipient: Address? = nil) -> Int {
+        replica.messagesBehindGaps(from: sender, to: recipient)
+    }
 
     /// What waits for a user in this node's copy; `nil` if this shard does not own the user's slot.
     public func queue(of user: Address) -> QueueFacts? {

@@ -24,8 +24,9 @@ extension ReplicaMachine {
 
     func queue(of user: Address) -> QueueFacts { QueueFacts(entries[user]?.mailbox ?? Mailbox()) }
 
-    func messagesBehindGaps(from sender: Address) -> Int {
-        entries.values.flatMap(\.mailbox.streams.values).filter { $0.sender == sender }.reduce(0) { count, stream in
+    func messagesBehindGaps(from sender: Address, to recipient: Address?) -> Int {
+        let mailboxes = entries.elements.filter { recipient == nil || $0.0 == recipient }.map(\.1.mailbox)
+        return mailboxes.flatMap(\.streams.values).filter { $0.sender == sender }.reduce(0) { count, stream in
             let waiting = stream.pending.drop { $0.number <= stream.fullyAckedUpTo }
             return count + (waiting.first?.number == stream.fullyAckedUpTo.next ? 0 : waiting.count)
         }

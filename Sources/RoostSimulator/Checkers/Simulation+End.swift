@@ -62,14 +62,25 @@ extension Simulation {
         return due(stream, of: person).reported
     }
 
+    /// Messages that wait for good behind one without `sent`. A hostile client does not resend that one. Nor does a
+    /// person whom a group has refused.
+    private func abandonedMessages(in shard: ShardMachine) -> Int {
+        var count = hostileClients.reduce(0) { $0 + shard.messagesBehindGaps(from: $1.user) }
+        for person in people {
+            for outbox in person.groupOutbox where outbox.refusals > 0 {
+                count += shard.messagesBehindGaps(from: person.user, to: groupLoad.groups[outbox.group].address)
+            }
+        }
+        return count
+    }
+
     /// Checks the state at the end of a run.
     mutating func checkEnd() {
         for person in people {
             for stream in person.outbox { check(stream, of: person) }
         }
         for node in nodes where node.isUp {
-            // A hostile client does not resend a message without `sent`, so its later ones may wait for good.
-            let abandoned = hostileClients.reduce(0) { $0 + node.shard.messagesBehindGaps(from: $1.user) }
+            let abandoned = abandonedMessages(in: node.shard)
             guard node.shard.counts.pendingMessages > node.shard.counts.strayMessages + abandoned else { continue }
             violate(.liveness, "n\(node.index) still keeps \(node.shard.counts.pendingMessages) messages")
         }

@@ -30,7 +30,7 @@ extension Simulation {
             return
         }
         // A device has its own messages. The device itself counts too: this owner may have missed its acks. It may also
-        // have missed an erasure, and know only that some device is past those numbers.
+        // have missed an erasure or a block, and know only that some device is past those numbers.
         let isHad =
             mark.key.isCopy
             || everyDevice(of: first(of: place)).contains {
