@@ -59,11 +59,11 @@ package struct NemesisRun {
             report.totals = try await workload.finalTotals()
             try await workload.end()
         } catch {
-            await cluster.close(keeping: options.keepsFiles)
+            await cluster.close(keeping: options.keepsFiles ? .logsAndData : .logs)
             throw error
         }
         report.seconds = elapsed
-        await cluster.close(keeping: options.keepsFiles)
+        await cluster.close(keeping: options.keepsFiles ? .logsAndData : report.isFaultless ? .nothing : .logs)
         return report
     }
 
@@ -193,21 +193,23 @@ package struct NemesisRun {
     private mutating func evaluate(_ record: FaultRecord, stallMax: Double?) {
         // Stalls that the machine itself causes do not count for the cluster.
         let background = record.before.longestStallSeconds
-        if let stallMax, record.during.longestStallSeconds > stallMax + background {
+        let resumeMax = NemesisRun.resumeSecondsMax * options.slack
+        let periods: [(WorkloadReading, Double?, String)] = [
+            (record.during, stallMax, "during the fault"), (record.after, resumeMax, "after the heal"),
+        ]
+        for case (let reading, let limit?, let period) in periods where reading.longestStallSeconds > limit + background
+        {
+            // The time of day leads to the place in the nodes' logs.
             report.violations.append(
-                "\(record.nemesis) (\(record.detail)): a sender stalled for \(record.during.longestStallSeconds) s")
-        }
-        if record.after.longestStallSeconds > NemesisRun.resumeSecondsMax * options.slack + background {
-            report.violations.append(
-                "\(record.nemesis) (\(record.detail)): a sender stalled for \(record.after.longestStallSeconds) s "
-                    + "after the heal")
+                "\(record.nemesis) (\(record.detail)), until \(Date.now.ISO8601Format()): user-\(reading.stalledPair) "
+                    + "stalled for \(reading.longestStallSeconds) s \(period)")
         }
     }
 
     /// Waits until the cluster is complete, so that the next strike is measured separately.
     private mutating func waitUntilComplete(_ cluster: Cluster) async throws {
         do {
-            try await wait(for: "every node to serve and to see all others", seconds: 60) {
+            try await wait(for: "every node to serve, to see all others and to repair its slots", seconds: 60) {
                 try await cluster.isComplete()
             }
         } catch {

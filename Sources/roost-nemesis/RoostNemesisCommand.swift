@@ -59,7 +59,7 @@ struct RoostNemesisCommand: AsyncParsableCommand {
     @Flag(help: "Use no network namespaces and no mounts, even if the machine allows them.")
     var signalsOnly = false
 
-    @Flag(help: "Keep logs and data after the run.")
+    @Flag(help: "Keep logs and data after the run. (default: only the logs of a failed run)")
     var keep = false
 
     @Option(help: "Write the report as JSON to this file.")

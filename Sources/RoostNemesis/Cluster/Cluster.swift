@@ -158,6 +158,7 @@ final class Cluster {
         let clockAheadMs: Int
         let state: String
         let slots: Int
+        let slotsQuarantined: Int
         let pendingMessages: Int
         let epoch: Epoch
     }
@@ -174,16 +175,23 @@ final class Cluster {
         }
     }
 
-    /// Whether every node serves and sees all others.
+    /// Whether every node serves, sees all others and has repaired its damaged slots.
     func isComplete() async throws -> Bool {
         let status = try await status()
-        return status.count == nodes.count && status.allSatisfy { $0.state == "serving" }
+        return status.count == nodes.count && status.allSatisfy { $0.state == "serving" && $0.slotsQuarantined == 0 }
     }
 
     // MARK: The end
 
-    /// Kills all processes and deletes all files; with `keeping` the logs and data stay.
-    func close(keeping: Bool) async {
+    /// The files that stay after a run.
+    enum KeptFiles {
+        case nothing
+        case logs
+        case logsAndData
+    }
+
+    /// Kills all processes, and deletes the files that are not kept.
+    func close(keeping kept: KeptFiles) async {
         for node in nodes { node.signal(SIGKILL) }
         for node in nodes {
             do {
@@ -193,14 +201,17 @@ final class Cluster {
             }
         }
         await network?.close()
-        if keeping {
+        if kept == .logsAndData {
             let disks = nodes.filter { $0.disk != nil }.map { "umount \($0.place.dataDirectory.path)" }
             print((["logs and data are in \(directory.path)"] + disks).joined(separator: "\n"))
             return
         }
         for node in nodes { await node.disk?.close() }
         do {
-            try FileManager.default.removeItem(at: directory)
+            guard kept == .logs else { return try FileManager.default.removeItem(at: directory) }
+            let files = try FileManager.default.contentsOfDirectory(at: directory, includingPropertiesForKeys: nil)
+            for file in files where file.pathExtension != "log" { try FileManager.default.removeItem(at: file) }
+            print("the logs of the nodes are in \(directory.path)")
         } catch {
             print("\(directory.path) stays: \(error.localizedDescription)")
         }
