@@ -6,7 +6,7 @@ import Synchronization
 /// They are below the range that the kernel uses for outgoing connections (from 32768): the port of a stopped node must
 /// still be free when it restarts.
 ///
-/// A port comes up again only after all others. Clients keep calling the port of a stopped node, and would disturb the
+/// A port is reused only after all the others. Clients keep calling the port of a stopped node, and would disturb the
 /// node of another test that got it.
 package enum FreePorts {
     private static let range = 20_000..<32_000
