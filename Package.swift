@@ -2,26 +2,55 @@
 
 import PackageDescription
 
-/// Settings for all of our targets: warnings are errors, and existential types need `any`.
-let strict: [SwiftSetting] = [
-    .treatAllWarnings(as: .error),
-    .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("MemberImportVisibility"),
-]
+/// Warnings are errors only in the builds of this repository's scripts. Xcode refuses the option in a dependency, and a
+/// newer compiler's warning must not stop an app's build.
+let strict: [SwiftSetting] =
+    [.enableUpcomingFeature("ExistentialAny"), .enableUpcomingFeature("MemberImportVisibility")]
+    + (Context.environment["ROOST_STRICT"] == nil ? [] : [.treatAllWarnings(as: .error)])
+
+/// For code whose speed does not matter: it compiles several times faster. Apps cannot depend on such a target.
+let unoptimized: [SwiftSetting] = strict + [.unsafeFlags(["-Onone"])]
 
 /// Set by `Tests/fuzz`: instruments our targets for coverage-guided fuzzing.
 let fuzzerRuntime = Context.environment["ROOST_FUZZER_RUNTIME"]
 let instrumented: [SwiftSetting] =
     fuzzerRuntime == nil ? strict : strict + [.unsafeFlags(["-sanitize=fuzzer"]), .define("ROOST_FUZZER")]
 
-/// A target of the package. Its dependencies are the layering: `Tests/ArchitectureTests` holds the same
-/// table and reads the imports, because SwiftPM itself allows undeclared imports within a package.
-func layer(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
-    .target(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: instrumented)
+/// A target is named after its folder. The folders above it say what it may depend on: see `Sources/README.md`.
+func name(of folder: String) -> String {
+    String(folder.split(separator: "/").last ?? "")
 }
 
-func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: strict)
+func system(_ folder: String, pkgConfig: String? = nil, debian: String? = nil) -> Target {
+    .systemLibrary(
+        name: name(of: folder), path: "Sources/\(folder)", pkgConfig: pkgConfig, providers: debian.map { [.apt([$0])] })
+}
+
+func library(
+    _ folder: String, _ dependencies: [Target.Dependency], exclude: [String] = [],
+    settings: [SwiftSetting] = instrumented
+) -> Target {
+    .target(
+        name: name(of: folder), dependencies: dependencies, path: "Sources/\(folder)", exclude: exclude,
+        swiftSettings: settings)
+}
+
+func program(
+    _ folder: String, _ dependencies: [Target.Dependency], path: String? = nil, settings: [SwiftSetting] = strict,
+    linker: [LinkerSetting] = []
+) -> Target {
+    .executableTarget(
+        name: name(of: folder), dependencies: dependencies, path: path ?? "Sources/\(folder)", swiftSettings: settings,
+        linkerSettings: linker)
+}
+
+func tests(
+    _ folder: String, _ dependencies: [Target.Dependency], exclude: [String] = [],
+    settings: [SwiftSetting] = unoptimized
+) -> Target {
+    .testTarget(
+        name: name(of: folder), dependencies: dependencies, path: "Tests/\(folder)", exclude: exclude,
+        swiftSettings: settings)
 }
 
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
@@ -94,220 +123,221 @@ let package = Package(
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
     ],
     targets: [
-        // System libraries
-        .systemLibrary(name: "CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"])]),
-        .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+        system("Base/COpenSSL", pkgConfig: "libcrypto", debian: "libssl-dev"),
+        system("Base/CCRC32C"),
+        library("Base/RoostCore", ["COpenSSL", "CCRC32C"]),
+        library("Base/RoostTLS", ["RoostCore", nioCore, nioTLS, nioSSL]),
 
-        .systemLibrary(name: "CCRC32C"),
+        library("Protocol/RoostFrames", ["RoostCore"]),
+        library(
+            "Protocol/RoostFrameCodec", ["RoostCore", "RoostFrames", protobuf], exclude: ["generate", "roost.proto"]),
+        library("Protocol/RoostFiles", ["RoostCore"]),
 
-        // The browser client's files as constants
-        .target(name: "CWebFiles"),
-
-        // L0: domain types and byte utilities
-        layer("RoostCore", ["COpenSSL", "CCRC32C"]),
-
-        // L1: value-type machines and formats
-        layer("RoostRing", ["RoostCore"]),
-        layer("RoostMembership", ["RoostCore"]),
-        layer("RoostConsensus", ["RoostCore"]),
-        layer("RoostMailbox", ["RoostCore", deques]),
-        layer("RoostLog", ["RoostCore", "CLZ4"]),
-        layer("RoostSession", ["RoostCore", orderedCollections]),
-        layer("RoostFiles", ["RoostCore"]),
-
-        // L2: composed machines and wire formats
-        layer("RoostControl", ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", orderedCollections]),
-        layer("RoostRegisters", ["RoostCore", "RoostConsensus"]),
-        layer(
-            "RoostNode",
+        library("Client/RoostEncryption", ["RoostCore", "RoostFiles", crypto]),
+        library("Client/RoostDevice", ["RoostCore", "RoostFrames", "RoostEncryption"]),
+        library(
+            "Client/RoostConnection",
             [
-                "RoostCore", "RoostRing", "RoostConsensus", "RoostRegisters", "RoostMailbox", "RoostLog",
-                "RoostSession", deques, heaps, orderedCollections,
+                "RoostCore", "RoostTLS", "RoostFrames", "RoostFrameCodec", "RoostFiles", nioCore, nioPosix, nioHTTP1,
+                nioWebSocket, nioSSL,
             ]),
-        layer(
-            "RoostWire",
+        library(
+            "Client/RoostClient",
             [
-                "RoostCore", "RoostSession", "RoostControl", "RoostNode", "RoostMembership", "RoostRing",
-                "RoostConsensus", protobuf,
-            ],
-            exclude: ["Client/generate", "Client/roost.proto"]),
-        layer("RoostPush", ["RoostCore", "RoostMailbox", deques, heaps]),
-        layer("RoostMedia", ["RoostCore", "RoostFiles"]),
-        layer("RoostEncryption", ["RoostCore", "RoostFiles", crypto]),
-        layer("RoostDevice", ["RoostCore", "RoostSession", "RoostEncryption"]),
-
-        // L3: shells that do the input and output
-        layer("RoostTLS", ["RoostCore", nioCore, nioTLS, nioSSL]),
-        layer("RoostStorage", ["RoostCore", "RoostLog", "RoostFiles", "RoostMedia", "COpenSSL", nioCore, logging]),
-        layer(
-            "RoostTransport",
-            [
-                "RoostCore", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl", "RoostRegisters", "RoostNode",
-                "RoostWire", "CWebFiles", nioCore, nioPosix, nioHTTP1, nioWebSocket, logging, hummingbird,
-                hummingbirdCore, httpTypes, nioHTTPTypes, nioHTTPTypesHTTP1, nioEmbedded, nioTLS, nioSSL, "COpenSSL",
-                "CZlib", "RoostPush",
-            ]),
-        layer(
-            "RoostConnection",
-            [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", nioCore, nioPosix, nioHTTP1, nioWebSocket,
-                nioSSL, "RoostTLS",
+                "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostEncryption", "RoostDevice",
+                "RoostConnection", nioCore, nioPosix, nioHTTP1, grdb,
             ]),
 
-        // The only target that knows async-http-client
-        layer("RoostS3", ["RoostCore", "RoostTLS", nioCore, nioPosix, nioHTTP1, nioSSL, httpClient]),
-
-        layer(
-            "RoostPushSender",
-            ["RoostCore", "RoostPush", "RoostTLS", "COpenSSL", nioCore, nioPosix, nioHTTP1, nioHTTP2, crypto]),
-
-        // Clients that break the rules, written from the protocol's page: they share no code with ours.
-        layer("RoostHostile", ["RoostCore", nioCore, nioPosix]),
-
-        // L4: wiring
-        layer(
-            "RoostServer",
+        system("Server/Machines/CLZ4", pkgConfig: "liblz4", debian: "liblz4-dev"),
+        library("Server/Machines/RoostServerCore", ["RoostCore"]),
+        library("Server/Machines/RoostRing", ["RoostCore", "RoostServerCore"]),
+        library("Server/Machines/RoostMembership", ["RoostCore"]),
+        library("Server/Machines/RoostConsensus", ["RoostCore"]),
+        library("Server/Machines/RoostMailbox", ["RoostCore", "RoostServerCore", deques]),
+        library("Server/Machines/RoostLog", ["RoostCore", "RoostServerCore", "CLZ4"]),
+        library("Server/Machines/RoostSession", ["RoostCore", "RoostServerCore", "RoostFrames", orderedCollections]),
+        library(
+            "Server/Machines/RoostControl",
+            ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", orderedCollections]),
+        library("Server/Machines/RoostRegisters", ["RoostCore", "RoostServerCore", "RoostConsensus"]),
+        library(
+            "Server/Machines/RoostNode",
             [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
-                "RoostRegisters", "RoostNode", "RoostWire", "RoostStorage", "RoostTransport", "RoostConsensus",
-                "RoostFiles", "RoostMedia", "RoostS3", "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle,
-                lifecycleSignals, configuration, hummingbird, hummingbirdCore, "RoostPush", "RoostPushSender",
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostMailbox",
+                "RoostSession", "RoostRegisters", deques, heaps, orderedCollections,
             ]),
-
-        layer("RoostOperator"),
-
-        // The library for apps
-        layer(
-            "RoostClient",
+        library(
+            "Server/Machines/RoostPeerCodec",
             [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostEncryption", "RoostDevice",
-                "RoostConnection", grdb, nioCore, nioPosix, nioHTTP1,
-            ]),
-
-        // L5: commands
-        .executableTarget(
-            name: "roost",
-            dependencies: [
-                "RoostCore", "RoostFiles", "RoostLog", "RoostNode", "RoostStorage", "RoostClient",
-                "RoostConnection", "RoostServer", "RoostOperator", arguments, nioCore, nioPosix,
-                nioHTTP1,
-            ],
-            // Commands only parse and print. They compile last, while the other cores are idle.
-            swiftSettings: strict + [.unsafeFlags(["-Onone"])], linkerSettings: [standalone]),
-
-        // The simulator and the load generator
-        layer(
-            "RoostSimulator",
-            [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostMailbox", "RoostConsensus", "RoostLog",
-                "RoostSession", "RoostControl", "RoostRegisters", "RoostNode", "RoostWire",
-            ]),
-        layer(
-            "RoostDeviceSimulator",
-            [
-                "RoostCore", "RoostConsensus", "RoostSession", "RoostRegisters", "RoostNode", "RoostEncryption",
-                "RoostDevice", "RoostSimulator",
-            ]),
-        .executableTarget(
-            name: "roost-sim", dependencies: ["RoostCore", "RoostSimulator", "RoostDeviceSimulator", arguments],
-            swiftSettings: strict),
-        .executableTarget(
-            name: "roost-bench",
-            dependencies: [
-                "RoostCore", "RoostConnection", "RoostSession", "RoostWire", "RoostHostile", "RoostClient",
-                "RoostEncryption", "RoostDevice", arguments,
-                histogram, nioCore, nioPosix, nioHTTP1, nioWebSocket,
-            ],
-            path: "bench/Sources", swiftSettings: strict),
-
-        .executableTarget(
-            name: "roost-counts",
-            dependencies: [
-                "RoostCore", "RoostRing", "RoostConsensus", "RoostLog", "RoostSession", "RoostNode", "RoostWire",
-                arguments,
-            ],
-            path: "bench/Counts", swiftSettings: strict),
-
-        // Coverage-guided fuzzing
-        layer(
-            "RoostFuzzing",
-            [
-                "RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostSession",
-                "RoostControl", "RoostRegisters", "RoostNode", "RoostWire", "RoostFiles", "RoostMedia",
-                "RoostSimulator",
-            ]),
-        .executableTarget(
-            name: "roost-fuzz", dependencies: ["RoostCore", "RoostFuzzing"], swiftSettings: instrumented,
-            linkerSettings: fuzzerRuntime.map { [.unsafeFlags(["-Xlinker", $0, "-lstdc++", "-lm"])] } ?? []),
-
-        // Fault injection on real nodes
-        layer(
-            "RoostNemesis",
-            [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostHostile", histogram,
-                nioCore,
-                nioPosix, nioHTTP1,
-            ]),
-        .executableTarget(
-            name: "roost-nemesis", dependencies: ["RoostNemesis", arguments], swiftSettings: strict),
-
-        // Tests
-        tests("ArchitectureTests", []),
-        tests("RoostCoreTests", ["RoostCore"]),
-        tests("RoostRingTests", ["RoostCore", "RoostRing"]),
-        tests("RoostConsensusTests", ["RoostCore", "RoostConsensus"]),
-        tests("RoostMembershipTests", ["RoostCore", "RoostMembership"]),
-        tests("RoostMailboxTests", ["RoostCore", "RoostMailbox"]),
-        tests("RoostControlTests", ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostControl"]),
-        tests("RoostRegistersTests", ["RoostCore", "RoostConsensus", "RoostRegisters"]),
-        tests(
-            "RoostNodeTests",
-            [
-                "RoostCore", "RoostRing", "RoostConsensus", "RoostMailbox", "RoostSession", "RoostRegisters",
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl",
                 "RoostNode",
             ]),
-        tests("RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
-        tests("RoostDeviceSimulatorTests", ["RoostCore", "RoostEncryption", "RoostDevice", "RoostDeviceSimulator"]),
-        tests("RoostLogTests", ["RoostCore", "RoostLog"]),
-        tests(
-            "RoostStorageTests",
-            ["RoostCore", "RoostLog", "RoostFiles", "RoostMedia", "RoostStorage", logging, nioCore]),
-        tests(
-            "RoostTransportTests",
+        library("Server/Machines/RoostPush", ["RoostCore", "RoostMailbox", deques, heaps]),
+        library("Server/Machines/RoostMedia", ["RoostCore", "RoostFiles"]),
+
+        system("Server/Shells/CZlib", pkgConfig: "zlib", debian: "zlib1g-dev"),
+        .target(name: "CWebFiles", path: "Sources/Server/Shells/CWebFiles"),
+        library(
+            "Server/Shells/RoostStorage",
+            ["RoostCore", "RoostServerCore", "RoostFiles", "RoostLog", "RoostMedia", nioCore, logging]),
+        library(
+            "Server/Shells/RoostTransport",
             [
-                "RoostCore", "RoostConsensus", "RoostRing", "RoostFiles", "RoostMedia", "RoostControl",
-                "RoostRegisters", "RoostNode", "RoostWire", "RoostTransport", "RoostFuzzing", nioCore, nioPosix,
-                logging, lifecycle, hummingbird,
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostRing",
+                "RoostControl", "RoostRegisters", "RoostNode", "RoostPeerCodec", "RoostPush", "RoostMedia", "COpenSSL",
+                "CZlib", "CWebFiles", nioCore, nioPosix, nioEmbedded, nioHTTP1, nioWebSocket, nioTLS, nioSSL, logging,
+                hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes, nioHTTPTypesHTTP1,
             ]),
-        tests("RoostS3Tests", ["RoostCore", "RoostS3", nioCore]),
-        tests("RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),
-        tests("RoostPushSenderTests", ["RoostCore", "RoostPushSender", crypto]),
-        tests("RoostServerTests", ["RoostCore", "RoostTransport", "RoostServer", metrics]),
-        tests("RoostClientTests", ["RoostCore", "RoostEncryption", "RoostClient"]),
-        tests("RoostOperatorTests", ["RoostOperator"]),
+        library("Server/Shells/RoostS3", ["RoostCore", "RoostTLS", nioCore, nioPosix, nioHTTP1, nioSSL, httpClient]),
+        library(
+            "Server/Shells/RoostPushSender",
+            ["RoostCore", "RoostTLS", "RoostPush", "COpenSSL", nioCore, nioPosix, nioHTTP1, nioHTTP2, crypto]),
+        library(
+            "Server/Shells/RoostServer",
+            [
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostRing",
+                "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl", "RoostRegisters",
+                "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3", "RoostPushSender",
+                "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals, configuration,
+                hummingbird, hummingbirdCore,
+            ]),
+
+        library("Commands/RoostOperator", ["RoostCore", "RoostConnection"], settings: unoptimized),
+        program(
+            "Commands/roost",
+            [
+                "RoostCore", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient", "RoostNode",
+                "RoostStorage", "RoostServer", "RoostOperator", nioCore, nioPosix, nioHTTP1, arguments,
+            ], settings: unoptimized, linker: [standalone]),
+
+        library(
+            "Testing/RoostSimulator",
+            [
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing", "RoostMembership",
+                "RoostConsensus", "RoostMailbox", "RoostLog", "RoostControl", "RoostRegisters", "RoostNode",
+                "RoostPeerCodec",
+            ]),
+        library(
+            "Testing/RoostDeviceSimulator",
+            [
+                "RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice", "RoostConsensus", "RoostRegisters",
+                "RoostNode", "RoostSimulator",
+            ]),
+        library("Testing/RoostHostile", ["RoostCore", nioCore, nioPosix]),
+        library(
+            "Testing/RoostNemesis",
+            [
+                "RoostCore", "RoostFrames", "RoostFiles", "RoostConnection", "RoostHostile", nioCore, nioPosix,
+                nioHTTP1, histogram,
+            ]),
+        library(
+            "Testing/RoostFuzzing",
+            [
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostRing",
+                "RoostMembership", "RoostConsensus", "RoostLog", "RoostControl", "RoostRegisters", "RoostNode",
+                "RoostPeerCodec", "RoostMedia", "RoostSimulator",
+            ]),
+        program(
+            "Testing/roost-sim",
+            ["RoostCore", "RoostSimulator", "RoostDeviceSimulator", arguments], settings: unoptimized),
+        program("Testing/roost-nemesis", ["RoostNemesis", arguments], settings: unoptimized),
+        program(
+            "Testing/roost-fuzz", ["RoostCore", "RoostFuzzing"], settings: instrumented,
+            linker: fuzzerRuntime.map { [.unsafeFlags(["-Xlinker", $0, "-lstdc++", "-lm"])] } ?? []),
+        program(
+            "roost-bench",
+            [
+                "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostEncryption", "RoostDevice", "RoostConnection",
+                "RoostClient", "RoostOperator", "RoostHostile", nioCore, nioPosix, nioHTTP1, nioWebSocket, arguments,
+                histogram,
+            ], path: "bench/Sources"),
+        program(
+            "roost-counts",
+            [
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing", "RoostConsensus",
+                "RoostLog", "RoostNode", "RoostPeerCodec", arguments,
+            ], path: "bench/Counts"),
+
+        tests("ArchitectureTests", []),
+        tests("Base/RoostCoreTests", ["RoostCore"]),
+        tests("Protocol/RoostFilesTests", ["RoostCore", "RoostFiles"]),
+        tests("Protocol/RoostFrameCodecTests", ["RoostCore", "RoostFrames", "RoostFrameCodec"]),
+        tests("Client/RoostClientTests", ["RoostCore", "RoostEncryption", "RoostClient"]),
+        tests(
+            "Client/RoostConnectionTests",
+            [
+                "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostConnection", nioCore, nioPosix,
+                nioHTTP1, nioWebSocket,
+            ]),
+        tests("Client/RoostDeviceTests", ["RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice"]),
+        tests("Client/RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption"]),
+        tests("Server/Machines/RoostConsensusTests", ["RoostCore", "RoostConsensus"]),
+        tests(
+            "Server/Machines/RoostControlTests",
+            ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostControl"]),
+        tests("Server/Machines/RoostLogTests", ["RoostCore", "RoostServerCore", "RoostLog"]),
+        tests("Server/Machines/RoostMailboxTests", ["RoostCore", "RoostServerCore", "RoostMailbox"]),
+        tests("Server/Machines/RoostMediaTests", ["RoostCore", "RoostFiles", "RoostMedia"]),
+        tests("Server/Machines/RoostMembershipTests", ["RoostCore", "RoostMembership"]),
+        tests(
+            "Server/Machines/RoostNodeTests",
+            [
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostMailbox",
+                "RoostRegisters", "RoostNode",
+            ]),
+        tests(
+            "Server/Machines/RoostPeerCodecTests",
+            ["RoostCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl", "RoostNode", "RoostPeerCodec"]),
+        tests("Server/Machines/RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),
+        tests(
+            "Server/Machines/RoostRegistersTests",
+            ["RoostCore", "RoostServerCore", "RoostConsensus", "RoostRegisters"]),
+        tests("Server/Machines/RoostRingTests", ["RoostCore", "RoostRing"]),
+        tests("Server/Machines/RoostServerCoreTests", ["RoostCore", "RoostServerCore"]),
+        tests("Server/Machines/RoostSessionTests", ["RoostCore", "RoostFrames", "RoostSession"]),
+        tests("Server/Shells/RoostPushSenderTests", ["RoostCore", "RoostPushSender", crypto]),
+        tests("Server/Shells/RoostS3Tests", ["RoostS3", nioCore]),
+        tests("Server/Shells/RoostServerTests", ["RoostCore", "RoostTransport", "RoostServer", metrics]),
+        tests(
+            "Server/Shells/RoostStorageTests",
+            ["RoostCore", "RoostServerCore", "RoostFiles", "RoostLog", "RoostMedia", "RoostStorage", nioCore, logging]),
+        tests(
+            "Server/Shells/RoostTransportTests",
+            [
+                "RoostCore", "RoostServerCore", "RoostFrameCodec", "RoostFiles", "RoostRing", "RoostConsensus",
+                "RoostControl", "RoostRegisters", "RoostNode", "RoostPeerCodec", "RoostMedia", "RoostTransport",
+                "RoostFuzzing", nioCore, nioPosix, nioEmbedded, logging, lifecycle, hummingbird, httpTypes,
+            ]),
+        tests("Commands/RoostOperatorTests", ["RoostOperator"]),
+        tests(
+            "Testing/RoostDeviceSimulatorTests",
+            ["RoostCore", "RoostEncryption", "RoostDevice", "RoostDeviceSimulator"]),
+        tests(
+            "Testing/RoostFuzzingTests",
+            ["RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing"], exclude: ["Corpus"]),
+        tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
+        tests("Testing/RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
         tests(
             "ClusterTests",
             [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", "RoostNemesis",
-                "RoostHostile", "RoostClient", "RoostDevice", "RoostStorage", grdb, nioCore, nioPosix, nioHTTP1,
-            ]),
-        tests("RoostFuzzingTests", ["RoostCore", "RoostWire", "RoostFuzzing"], exclude: ["Corpus"]),
-        tests("RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
-        tests("RoostSessionTests", ["RoostCore", "RoostSession"]),
-        tests("RoostFilesTests", ["RoostCore", "RoostFiles"]),
-        tests("RoostMediaTests", ["RoostCore", "RoostFiles", "RoostMedia"]),
-        tests("RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption"]),
-        tests("RoostDeviceTests", ["RoostCore", "RoostSession", "RoostEncryption", "RoostDevice"]),
-        tests(
-            "RoostWireTests",
-            ["RoostCore", "RoostConsensus", "RoostRing", "RoostSession", "RoostControl", "RoostNode", "RoostWire"]),
-        tests(
-            "RoostConnectionTests",
-            [
-                "RoostCore", "RoostFiles", "RoostSession", "RoostWire", "RoostConnection", nioCore, nioPosix, nioHTTP1,
-                nioWebSocket,
+                "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostDevice", "RoostConnection",
+                "RoostClient", "RoostStorage", "RoostOperator", "RoostHostile", "RoostNemesis", nioCore, nioPosix,
+                nioHTTP1, grdb,
             ]),
     ],
     swiftLanguageModes: [.v6]
 )
+
+// `./Tests/run --only` keeps one target and what it needs. SwiftPM would otherwise build all tests to run one.
+if let only = Context.environment["ROOST_ONLY"] {
+    var (wanted, open) = (Set<String>(), [only])
+    while let name = open.popLast() {
+        guard wanted.insert(name).inserted else { continue }
+        for dependency in package.targets.first(where: { $0.name == name })?.dependencies ?? [] {
+            if case .byNameItem(let next, _) = dependency { open.append(next) }
+            if case .targetItem(let next, _) = dependency { open.append(next) }
+        }
+    }
+    package.products = []
+    package.targets.removeAll { !wanted.contains($0.name) }
+}

@@ -139,7 +139,7 @@ build_release() {
     # Builds from within the package: with --package-path, SwiftPM rebuilds files that a build from within has built,
     # and the other way round.
     with_progress "$label" "$root/.build/roost-build.log" \
-        env -C "$root" swift build --configuration release "${cxx[@]}" "$@" ||
+        env -C "$root" ROOST_STRICT=1 swift build --configuration release "${cxx[@]}" "$@" ||
         fail "The build failed: see the output above"
 }
 

@@ -24,7 +24,7 @@ import Testing
             "unbounded number", "use readStreamNumber, readCounter, readMilliseconds or readCount",
             #"\btry (\w+\.)?readVarint\(\)"#)
         #expect(try rule.offences(SourceCode("let version = try reader.readVarint()")) == [1])
-        for file in Repository.sources where !file.path.hasPrefix("Sources/RoostCore/Bytes/") {
+        for file in Repository.sources where !file.path.hasPrefix("Sources/Base/RoostCore/Bytes/") {
             try expect(rule, in: file)
         }
     }
@@ -35,19 +35,19 @@ import Testing
             #"writeVarint\("#)
         #expect(try rule.offences(SourceCode("writer.writeVarint(version)")) == [1])
         // Clients' frames follow protobuf, and fuzzing needs numbers out of range.
-        let free = ["Sources/RoostCore/Bytes/", "Sources/RoostWire/Client/", "Sources/RoostFuzzing/"]
+        let free = ["Sources/Base/RoostCore/Bytes/", "Sources/Protocol/RoostFrameCodec/", "Sources/Testing/RoostFuzzing/"]
         for file in Repository.sources where !free.contains(where: file.path.hasPrefix) {
             try expect(rule, in: file)
         }
     }
 
     @Test func `only one place writes to the terminal, and it escapes text from others`() throws {
-        let place = "Sources/roost/Ring/Output.swift"
+        let place = "Sources/Commands/roost/Ring/Output.swift"
         let rule = Rule(
             "terminal", "print() and Output escape control characters",
             #"standardOutput|\bSwift\.print\(|\bfputs\(|\bputs\("#)
         #expect(try rule.offences(SourceCode(Repository.text(place))) != [])
-        for file in Repository.sources where file.path.hasPrefix("Sources/roost/") && file.path != place {
+        for file in Repository.sources where file.path.hasPrefix("Sources/Commands/roost/") && file.path != place {
             try expect(rule, in: file)
         }
     }
@@ -55,13 +55,13 @@ import Testing
     /// Their extensions are in several files, so the compiler cannot keep their state private.
     @Test(arguments: ["gateway": "Gateway/GatewayMachine", "replica": "Replica/ReplicaMachine"])
     func `other parts of a shard do not touch the stored properties of a role`(name: String, file: String) throws {
-        let text = try Repository.text("Sources/RoostNode/\(file).swift")
+        let text = try Repository.text("Sources/Server/Machines/RoostNode/\(file).swift")
         let properties = text.matches(of: /\n    (?:var|let) (\w+)/).map(\.1)
         let rule = Rule(
             "stored property", "call a named method of the \(name)",
             #"\b\#(name)\.(\#(properties.joined(separator: "|")))\b(?!\()"#)
         #expect(try rule.offences(SourceCode("\(name).ring = nil")) == [1])
-        for file in Repository.sources where file.path.hasPrefix("Sources/RoostNode/") { try expect(rule, in: file) }
+        for file in Repository.sources where file.path.hasPrefix("Sources/Server/Machines/RoostNode/") { try expect(rule, in: file) }
     }
 
     private func expect(_ rule: Rule, in file: Repository.SwiftFile) throws {

@@ -190,9 +190,9 @@ enum Layering {
 
     /// Modules that only one folder of a pure target may import, with their reasons.
     static let exceptions: [(folder: String, module: String, reason: String)] = [
-        ("Sources/RoostWire/Client/", "Foundation", "SwiftProtobuf's byte fields are `Data`"),
-        ("Sources/RoostWire/Client/", "FoundationEssentials", "SwiftProtobuf's byte fields are `Data`"),
-        ("Sources/RoostEncryption/Content/", "Foundation", "it reads and writes JSON"),
+        ("Sources/Protocol/RoostFrameCodec/", "Foundation", "SwiftProtobuf's byte fields are `Data`"),
+        ("Sources/Protocol/RoostFrameCodec/", "FoundationEssentials", "SwiftProtobuf's byte fields are `Data`"),
+        ("Sources/Client/RoostEncryption/Content/", "Foundation", "it reads and writes JSON"),
     ]
 
     /// The modules of a product, if they are not just the one of the same name.

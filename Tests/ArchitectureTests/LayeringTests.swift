@@ -48,8 +48,8 @@ import Testing
 
     @Test func `every folder of sources belongs to a layer`() {
         let known = Set(Layering.layers.map(\.directory))
-            .union(["Sources/CLZ4", "Sources/COpenSSL", "Sources/CCRC32C", "Sources/CZlib"])
-            .union(["Sources/CWebFiles", "Sources/Web"])
+            .union(["Sources/Server/Machines/CLZ4", "Sources/Base/COpenSSL", "Sources/Base/CCRC32C", "Sources/Server/Shells/CZlib"])
+            .union(["Sources/Server/Shells/CWebFiles", "Sources/Web"])
         for entry in Repository.entries("Sources") {
             #expect(known.contains("Sources/\(entry)"), "Sources/\(entry) is in no layer")
         }

@@ -93,10 +93,10 @@ import Testing
     @Test func `a layer allows only its own dependencies`() throws {
         let core = try #require(Layering.layer("RoostCore"))
         let wire = try #require(Layering.layer("RoostWire"))
-        #expect(!Layering.allowed(core, path: "Sources/RoostCore/Time/Instant.swift").contains("Foundation"))
-        #expect(!Layering.allowed(core, path: "Sources/RoostCore/Time/Instant.swift").contains("RoostRing"))
-        #expect(Layering.allowed(wire, path: "Sources/RoostWire/Client/Codec.swift").contains("FoundationEssentials"))
-        #expect(!Layering.allowed(wire, path: "Sources/RoostWire/Peer/Codec.swift").contains("FoundationEssentials"))
-        #expect(!Layering.allowed(wire, path: "Sources/RoostWire/Peer/Codec.swift").contains("NIOCore"))
+        #expect(!Layering.allowed(core, path: "Sources/Base/RoostCore/Time/Instant.swift").contains("Foundation"))
+        #expect(!Layering.allowed(core, path: "Sources/Base/RoostCore/Time/Instant.swift").contains("RoostRing"))
+        #expect(Layering.allowed(wire, path: "Sources/Protocol/RoostFrameCodec/Codec.swift").contains("FoundationEssentials"))
+        #expect(!Layering.allowed(wire, path: "Sources/Server/Machines/RoostPeerCodec/Codec.swift").contains("FoundationEssentials"))
+        #expect(!Layering.allowed(wire, path: "Sources/Server/Machines/RoostPeerCodec/Codec.swift").contains("NIOCore"))
     }
 }

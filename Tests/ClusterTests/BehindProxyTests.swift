@@ -2,7 +2,7 @@ import Foundation
 import NIOHTTP1
 import RoostConnection
 import RoostDevice
-import RoostWire
+import RoostFrameCodec
 import Testing
 
 extension ClusterProcessTests {

@@ -1,6 +1,6 @@
 import Foundation
 import RoostConnection
-import RoostSession
+import RoostFrames
 import Testing
 
 extension ClusterProcessTests {

@@ -1,7 +1,7 @@
 import RoostConnection
 import RoostDevice
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 /// The suites run one after another, because each starts its own cluster and the machine may have only two cores.

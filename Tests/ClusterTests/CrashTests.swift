@@ -1,7 +1,7 @@
 import Glibc
 import RoostConnection
 import RoostDevice
-import RoostSession
+import RoostFrames
 import Testing
 
 extension ClusterProcessTests {

@@ -2,7 +2,7 @@ import Foundation
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 import Testing
 
 extension ClusterProcessTests {

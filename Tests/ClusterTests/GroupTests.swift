@@ -3,8 +3,8 @@ import NIOHTTP1
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 extension ClusterProcessTests {

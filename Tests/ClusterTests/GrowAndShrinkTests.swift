@@ -2,8 +2,8 @@ import Foundation
 import RoostConnection
 import RoostCore
 import RoostDevice
+import RoostFrames
 import RoostNemesis
-import RoostSession
 import Testing
 
 extension ClusterProcessTests {

@@ -2,8 +2,8 @@ import Foundation
 import NIOHTTP1
 import RoostConnection
 import RoostDevice
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 extension ClusterProcessTests {

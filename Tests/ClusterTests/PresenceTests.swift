@@ -1,8 +1,8 @@
 import Glibc
 import RoostConnection
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 extension ClusterProcessTests {

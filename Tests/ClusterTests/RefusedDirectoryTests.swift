@@ -1,8 +1,8 @@
 import Foundation
 import RoostConnection
 import RoostDevice
+import RoostFrames
 import RoostNemesis
-import RoostSession
 import Testing
 
 extension ClusterProcessTests {

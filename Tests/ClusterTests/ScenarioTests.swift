@@ -3,7 +3,7 @@ import NIOHTTP1
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostWire
+import RoostFrameCodec
 import Testing
 
 extension ClusterProcessTests {

@@ -1,9 +1,10 @@
 import Glibc
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
+import RoostServerCore
 
 /// The machines of a few nodes, with a log that writes at once and links without latency. alice sends and bob acks, and
 /// each is connected to a different node if there are several.

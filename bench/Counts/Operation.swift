@@ -1,9 +1,10 @@
 import RoostCore
+import RoostFrameCodec
+import RoostFrames
 import RoostLog
 import RoostNode
+import RoostPeerCodec
 import RoostRing
-import RoostSession
-import RoostWire
 
 /// One operation of the hot path.
 struct Operation {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostWire
+import RoostFrameCodec
 
 /// Why a request to a node failed. Each case names the node.
 public enum ClientError: Error, Equatable, Sendable, CustomStringConvertible {

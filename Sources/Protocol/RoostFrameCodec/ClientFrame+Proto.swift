@@ -1,6 +1,6 @@
 import FoundationEssentials
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ClientFrame {
     init(_ kind: Roost_V1_ClientFrame.OneOf_Kind) throws(WireError) {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 import SwiftProtobuf
 
 /// Encodes and decodes frames of the client protocol, in both directions and both encodings.

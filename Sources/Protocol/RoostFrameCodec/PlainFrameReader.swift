@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// A fast path for the two binary frames that make up nearly all traffic: `send` and `ack`, if they have only the
 /// common fields.

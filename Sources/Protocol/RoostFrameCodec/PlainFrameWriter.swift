@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// A fast path for the binary frames that make up nearly all traffic: `message`, `sent` and `receipt`. The protobuf
 /// library writes the same bytes but takes ten times as long, which was a seventh of the cost of a message.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension PresenceState {
     init(_ presence: Roost_V1_Presence) throws(WireError) {

@@ -1,6 +1,6 @@
 import FoundationEssentials
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ServerFrame {
     init(_ kind: Roost_V1_ServerFrame.OneOf_Kind) throws(WireError) {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension StreamReceipt {
     init(_ proto: Roost_V1_Receipt) throws(WireError) {

@@ -12,7 +12,7 @@
 /// ServerFrame from a node. The subprotocol `roost.v1.proto` sends these messages in binary, `roost.v1.json` in
 /// protobuf's JSON mapping. Field and value numbers are never reused.
 ///
-/// Regenerate Swift after a change: ./Sources/RoostWire/Client/generate
+/// Regenerate Swift after a change: ./Sources/Protocol/RoostFrameCodec/generate
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

@@ -1,9 +1,10 @@
 import RoostControl
 import RoostCore
+import RoostFrames
 import RoostMembership
 import RoostNode
 import RoostRing
-import RoostSession
+import RoostServerCore
 
 extension Simulation {
     /// All events that can happen next.

@@ -1,9 +1,9 @@
 import RoostControl
 import RoostCore
+import RoostFrames
 import RoostMembership
 import RoostNode
 import RoostRing
-import RoostSession
 
 /// A whole cluster with its clients: the machines of production on a virtual network, disk and clock, all controlled by
 /// one seed.

@@ -32,7 +32,7 @@ import Testing
 
         static func read() throws -> Vectors {
             var url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-            for _ in 0..<2 { url.deleteLastPathComponent() }
+            for _ in 0..<3 { url.deleteLastPathComponent() }
             return try JSONDecoder().decode(
                 Vectors.self, from: Data(contentsOf: url.appending(path: "Vectors/encryption.json")))
         }

@@ -2,8 +2,8 @@ import NIOCore
 import NIOPosix
 import RoostConnection
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 /// Tests the socket against NIO's own WebSocket server, over loopback.

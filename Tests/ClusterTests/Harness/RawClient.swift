@@ -1,8 +1,8 @@
 import NIOCore
 import RoostConnection
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 
 /// A client that sends whatever a test wants, right or wrong, and records every received frame.
 actor RawClient {

@@ -2,8 +2,8 @@ import Foundation
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 
 /// A correct client: it has an outbox and watermarks, sends retries, reconnects to the next node, and records its
 /// events.

@@ -1,9 +1,9 @@
 import Foundation
 import RoostConnection
 import RoostCore
+import RoostFrameCodec
 import RoostNemesis
 import RoostStorage
-import RoostWire
 import Testing
 
 /// Real node processes on loopback or on virtual hosts, each with its own directory. They are removed at the end of the

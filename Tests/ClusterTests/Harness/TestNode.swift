@@ -1,5 +1,6 @@
 import Foundation
 import RoostConnection
+import RoostOperator
 
 /// A node of a test's cluster: its ports and directory stay the same when its process restarts.
 actor TestNode {

@@ -16,7 +16,7 @@ struct FileVector: Decodable, Sendable {
             let files: [FileVector]
         }
         var url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-        for _ in 0..<2 { url.deleteLastPathComponent() }
+        for _ in 0..<3 { url.deleteLastPathComponent() }
         let json = try Data(contentsOf: url.appending(path: "Vectors/encryption.json"))
         return try JSONDecoder().decode(Vectors.self, from: json).files + [long]
     }

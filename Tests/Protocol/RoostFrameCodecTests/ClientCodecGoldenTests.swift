@@ -1,6 +1,6 @@
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 /// The JSON of every frame, as clients in other languages see it. A change here changes the protocol.

@@ -1,6 +1,6 @@
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 /// Invalid input from untrusted clients: each gives a specific error, and none traps.

@@ -1,15 +1,15 @@
 import Foundation
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 /// Compares the page of the client protocol with the code, because some developers have only the page.
 @Suite struct ClientProtocolPageTests {
     private func page() throws -> String {
         var url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-        for _ in 0..<3 { url.deleteLastPathComponent() }
+        for _ in 0..<4 { url.deleteLastPathComponent() }
         return try String(
-            contentsOf: url.appending(path: "Sources/RoostSession/RoostSession.docc/ClientProtocol.md"), encoding: .utf8
+            contentsOf: url.appending(path: "Sources/Server/Machines/RoostSession/RoostSession.docc/ClientProtocol.md"), encoding: .utf8
         )
     }
 

@@ -1,6 +1,6 @@
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 import Testing
 
 /// The hand-written binary codec and the protobuf library agree. The library decodes every frame with an unknown field,

@@ -1,7 +1,8 @@
 import Foundation
 import RoostCore
+import RoostFrameCodec
 import RoostFuzzing
-import RoostWire
+import RoostPeerCodec
 import Testing
 
 /// Runs the seed inputs, the inputs that fuzzing has found, and some thousand inputs with edge numbers. `./Tests/fuzz`

@@ -1,6 +1,7 @@
 import Foundation
 import RoostConnection
-import RoostSession
+import RoostFrames
+import RoostOperator
 
 /// Provides accounts with devices: those of earlier runs if the cluster still knows them, and new ones for the rest.
 struct AccountPool {

@@ -4,7 +4,7 @@ import RoostClient
 import RoostConnection
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// Two people with the library. Only one client runs at a time, so the CPU time of the process is its own.
 struct ClientRun {

@@ -4,8 +4,8 @@ import NIOPosix
 import NIOWebSocket
 import RoostConnection
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 
 /// A WebSocket server that relays frames between sockets of one loop and stores nothing. The token is the user's name.
 enum RelayServer {

@@ -3,7 +3,7 @@ import NIOCore
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 
 /// A member of the group: it writes its share of the messages, and checks those that it gets.
 final class GroupMember: SessionClientOwner {

@@ -1,5 +1,5 @@
 import RoostConnection
-import RoostSession
+import RoostFrames
 
 /// Sockets that stay open as those of idle clients do: they send pings and nothing else.
 final class HeldSockets: ClientSocketDelegate {

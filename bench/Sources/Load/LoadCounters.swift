@@ -1,4 +1,4 @@
-import RoostSession
+import RoostFrames
 
 /// The counters of one event loop since the start.
 struct LoadCounters: Sendable {

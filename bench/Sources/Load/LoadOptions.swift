@@ -1,6 +1,6 @@
 import ArgumentParser
 import RoostCore
-import RoostWire
+import RoostFrameCodec
 
 extension ClientEncoding: ExpressibleByArgument {}
 

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The receiving end of a pair: it checks the number and body of every message. Its link sends the acks.
 final class LoadReceiver {

@@ -1,7 +1,7 @@
 import Histogram
 import NIOCore
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The sending end of a pair: it keeps the window full or sends the messages that are due, and measures the time to
 /// `sent` and `delivered`.

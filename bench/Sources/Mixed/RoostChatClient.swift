@@ -3,7 +3,7 @@ import NIOCore
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 
 /// A person's client on Roost.
 final class RoostChatClient: ChatClient, SessionClientOwner {

@@ -2,7 +2,7 @@ import Histogram
 import NIOCore
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// A user who comes back: reads the waiting messages, checks every number and body, and sends one ack for each read
 /// cycle.

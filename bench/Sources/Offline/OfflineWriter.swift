@@ -2,7 +2,7 @@ import Histogram
 import NIOCore
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// Writes to offline users, one after the other, with a limited number of messages that wait for `sent`.
 final class OfflineWriter: ClientSocketDelegate {

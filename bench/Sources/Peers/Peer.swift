@@ -1,7 +1,7 @@
 import ArgumentParser
 import RoostConnection
 import RoostCore
-import RoostWire
+import RoostFrameCodec
 
 /// A server that Roost is compared with.
 enum Peer: String, CaseIterable, ExpressibleByArgument {

@@ -2,7 +2,7 @@ import NIOCore
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 
 /// The events of a ``SessionClient``, on its event loop.
 protocol SessionClientOwner: AnyObject {

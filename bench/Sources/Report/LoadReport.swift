@@ -1,7 +1,7 @@
 import Foundation
 import Histogram
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 
 /// The result of `pairs` or `floor`, as JSON and for people.
 struct LoadReport: KeptReport, Codable, Sendable {

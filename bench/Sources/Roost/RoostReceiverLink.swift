@@ -1,6 +1,6 @@
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The receiving end of a pair in Roost's client protocol. It sends one ack for each read cycle.
 final class RoostReceiverLink: ReceiverLink, ClientSocketDelegate {

@@ -1,6 +1,6 @@
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The sending end of a pair in Roost's client protocol.
 final class RoostSenderLink: SenderLink, ClientSocketDelegate {

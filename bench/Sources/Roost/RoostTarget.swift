@@ -1,6 +1,6 @@
 import NIOCore
 import RoostConnection
-import RoostWire
+import RoostFrameCodec
 
 /// Nodes of Roost, and the relay with the same frames.
 struct RoostTarget: LoadTarget {

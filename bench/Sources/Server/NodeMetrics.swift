@@ -1,4 +1,5 @@
 import RoostConnection
+import RoostOperator
 
 /// The metrics of a local node that the scenarios need.
 struct NodeMetrics: Sendable {

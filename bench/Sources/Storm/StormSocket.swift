@@ -1,7 +1,7 @@
 import NIOCore
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// A device whose node dies. It sends no acks before that, so its messages are still pending afterwards.
 final class StormSocket: ClientSocketDelegate {

@@ -1,7 +1,7 @@
 import NIOCore
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The sending end of a pair that gets messages at their own rate, not when there is room. Messages that the protocol
 /// does not allow yet wait here, and their latency counts from their arrival.

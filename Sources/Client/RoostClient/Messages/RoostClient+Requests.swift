@@ -4,8 +4,8 @@ import RoostCore
 import RoostDevice
 import RoostEncryption
 import RoostFiles
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 
 extension RoostClient {
     private struct RequestList: Decodable {

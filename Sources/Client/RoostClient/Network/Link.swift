@@ -1,7 +1,7 @@
 import NIOCore
 import NIOPosix
 import RoostConnection
-import RoostSession
+import RoostFrames
 import Synchronization
 
 /// A socket for an actor. Frames that arrive during one transaction are collected for the next.

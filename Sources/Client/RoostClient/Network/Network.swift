@@ -1,6 +1,6 @@
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The nodes that a client knows, and its connection to one of them.
 struct Network {

@@ -3,7 +3,7 @@ import NIOHTTP1
 import RoostConnection
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 
 extension RoostClient {
     /// Makes a new connection at once. Call it when the app becomes active or the network has changed.

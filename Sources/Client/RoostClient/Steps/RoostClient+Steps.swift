@@ -3,7 +3,7 @@ import GRDB
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 extension RoostClient {
     /// Runs `body` and saves the machine in one transaction. Only then do frames and events leave.

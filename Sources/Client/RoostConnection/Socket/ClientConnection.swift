@@ -1,7 +1,7 @@
 import NIOCore
 import NIOPosix
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 
 /// A ``ClientSocket`` for async code: frames arrive as a sequence, and any task can send.
 public final class ClientConnection: Sendable {

@@ -3,7 +3,7 @@ import NIOHTTP1
 import NIOPosix
 import NIOWebSocket
 import RoostCore
-import RoostWire
+import RoostFrameCodec
 
 extension ClientSocket {
     /// The timeout for the answer to the upgrade, in seconds.

@@ -1,8 +1,8 @@
 import NIOCore
 import NIOPosix
 import RoostCore
-import RoostSession
-import RoostWire
+import RoostFrameCodec
+import RoostFrames
 
 /// Receives the events of a ``ClientSocket``, always on the socket's event loop.
 public protocol ClientSocketDelegate: AnyObject {

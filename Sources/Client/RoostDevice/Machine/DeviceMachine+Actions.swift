@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// Passes the actions of each part to the other part, or to the step.
 extension DeviceMachine {

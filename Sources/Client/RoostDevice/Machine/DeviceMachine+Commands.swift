@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// What the person does. Everything works without a connection, and goes on when there is one.
 extension DeviceMachine {

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 extension DeviceMachine {
     /// A frame has arrived.

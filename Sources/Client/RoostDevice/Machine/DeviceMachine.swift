@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// All protocol rules of an encrypting client: a ``ClientSession`` that carries the bodies of an `EncryptedSession`.
 ///

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// What the shell of a ``DeviceMachine`` must do: one database transaction, and then the effects.
 ///

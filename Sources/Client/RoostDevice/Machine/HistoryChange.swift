@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// A change of what the person sees.
 public enum HistoryChange: Equatable, Sendable {

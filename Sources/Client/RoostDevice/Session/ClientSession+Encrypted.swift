@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// What a ``DeviceMachine`` needs beyond plain messages.
 extension ClientSession {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ClientSession {
     /// The user has seen a stream up to `upTo`.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ClientSession {
     /// Queues and numbers a new message. It is sent as soon as possible.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The client's side of the protocol as a value. It numbers messages, keeps them until they are `sent`, and repeats
 /// them after a reconnect. It remembers what was received, so that nothing is shown twice, and tracks the ticks.

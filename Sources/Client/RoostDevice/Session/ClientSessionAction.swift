@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ClientSession {
     /// What the shell must do, in this order.

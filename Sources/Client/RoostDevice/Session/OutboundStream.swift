@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ClientSession {
     /// A stream from this device to one recipient: the messages that are not read yet, by number.

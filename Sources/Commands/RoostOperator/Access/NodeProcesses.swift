@@ -1,4 +1,5 @@
 import Foundation
+import RoostConnection
 import RoostCore
 
 /// The nodes that run on this machine, found by the lock that each holds on its data directory.

@@ -1,4 +1,5 @@
 import Foundation
+import RoostConnection
 import RoostCore
 
 /// How to reach a node's admin port: the address and the token.

@@ -3,6 +3,7 @@ import Foundation
 import NIOHTTP1
 import RoostConnection
 import RoostCore
+import RoostOperator
 
 /// Which node an operator's command talks to, and how.
 ///

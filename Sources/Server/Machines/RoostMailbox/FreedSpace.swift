@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Log bytes that a change has made dead, by segment. Reported to the log's cleaning.
 public struct FreedSpace: Equatable, Sendable {

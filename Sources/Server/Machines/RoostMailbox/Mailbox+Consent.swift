@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Message requests: streams from senders who need permission to write. They are stored on all owners like other
 /// streams, but go to no device until the mailbox's user accepts the sender.

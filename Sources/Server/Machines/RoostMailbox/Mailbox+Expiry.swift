@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Expiring messages. A message that no device has stored by its expiry is replaced by an expiry notice with the same
 /// number. Streams therefore have no gaps, and merging two replicas does not depend on their clocks.

@@ -1,5 +1,6 @@
 import DequeModule
 import RoostCore
+import RoostServerCore
 
 /// Forgetting finished streams. Streams end without notice: a device is lost, or a script uses a new stream for each
 /// connection. A finished stream is remembered for its numbers, so that a late retry does not create a second message.

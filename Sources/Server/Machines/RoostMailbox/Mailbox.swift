@@ -1,5 +1,6 @@
 import DequeModule
 import RoostCore
+import RoostServerCore
 
 /// The messages and receipts of one user on one replica: inbound streams, the user's devices, and receipts for what the
 /// user sent. A pure value: the caller reads and writes the log and reports the results.

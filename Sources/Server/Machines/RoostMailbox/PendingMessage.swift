@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// A message that some device of the mailbox has not stored yet, without its body, which stays in the log. Takes 48
 /// bytes, and 16 more in the order of arrival, because a queue may be long.

@@ -1,6 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostRegisters
-import RoostSession
+import RoostServerCore
 
 /// A shard's instructions to its shell, which carries them out in order.
 public enum ShardAction: Equatable, Sendable {

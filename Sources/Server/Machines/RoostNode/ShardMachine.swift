@@ -1,7 +1,9 @@
 import RoostCore
+import RoostFrames
 import RoostMailbox
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// All work that one event loop of a node does for users: the gateway role for its connected clients, and the replica

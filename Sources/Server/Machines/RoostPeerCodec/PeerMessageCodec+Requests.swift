@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostServerCore
 
 /// Encodes message requests in the owners' replies.
 extension PeerMessageCodec {

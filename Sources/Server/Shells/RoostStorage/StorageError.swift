@@ -1,6 +1,7 @@
 import Glibc
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// Why the disk or its data cannot be used.
 public enum StorageError: Error, Equatable, Sendable {

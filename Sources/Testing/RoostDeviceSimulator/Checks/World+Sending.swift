@@ -1,6 +1,6 @@
 import RoostCore
 import RoostEncryption
-import RoostSession
+import RoostFrames
 import RoostSimulator
 
 /// Checks of what the nodes answer and of what devices send.

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// A device: the machine of production, its database, and what is on its way.
 package struct SimulatedDevice: Sendable {

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostSession
+import RoostFrames
 import RoostSimulator
 
 /// The shell of each device. It can be killed before its transaction and between any two effects.

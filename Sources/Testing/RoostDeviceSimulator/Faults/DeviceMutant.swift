@@ -1,7 +1,7 @@
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// A rule of the client that is broken on purpose. Each mutant tampers with the machine's input, output or records, so
 /// the client contains nothing for them.

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostSession
+import RoostFrames
 
 /// Faults that no correct server or device has: damaged bodies, forged keys, and backups.
 extension World {

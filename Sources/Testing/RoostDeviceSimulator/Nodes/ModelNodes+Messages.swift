@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import RoostSimulator
 
 extension ModelNodes {

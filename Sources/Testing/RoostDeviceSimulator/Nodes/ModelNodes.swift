@@ -1,8 +1,8 @@
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
 import RoostSimulator
 
 /// A cluster as one value that answers at once. Its registers follow the rules of production.

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostRegisters
-import RoostSession
 import RoostSimulator
 
 /// The server as simulated devices see it: a fast model, or the machines of production. `SimulatedCluster` documents

@@ -1,11 +1,11 @@
 import RoostControl
 import RoostCore
+import RoostFrames
 import RoostMembership
 import RoostNode
+import RoostPeerCodec
 import RoostRing
-import RoostSession
 import RoostSimulator
-import RoostWire
 
 /// Machines in the middle of their work, captured from a simulated cluster. Each input runs on copies of them.
 public struct FuzzFixture: Sendable {

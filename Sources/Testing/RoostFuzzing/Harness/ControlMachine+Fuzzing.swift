@@ -1,8 +1,8 @@
 import RoostControl
 import RoostCore
+import RoostFrameCodec
 import RoostMembership
 import RoostRing
-import RoostWire
 
 extension ControlMachine: FuzzedMachine {
     var entryCount: Int { members.count }

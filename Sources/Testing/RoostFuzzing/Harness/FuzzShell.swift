@@ -1,5 +1,6 @@
 import RoostCore
-import RoostWire
+import RoostFrameCodec
+import RoostServerCore
 
 /// The clock, the log and the sockets of a fuzzed machine.
 struct FuzzShell {

@@ -1,7 +1,9 @@
 import RoostCore
+import RoostFrameCodec
+import RoostFrames
 import RoostNode
-import RoostSession
-import RoostWire
+import RoostPeerCodec
+import RoostServerCore
 
 extension ShardMachine: FuzzedMachine {
     mutating func timerFired(now: Instant, into actions: inout [ShardAction]) {

@@ -1,8 +1,8 @@
 import RoostCore
+import RoostFrameCodec
+import RoostFrames
 import RoostNode
-import RoostSession
 import RoostSimulator
-import RoostWire
 
 /// Runs inputs for the client port.
 extension FuzzFixture {

@@ -4,6 +4,7 @@ import RoostCore
 import RoostNode
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 import RoostSimulator
 
 /// Runs inputs that are stored, on disk or in registers.

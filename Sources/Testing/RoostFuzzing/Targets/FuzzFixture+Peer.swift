@@ -3,9 +3,9 @@ import RoostControl
 import RoostCore
 import RoostMembership
 import RoostNode
+import RoostPeerCodec
 import RoostRing
 import RoostSimulator
-import RoostWire
 
 /// Runs inputs for the peer port.
 extension FuzzFixture {

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRegisters
+import RoostServerCore
 import RoostSimulator
 
 /// The kinds of register, by address, and the changes that apply to each.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// Fuzzes log segments. It corrects the checksums first, so that the decoders reach the data behind them.
 enum SegmentInput {

@@ -19,7 +19,8 @@ package struct Network: Sendable {
     /// The first three parts of every address.
     private let subnet: String
 
-    private static let script = URL(filePath: #filePath).appending(path: "../../../../cluster/hosts").standardized.path
+    private static let script = URL(filePath: #filePath).appending(path: "../../../../../cluster/hosts")
+        .standardized.path
 
     /// Creates a network. Throws if this machine does not allow it: no root, no iproute2, or a kernel without
     /// namespaces.

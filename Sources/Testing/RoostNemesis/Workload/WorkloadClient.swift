@@ -2,7 +2,7 @@ import Histogram
 import NIOCore
 import RoostConnection
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// One device: it sends numbered messages to the next user, reads those of the previous user, and follows the client
 /// protocol whatever happens to the nodes. It runs on the workload's event loop.

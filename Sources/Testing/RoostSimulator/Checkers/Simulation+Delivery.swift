@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// I2 and I11: every message that a person gets was sent to that person and is unchanged, and first deliveries have no
 /// gaps.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// Messages with a lifetime: a device that has not stored one in time gets an expiry notice, but not too early, and the
 /// sender is told.

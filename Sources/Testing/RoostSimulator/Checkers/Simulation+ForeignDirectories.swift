@@ -1,6 +1,6 @@
 import RoostControl
 import RoostNode
-import RoostWire
+import RoostPeerCodec
 
 /// An outdated or copied directory must stay silent: no peer gets data about users from it, or a vote.
 extension Simulation {

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 
 /// I12: a group has one sequence. Each message that was `sent` to it has one place in the sequence. Everybody who is a
 /// member at that place gets it once, and nobody else does.

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostMailbox
 import RoostNode
+import RoostServerCore
 
 /// I3: no replica believes that a device has stored more than it has.
 extension Simulation {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ClientFrame {
     /// The part of the frame that the trace contains: its kind and numbers.

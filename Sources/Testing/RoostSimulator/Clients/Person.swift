@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// One device of a person: a correct client that follows the rules of the protocol and remembers what it was promised.
 struct Person: Sendable {

@@ -1,6 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
+import RoostServerCore
 
 extension Simulation {
     private static let thinkMillisecondsMax = 1500

@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
 
 /// People watch each other and type. Forbidden states are errors at once; missing or wrong ones are errors only after
 /// all faults have healed.

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 
 extension Simulation {
     mutating func serverFrame(_ person: Int, connection: Int, _ frame: ServerFrame) {

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 
 /// People read their messages, get receipts for those that they sent, and confirm these receipts.
 extension Simulation {

@@ -1,9 +1,10 @@
 import RoostControl
 import RoostCore
+import RoostFrames
 import RoostNode
+import RoostPeerCodec
 import RoostRing
-import RoostSession
-import RoostWire
+import RoostServerCore
 
 /// An event of a simulation as it reaches a machine, with a copy of the machine from just before.
 ///

@@ -1,7 +1,7 @@
 import RoostControl
 import RoostCore
+import RoostPeerCodec
 import RoostRing
-import RoostWire
 
 /// The identity checks of nodes. Each link begins with a hello each way, checked by production's ``IdentityGuard``.
 extension Simulation {

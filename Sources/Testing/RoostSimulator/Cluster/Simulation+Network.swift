@@ -2,7 +2,7 @@ import RoostControl
 import RoostCore
 import RoostMembership
 import RoostNode
-import RoostWire
+import RoostPeerCodec
 
 extension Simulation {
     typealias Route = VirtualNetwork.Route

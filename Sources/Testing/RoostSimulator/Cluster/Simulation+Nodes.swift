@@ -1,11 +1,11 @@
 import RoostControl
 import RoostCore
+import RoostFrameCodec
+import RoostFrames
 import RoostLog
 import RoostMembership
 import RoostNode
 import RoostRing
-import RoostSession
-import RoostWire
 
 extension Simulation {
     /// The node's own monotonic clock.

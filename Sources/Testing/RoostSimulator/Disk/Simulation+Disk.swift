@@ -3,6 +3,7 @@ import RoostCore
 import RoostLog
 import RoostNode
 import RoostRing
+import RoostServerCore
 
 extension Simulation {
     /// The factor by which a sync of a slow disk is slower.

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostLog
 import RoostNode
+import RoostServerCore
 
 /// A node's log on its virtual disk: segment files, byte for byte in the format of the log. When the node dies,
 /// unsynced data is lost from some sector on, and the rest of that write may be zeros or garbage.

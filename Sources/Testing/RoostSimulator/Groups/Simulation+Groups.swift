@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
 
 /// Groups of the people in a run, and changes of their member lists.
 extension Simulation {

@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
 
 /// The connections and requests of the clients of a ``SimulatedCluster``.
 struct Guests {

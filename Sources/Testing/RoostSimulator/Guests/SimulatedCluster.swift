@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
 
 /// The nodes of a ``Simulation``, with the faults of a seed, for clients that are simulated elsewhere.
 public struct SimulatedCluster {

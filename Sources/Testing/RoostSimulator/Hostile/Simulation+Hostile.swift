@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrameCodec
+import RoostFrames
 import RoostNode
-import RoostSession
-import RoostWire
 
 /// Hostile clients next to honest people, who must not notice them: no honest request is refused, no message is lost
 /// and nothing false is shown.

@@ -1,11 +1,12 @@
 import RoostConsensus
 import RoostControl
 import RoostCore
+import RoostFrames
 import RoostMailbox
 import RoostNode
 import RoostRegisters
 import RoostRing
-import RoostSession
+import RoostServerCore
 
 /// The places where mutants tamper with messages, records and settings.
 extension Simulation {

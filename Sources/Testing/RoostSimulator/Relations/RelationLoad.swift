@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostServerCore
 
 /// The changes that people make to their relations: contacts, blocks, settings and erased conversations. Each person
 /// requests one change at a time, and repeats the request until a node confirms it.

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 
 /// People add others as contacts, block them, and erase conversations.
 extension Simulation {

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostSession
+import RoostFrames
 import Testing
 
 /// Orders of frames and answers that simulated nodes produce rarely or never.

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostSession
+import RoostFrames
 import Testing
 
 /// A machine whose frames and answers a test writes by hand.

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 import Testing
 
 /// Connects two sessions through a simple model of a node. It drops connections at any moment, restarts clients from

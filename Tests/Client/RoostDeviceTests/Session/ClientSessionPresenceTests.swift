@@ -1,6 +1,6 @@
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 import Testing
 
 /// The client's side of presence and typing notices.

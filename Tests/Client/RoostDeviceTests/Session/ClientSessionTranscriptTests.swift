@@ -1,7 +1,7 @@
 import Foundation
 import RoostCore
 import RoostDevice
-import RoostSession
+import RoostFrames
 import Testing
 
 /// The client's state machine, tested as conversations: events and the resulting actions.

@@ -20,7 +20,7 @@ struct Vectors: Decodable, Sendable {
 
     private static func load() throws -> Vectors {
         var url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-        for _ in 0..<3 { url.deleteLastPathComponent() }
+        for _ in 0..<4 { url.deleteLastPathComponent() }
         let json = try Data(contentsOf: url.appending(path: "Vectors/encryption.json"))
         return try JSONDecoder().decode(Vectors.self, from: json)
     }

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 import Testing
 
 /// Tests when a damaged segment can be deleted.

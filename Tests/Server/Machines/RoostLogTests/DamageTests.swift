@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 import Testing
 
 /// Damage of every kind: nothing crashes, no wrong record is read, and every missing record is reported.

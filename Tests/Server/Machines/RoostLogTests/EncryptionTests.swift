@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 import Testing
 
 /// Encrypted segments. `DamageTests` covers their damage.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// A segment in memory, with its records.
 struct SegmentFixture {

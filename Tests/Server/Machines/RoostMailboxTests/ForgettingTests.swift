@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 import Testing
 
 /// Streams end without notice. A mailbox remembers the latest ones of each sender, and finished streams never block it.

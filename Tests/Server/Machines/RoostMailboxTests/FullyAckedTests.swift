@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 import Testing
 
 /// Messages that all devices have stored no longer count, and are deleted after other owners have confirmed the device

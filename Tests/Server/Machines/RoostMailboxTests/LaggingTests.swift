@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 import Testing
 
 /// Messages for a device that is away have a separate limit. Beyond it the oldest are dropped, and the device is told

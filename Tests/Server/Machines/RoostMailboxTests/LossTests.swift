@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 import Testing
 
 @Suite("Lost numbers")

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 import Testing
 
 /// Waiting messages count towards their author's share, and every share is only a part of the mailbox.

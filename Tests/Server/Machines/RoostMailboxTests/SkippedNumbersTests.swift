@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 import Testing
 
 /// Streams whose first numbers were never meant for this mailbox.

@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
 import Testing
 
 /// The first of three nodes that own everything together.

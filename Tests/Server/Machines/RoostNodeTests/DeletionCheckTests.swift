@@ -3,6 +3,7 @@ import RoostCore
 import RoostMailbox
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// An owner deletes messages that all known devices have stored after a majority has confirmed the account, and not

@@ -2,6 +2,7 @@ import RoostCore
 import RoostMailbox
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// Erasing a conversation from both people's mailboxes.

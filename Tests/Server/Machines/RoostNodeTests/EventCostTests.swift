@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// What each event costs a cluster of three nodes. `Costs.md` has the same numbers: change both together.

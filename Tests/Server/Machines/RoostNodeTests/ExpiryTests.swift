@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// An owner replaces expired messages by expiry notices and tells their sender.

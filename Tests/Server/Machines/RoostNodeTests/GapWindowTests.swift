@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
 import Testing
 
 /// The only node has messages 2 to 9 of a stream, but not the first one. The reader's window is smaller than that.

@@ -1,7 +1,8 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// Nodes 0 and 1 store 50 messages that node 2 misses. Then node 0 loses their segment while node 1 is away, so the

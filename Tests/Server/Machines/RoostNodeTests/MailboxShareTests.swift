@@ -3,6 +3,7 @@ import RoostCore
 import RoostMailbox
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// One node that owns everything, with a mailbox that many strangers write to.

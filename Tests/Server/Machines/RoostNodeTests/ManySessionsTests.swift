@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// The regular work for sessions reaches all of them, but only a portion in each step.

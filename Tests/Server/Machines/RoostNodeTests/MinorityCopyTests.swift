@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// Only node 2 has stored a message, and it answers last. The reader is at node 0.

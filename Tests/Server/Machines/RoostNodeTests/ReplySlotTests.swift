@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// Replies name slots. A node with another ring, or with bad memory, may name any number.

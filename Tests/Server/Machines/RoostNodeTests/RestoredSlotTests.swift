@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// The log remembers repaired damage: the damaged segment may exist longer than the segment with the record of the

@@ -3,6 +3,7 @@ import RoostCore
 import RoostMailbox
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A device that joins an account gets all later messages, even if the replica restarts.

@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A device that is removed from its account while it is logging in.

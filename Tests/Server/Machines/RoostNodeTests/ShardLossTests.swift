@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A node that is the only owner of a slot, either after a loss or from the start.

@@ -1,8 +1,9 @@
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// One node that owns everything, driven by peers' and clients' messages.

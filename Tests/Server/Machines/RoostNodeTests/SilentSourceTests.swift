@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A shard copies only a few slots at once. Copies from a node that does not answer must not hold up the others.

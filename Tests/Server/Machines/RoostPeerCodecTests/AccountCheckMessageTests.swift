@@ -1,7 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostNode
-import RoostWire
+import RoostPeerCodec
 import Testing
 
 /// The messages in which owners confirm a deletion survive encoding and decoding.

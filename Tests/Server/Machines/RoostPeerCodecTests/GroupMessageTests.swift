@@ -1,6 +1,6 @@
 import RoostCore
 import RoostNode
-import RoostWire
+import RoostPeerCodec
 import Testing
 
 /// Messages between group sequencers and replicas survive encoding and decoding.

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostNode
-import RoostWire
+import RoostPeerCodec
 import Testing
 
 /// Peers' frames with numbers that no node sends are refused before any code calculates with them.

@@ -1,10 +1,10 @@
 import RoostConsensus
 import RoostControl
 import RoostCore
+import RoostFrames
 import RoostNode
+import RoostPeerCodec
 import RoostRing
-import RoostSession
-import RoostWire
 import Testing
 
 /// Every message between nodes survives encoding and decoding, and every truncated one is refused.

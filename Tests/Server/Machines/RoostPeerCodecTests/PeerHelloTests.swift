@@ -1,6 +1,6 @@
 import RoostControl
 import RoostCore
-import RoostWire
+import RoostPeerCodec
 import Testing
 
 /// Every release must read the hello of every other.

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostRegisters
+import RoostServerCore
 import Testing
 
 /// Changes to accounts, handles and lists. Applying one twice has the effect of applying it once, and refusals have a

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 import Testing
 
 /// Who can write to a user, derived from lists and settings.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 import Testing
 
 /// The table whose values are changed in place must behave like a dictionary.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 import Testing
 
 /// A queue that one client cannot block for the others.

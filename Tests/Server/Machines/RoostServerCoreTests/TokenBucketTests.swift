@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 import Testing
 
 /// Token buckets.

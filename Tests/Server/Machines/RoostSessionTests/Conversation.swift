@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 import RoostSession
 
 /// A session under test and its clock. Each call is one event and returns the resulting actions.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 import RoostSession
 
 // The people and streams of the tests: the session belongs to bob, alice writes to him, and he writes to carol.

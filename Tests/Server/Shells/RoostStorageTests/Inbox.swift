@@ -1,5 +1,6 @@
 import Foundation
 import RoostCore
+import RoostServerCore
 import RoostStorage
 import Testing
 

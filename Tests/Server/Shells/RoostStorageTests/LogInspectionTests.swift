@@ -1,6 +1,7 @@
 import Foundation
 import RoostCore
 import RoostLog
+import RoostServerCore
 import RoostStorage
 import Testing
 

@@ -1,6 +1,7 @@
 import Logging
 import RoostCore
 import RoostLog
+import RoostServerCore
 import RoostStorage
 import Synchronization
 import Testing

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// The decoded records of one block.
 ///

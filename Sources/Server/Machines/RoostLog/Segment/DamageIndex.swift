@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Damaged segments, each with the slots that lost data in it. A segment can be deleted once all of these slots are
 /// restored.

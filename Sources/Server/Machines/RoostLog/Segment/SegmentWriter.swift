@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Encodes records into the bytes of one segment. It does no I/O: the owner writes the bytes of
 /// ``withPendingBytes(_:)`` to the file, in order, starting at the offset ``writtenBytes``.

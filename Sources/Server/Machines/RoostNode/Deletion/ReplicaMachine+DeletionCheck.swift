@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Deletion checks. Messages that all devices of an account have stored are deleted only after a majority of owners has
 /// confirmed the account's device list. A decided list is known to a majority, so at least one of them would know of a

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 import RoostSession
 
 /// Why a gateway asks the owners of a slot.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRegisters
+import RoostServerCore
 import RoostSession
 
 /// Writing to somebody accepts them: their answer is not a message request, whatever the settings say.

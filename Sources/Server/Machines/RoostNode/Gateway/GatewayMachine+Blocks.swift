@@ -1,6 +1,7 @@
 import RoostCore
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 
 /// Batches from a blocked sender. The sender gets the usual answers, but nothing is delivered.
 extension GatewayMachine {

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 import RoostRing
 import RoostSession
 

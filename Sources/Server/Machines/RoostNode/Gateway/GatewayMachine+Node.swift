@@ -1,6 +1,8 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// The settings and counts of a gateway, and the closing of all its sessions.

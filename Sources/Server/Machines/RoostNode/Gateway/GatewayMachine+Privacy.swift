@@ -1,6 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostRegisters
-import RoostSession
+import RoostServerCore
 
 /// Reads a user's privacy settings for ``SessionPrivacy``: first the account, then the lists of people.
 extension GatewayMachine {

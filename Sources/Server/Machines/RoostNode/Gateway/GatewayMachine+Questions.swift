@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 import RoostRing
 import RoostSession
 

@@ -1,8 +1,8 @@
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostMailbox
 import RoostRing
-import RoostSession
 
 /// Receipts: reports what this node's readers have stored and seen to the senders, and forwards receipts to this node's
 /// clients.

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension GatewayMachine {
     /// Handles what an owner says to a session, or to a read or a change of a register.

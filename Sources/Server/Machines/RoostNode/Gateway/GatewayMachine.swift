@@ -1,7 +1,9 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 import RoostMailbox
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// The gateway role of one shard: the sessions of its clients, and their operations on the owners of any slot in the

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// A client's session and its subscription with the owners of its mailbox.

@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostCore
 import RoostMailbox
 import RoostRing
+import RoostServerCore
 
 /// Fan-out on the replica side: storing a group's messages for the members whose mailboxes are here. All mailboxes
 /// share one log record per message.

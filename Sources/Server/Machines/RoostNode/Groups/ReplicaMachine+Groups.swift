@@ -4,6 +4,7 @@ import RoostCore
 import RoostMailbox
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 
 /// Groups on the replica side: the group mailboxes that this replica holds.
 extension ReplicaMachine {

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRing
+import RoostServerCore
 
 /// Keeps a shard's copies of slots right: it copies slots that arrive or are damaged, compares them with those of the
 /// other owners, and drops slots that have left.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// A step of a ``MailboxRequest``: one question that a majority of a mailbox's owners answers.
 enum MailboxQuestion: Sendable {

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// A shard's task on mailboxes, usually for the person whose mailbox it is.
 public enum MailboxRequest: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostServerCore
 
 /// A replica's answer or message to a gateway, or to another replica that copies from it.
 public struct GatewayReply: Equatable, Sendable {

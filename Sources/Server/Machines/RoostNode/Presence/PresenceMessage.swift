@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostRing
-import RoostSession
 
 /// Messages about presence and typing, between nodes and between the shards of one node.
 ///

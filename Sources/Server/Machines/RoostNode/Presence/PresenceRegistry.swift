@@ -1,5 +1,6 @@
 import RoostCore
-import RoostSession
+import RoostFrames
+import RoostServerCore
 
 /// An owner's presence state: which nodes watch which users, and what they were told. In memory only. Watching nodes
 /// subscribe again when the owner restarts and when a slot gets a new version.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// The rule for who may see a person's presence and reach them with typing notices. Derived from the registers `alice`
 /// and `alice/people`. People who need permission to write see nothing, so that they cannot tell a waiting request from

@@ -1,7 +1,8 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 import RoostRing
-import RoostSession
+import RoostServerCore
 
 /// The watching sessions of one shard: whom each watches, and what each was shown.
 struct PresenceWatchers: Sendable {

@@ -1,8 +1,9 @@
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostMailbox
 import RoostRing
-import RoostSession
+import RoostServerCore
 
 /// Presence on the owner's side. A user is online if a session is subscribed to their mailbox.
 extension ReplicaMachine {

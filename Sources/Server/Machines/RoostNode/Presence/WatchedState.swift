@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 /// The state of an address that sessions watch.
 public enum WatchedState: Hashable, Sendable {

@@ -1,9 +1,10 @@
 import OrderedCollections
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostRegisters
 import RoostRing
-import RoostSession
+import RoostServerCore
 
 extension GatewayMachine {
     typealias ProposerAction = RegisterProposer<StoredChange>.Action

@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostServerCore
 
 /// The rounds of registers that a gateway has just read or written. A change that starts above the round saves a
 /// refused attempt. They are only hints: a missing or outdated one costs that attempt.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Messages from blocked senders and from senders whose request was declined.
 ///

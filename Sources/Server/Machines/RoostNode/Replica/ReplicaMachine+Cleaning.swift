@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 extension ReplicaMachine {
     /// Empties a segment: logs this shard's live records again, together with the marks that made other records dead.

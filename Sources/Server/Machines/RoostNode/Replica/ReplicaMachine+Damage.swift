@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Damaged parts of the log whose data has since been copied from other owners, and the record that says so.
 struct RepairedParts: Equatable, Sendable {

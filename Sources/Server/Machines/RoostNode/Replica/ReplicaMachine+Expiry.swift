@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Messages that expire undelivered. Each owner drops what is due by its own clock. It logs an expiry notice under the
 /// message's number and frees the message's space in the log. Readers get the notice instead of the message, and the

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 extension ReplicaMachine {
     /// Handles a completed append: the records are written, and synced if that was requested.

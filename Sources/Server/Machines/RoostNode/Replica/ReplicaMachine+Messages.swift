@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 extension ReplicaMachine {
     /// Stores a batch. New messages are logged and answered when durable; messages already held are answered at once. A

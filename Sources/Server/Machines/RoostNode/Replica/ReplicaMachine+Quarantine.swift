@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRing
+import RoostServerCore
 
 /// The state of whole slots, as ``SlotHandoff`` needs it: damaged, being copied, or merged.
 extension ReplicaMachine {

@@ -3,6 +3,7 @@ import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostRing
+import RoostServerCore
 
 extension ReplicaMachine {
     mutating func prepare(

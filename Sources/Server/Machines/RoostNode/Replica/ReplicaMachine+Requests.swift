@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostRegisters
+import RoostServerCore
 
 /// Message requests: messages from senders who need the recipient's permission. They are stored, but go to no device
 /// until the recipient accepts the sender.

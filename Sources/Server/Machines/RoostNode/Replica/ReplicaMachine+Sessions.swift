@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 extension ReplicaMachine {
     /// Maximum number of bodies that one read of the log fetches for a session.

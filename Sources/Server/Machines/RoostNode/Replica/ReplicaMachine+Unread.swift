@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Unread counts: messages that a person can open and did not write.
 extension ReplicaMachine {

@@ -3,6 +3,7 @@ import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostRing
+import RoostServerCore
 
 /// The replica role of one shard: the mailboxes and registers of its slots, and the sessions subscribed to them.
 ///

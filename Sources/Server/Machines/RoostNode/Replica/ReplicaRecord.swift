@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostServerCore
 
 /// A log record of a replica. The heads alone rebuild the replica's state; only messages have a body.
 public enum ReplicaRecord: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostServerCore
 
 /// A change to a user's contact and block lists, as a value that can be sent and retried.
 public enum PeopleChange: RegisterChange, Equatable, Sendable {

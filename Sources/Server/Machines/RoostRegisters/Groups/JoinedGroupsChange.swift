@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostServerCore
 
 /// A change to a user's list of groups and invitations, as a value that can be sent and retried.
 public enum JoinedGroupsChange: RegisterChange, Equatable, Sendable {

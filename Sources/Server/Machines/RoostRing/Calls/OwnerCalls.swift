@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Asks the owners of slots: sends a request to each, counts the answers, asks again, gives up at a deadline, and
 /// restarts when a new ring changes the owners.

@@ -1,3 +1,5 @@
+import RoostCore
+
 /// Decides which connection to close when there are too many.
 ///
 /// A new connection is always accepted. If its address has too many, the idlest one of that address is closed. If there

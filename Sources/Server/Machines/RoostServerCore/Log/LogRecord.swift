@@ -1,3 +1,5 @@
+import RoostCore
+
 /// An entry of the node's log: a small head from which the state is rebuilt at start, and a body that is only read on
 /// request. The log does not interpret either.
 public struct LogRecord: Equatable, Sendable {

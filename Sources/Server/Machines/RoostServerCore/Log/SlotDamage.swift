@@ -1,3 +1,5 @@
+import RoostCore
+
 /// Unreadable bytes of a segment.
 public struct DamagedBytes: Hashable, Sendable {
     /// The segment's number; it is never reused.

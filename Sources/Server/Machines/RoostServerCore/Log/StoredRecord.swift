@@ -1,3 +1,5 @@
+import RoostCore
+
 /// A record that is still inside the bytes of its block. The cleaner looks mostly at dead records, which are never
 /// copied.
 public struct StoredRecord: Sendable {

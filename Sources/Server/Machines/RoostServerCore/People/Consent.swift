@@ -1,3 +1,5 @@
+import RoostCore
+
 /// A sender's relation to the owner of a mailbox.
 public enum SenderRelation: Equatable, Sendable {
     /// On the owner's contact list.

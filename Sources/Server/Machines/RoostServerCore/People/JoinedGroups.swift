@@ -1,3 +1,5 @@
+import RoostCore
+
 /// The groups that a user may be in, and the user's invitations. It is the value of the register `alice/groups`.
 ///
 /// The group's own list decides who is a member; this list tells where to look. It is written first, so it may name

@@ -1,3 +1,5 @@
+import RoostCore
+
 /// The messages of a sender who needs the recipient's permission. They wait until the recipient accepts or declines.
 public struct MessageRequest: Equatable, Sendable {
     /// The stream of the first message.

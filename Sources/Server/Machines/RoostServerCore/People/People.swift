@@ -1,3 +1,5 @@
+import RoostCore
+
 /// The people whom a user knows, has accepted, has declined and has blocked. It is the value of the register
 /// `alice/people`.
 public struct People: Equatable, Sendable {

@@ -1,3 +1,5 @@
+import RoostCore
+
 /// Names with a time each, sorted by name. If there are too many, the entry with the earliest time is removed.
 public struct TimedNames: Equatable, Sendable {
     /// A name and its time.

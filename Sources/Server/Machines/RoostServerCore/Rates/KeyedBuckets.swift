@@ -1,3 +1,5 @@
+import RoostCore
+
 /// A token bucket per key, in bounded memory: keys with a full bucket are forgotten.
 public struct KeyedBuckets<Key: Hashable & Sendable>: Sendable {
     /// The maximum number of remembered keys.

@@ -1,3 +1,5 @@
+import RoostCore
+
 /// A token bucket for each of any number of keys, in a fixed amount of memory. Every call takes the same short time, so
 /// the table can be behind a lock that all requests take.
 ///

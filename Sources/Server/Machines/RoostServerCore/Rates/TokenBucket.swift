@@ -1,3 +1,5 @@
+import RoostCore
+
 /// Limits events to a ``Rate``: a bucket of `burst` tokens that gains one every `interval`.
 ///
 /// Stored as the single instant at which the bucket is full again, like the generic cell rate algorithm of ITU-T I.371.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 
 /// How long authors can edit and delete their messages.
 public struct ChangeWindows: Equatable, Sendable {

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 
 /// The gateway's state of one stream to the client, for one connection.
 struct DeliveryStream: Equatable, Sendable {

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 
 /// The gateway's state of one stream from the client, for one connection.
 ///

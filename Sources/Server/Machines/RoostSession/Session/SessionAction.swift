@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 
 /// Identifies one of the client's own streams: the recipient and the client's number for the stream.
 public struct OutboundKey: Hashable, Comparable, Sendable {

@@ -1,5 +1,7 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
+import RoostServerCore
 
 extension SessionMachine {
     /// How long a gap waits for the replica that pushes, before the gateway reads the messages from a majority.

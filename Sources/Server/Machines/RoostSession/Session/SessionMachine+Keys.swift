@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 
 /// Comparing the device chains for which a client encrypts with those that the nodes know.
 ///

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 
 extension SessionMachine {
     /// The minimum time between typing notices in one conversation. It is a little shorter than the 3 s after which

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 
 extension SessionMachine {
     /// Reports to the client how far a reader has got with a stream of one of the user's devices.

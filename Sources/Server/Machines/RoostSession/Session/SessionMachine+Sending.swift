@@ -1,5 +1,7 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
+import RoostServerCore
 
 extension SessionMachine {
     mutating func receivedSend(

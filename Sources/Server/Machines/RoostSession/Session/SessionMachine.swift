@@ -1,5 +1,7 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
+import RoostServerCore
 
 /// The gateway's side of one client connection: who the client is, what it sends, and what is delivered to it.
 ///

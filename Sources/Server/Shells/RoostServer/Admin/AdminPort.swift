@@ -5,6 +5,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import RoostCore
+import RoostServerCore
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle

@@ -6,6 +6,7 @@ import RoostCore
 import RoostMembership
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 import RoostTransport
 
 /// The admin resources for users. Only the admin port serves them.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostServerCore
 
 /// The answer of `GET /admin/v1/user` and of `roost user show --json`: no secrets and no messages.
 public struct UserAnswer: Codable, Equatable, Sendable {

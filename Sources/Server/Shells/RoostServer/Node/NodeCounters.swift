@@ -1,5 +1,5 @@
 import Metrics
-import RoostSession
+import RoostFrames
 import RoostTransport
 import Synchronization
 

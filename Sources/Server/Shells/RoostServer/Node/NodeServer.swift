@@ -7,6 +7,7 @@ import NIOCore
 import NIOPosix
 import RoostControl
 import RoostCore
+import RoostFrameCodec
 import RoostLog
 import RoostMembership
 import RoostNode
@@ -14,7 +15,6 @@ import RoostPushSender
 import RoostRing
 import RoostStorage
 import RoostTransport
-import RoostWire
 import ServiceLifecycle
 import UnixSignals
 

@@ -1,6 +1,7 @@
 import Glibc
 import NIOPosix
 import RoostCore
+import RoostServerCore
 import RoostTransport
 import Synchronization
 

@@ -1,6 +1,7 @@
 import COpenSSL
 import NIOCore
 import RoostCore
+import RoostServerCore
 import RoostTransport
 import Synchronization
 

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostSession
+import RoostFrames
 
 extension ClientFrame {
     /// The work that this frame causes besides its own handling, in units of `WorkShares`: requests to the owners of

@@ -1,5 +1,6 @@
 import NIOCore
 import RoostCore
+import RoostServerCore
 import RoostStorage
 import Synchronization
 

@@ -1,13 +1,14 @@
 import NIOCore
 import RoostControl
 import RoostCore
+import RoostFrameCodec
+import RoostFrames
 import RoostNode
 import RoostRegisters
 import RoostRing
-import RoostSession
+import RoostServerCore
 import RoostStorage
 import RoostTransport
-import RoostWire
 
 /// Runs one `ShardMachine` on one event loop: passes events to it and carries out its actions.
 ///

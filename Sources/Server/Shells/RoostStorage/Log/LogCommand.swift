@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// A command for the log's writer thread.
 enum LogCommand: Sendable {

@@ -2,6 +2,7 @@ import Glibc
 import Logging
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// The options of a log; the defaults are the product's.
 public struct LogOptions: Sendable {

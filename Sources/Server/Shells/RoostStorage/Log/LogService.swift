@@ -1,6 +1,7 @@
 import Logging
 import RoostCore
 import RoostLog
+import RoostServerCore
 import Synchronization
 
 /// A node's log. It stores records from the shards, acknowledges them when they are on stable storage, reads bodies

@@ -2,6 +2,7 @@ import Glibc
 import Logging
 import RoostCore
 import RoostLog
+import RoostServerCore
 import Synchronization
 
 /// The thread that writes the log. Everything that arrives during one sync and the pause after it forms the next group:

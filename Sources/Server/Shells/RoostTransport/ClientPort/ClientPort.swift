@@ -3,6 +3,7 @@ import Logging
 import NIOCore
 import NIOHTTP1
 import RoostCore
+import RoostServerCore
 
 /// One listening port for HTTP resources and for WebSockets at `/v1/connect`.
 ///

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// The deadlines and limits of a client port. Tests shorten the defaults.
 public struct ClientPortConfiguration: Sendable {

@@ -1,5 +1,5 @@
 import NIOCore
-import RoostWire
+import RoostFrameCodec
 
 /// Receives the events of a client port's WebSocket connections.
 ///

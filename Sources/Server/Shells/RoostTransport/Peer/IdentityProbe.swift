@@ -2,7 +2,7 @@ import NIOCore
 import NIOPosix
 import RoostControl
 import RoostCore
-import RoostWire
+import RoostPeerCodec
 
 /// Asks which node answers at a peer address: one connection, one hello each way, then it closes. The answer proves
 /// that a node runs there now, which an old datagram cannot.

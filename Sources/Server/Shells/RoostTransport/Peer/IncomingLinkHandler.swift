@@ -1,7 +1,7 @@
 import NIOCore
 import RoostControl
 import RoostCore
-import RoostWire
+import RoostPeerCodec
 
 /// The receiving end of another node's link to this one.
 ///

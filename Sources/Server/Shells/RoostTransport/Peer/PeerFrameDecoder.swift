@@ -1,6 +1,6 @@
 import NIOCore
 import RoostCore
-import RoostWire
+import RoostPeerCodec
 
 /// Splits a link's bytes into frames. It is not a `ByteToMessageDecoder`: it copies each read out of its buffer once
 /// and decodes every frame in place.

@@ -3,7 +3,7 @@ import NIOPosix
 import RoostControl
 import RoostCore
 import RoostNode
-import RoostWire
+import RoostPeerCodec
 
 /// An event loop's link to one node: it connects, introduces itself, sends, detects silence and reconnects.
 ///

@@ -1,9 +1,10 @@
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
 import RoostRing
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// Accounts and other registers.

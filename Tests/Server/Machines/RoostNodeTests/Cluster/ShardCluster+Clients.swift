@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// Clients, and the frames that they have received.

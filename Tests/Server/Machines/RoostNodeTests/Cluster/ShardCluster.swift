@@ -1,8 +1,9 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
 import RoostRing
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// Several nodes with several shards each, in memory. Every message arrives at once and in order, unless a link is cut

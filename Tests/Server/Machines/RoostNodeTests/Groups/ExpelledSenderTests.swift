@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A removed member sends to the group through a gateway that does not know of the removal.

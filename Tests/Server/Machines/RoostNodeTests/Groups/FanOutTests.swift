@@ -3,6 +3,7 @@ import RoostCore
 import RoostMailbox
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A group's message for several mailboxes of one shard, as stored by their replica.

@@ -1,9 +1,10 @@
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
 import RoostRing
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// The progress of a group's members, as reported by its owners.

@@ -1,8 +1,8 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
 import RoostRing
-import RoostSession
 import Testing
 
 /// Rounds that use what the round before has read, and that leave their numbers in the window for a while.

@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
 import Testing
 
 /// Clients that show a group see the progress of its members.

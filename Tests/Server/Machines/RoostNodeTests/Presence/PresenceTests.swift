@@ -1,7 +1,8 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// Which sessions see whose presence, and how soon.

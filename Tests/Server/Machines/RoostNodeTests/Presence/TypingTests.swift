@@ -1,8 +1,9 @@
 import RoostConsensus
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// How long typing notices are shown, and to which sessions.

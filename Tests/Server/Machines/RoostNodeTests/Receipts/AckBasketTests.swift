@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// When a client's acks and reads leave its gateway.

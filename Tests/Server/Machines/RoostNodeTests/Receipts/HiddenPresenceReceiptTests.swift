@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
 import Testing
 
 /// People who hide their presence do not reveal it through receipts either.

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostRegisters
-import RoostSession
 import Testing
 
 /// People who hide their own reads, and what they see of others.

@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRing
-import RoostSession
 import Testing
 
 /// Unread counts and the status of messages.

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// Messages that a person has read on one device are not new on the others.

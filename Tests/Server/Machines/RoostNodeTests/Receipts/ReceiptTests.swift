@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostNode
-import RoostSession
 import Testing
 
 /// Which devices get receipts, and when they are repeated.

@@ -1,7 +1,8 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
+import RoostServerCore
 import Testing
 
 /// The unread count contains the messages that a person can open and did not write.

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostRegisters
-import RoostSession
 import Testing
 
 /// What happens to sessions and mailboxes when an account is disabled or deleted, and the limits on sending.

@@ -1,7 +1,7 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
-import RoostSession
 import Testing
 
 /// A blocked sender gets the usual answers, but nothing is delivered.

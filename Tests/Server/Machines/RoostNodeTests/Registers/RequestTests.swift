@@ -1,8 +1,8 @@
 import RoostCore
+import RoostFrames
 import RoostNode
 import RoostRegisters
 import RoostRing
-import RoostSession
 import Testing
 
 /// A sender who may not write sends a message request. It waits, and the sender learns nothing until it is accepted.

@@ -1,6 +1,6 @@
 import RoostCore
+import RoostFrames
 import RoostRegisters
-import RoostSession
 import Testing
 
 /// Senders learn from the nodes that a device chain is longer than the one for which they have encrypted.

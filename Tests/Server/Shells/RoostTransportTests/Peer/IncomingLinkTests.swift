@@ -3,8 +3,8 @@ import NIOCore
 import NIOEmbedded
 import RoostControl
 import RoostCore
+import RoostPeerCodec
 import RoostTransport
-import RoostWire
 import Testing
 
 /// The end of a link that anybody can reach.

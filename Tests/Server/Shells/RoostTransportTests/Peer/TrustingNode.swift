@@ -2,10 +2,10 @@ import NIOCore
 import NIOPosix
 import RoostControl
 import RoostCore
+import RoostFrameCodec
 import RoostMedia
 import RoostNode
 import RoostTransport
-import RoostWire
 import Synchronization
 
 /// The receiving end of peer connections that accepts everybody, and has one file.

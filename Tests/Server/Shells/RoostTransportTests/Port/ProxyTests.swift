@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 import RoostTransport
 import Testing
 

@@ -6,8 +6,8 @@ import RoostFiles
 import RoostFuzzing
 import RoostMedia
 import RoostNode
+import RoostPeerCodec
 import RoostTransport
-import RoostWire
 import Testing
 
 /// Damaged bytes and edge numbers for the layers in front of the fuzz targets.

@@ -3,8 +3,8 @@ import Logging
 import NIOCore
 import NIOPosix
 import RoostCore
+import RoostFrameCodec
 import RoostTransport
-import RoostWire
 import ServiceLifecycle
 import Synchronization
 

@@ -1,6 +1,7 @@
 import Foundation
 import RoostCore
 import RoostRegisters
+import RoostServerCore
 import RoostTransport
 import Testing
 

@@ -27,7 +27,7 @@ struct KeyVectors: Decodable {
 
     static func read() throws -> KeyVectors {
         var url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-        for _ in 0..<3 { url.deleteLastPathComponent() }
+        for _ in 0..<5 { url.deleteLastPathComponent() }
         return try JSONDecoder().decode(
             KeyVectors.self, from: Data(contentsOf: url.appending(path: "Vectors/encryption.json")))
     }

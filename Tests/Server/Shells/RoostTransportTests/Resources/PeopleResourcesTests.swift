@@ -2,6 +2,7 @@ import Foundation
 import RoostCore
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 import RoostTransport
 import Synchronization
 import Testing

@@ -4,7 +4,8 @@ import Testing
 
 /// The browser client, as a node serves it.
 @Suite struct WebFileTests {
-    private static let folder = URL(filePath: #filePath).appending(path: "../../../../Sources/Web").standardized
+    private static let folder = URL(filePath: #filePath).appending(path: "../../../../../../Sources/Web")
+        .standardized
 
     /// The paths of all files that a browser needs, from the folder.
     private static func paths() throws -> [String] {
@@ -20,7 +21,7 @@ import Testing
             var tags: Set<String> = []
             for path in paths {
                 let reply = try await server.ask("HEAD", path == "index.html" ? "/" : "/\(path)")
-                #expect(reply.status == 200, "add \(path) to Sources/CWebFiles/web_files.c")
+                #expect(reply.status == 200, "add \(path) to Sources/Server/Shells/CWebFiles/web_files.c")
                 #expect(reply.header("Content-Type") != "application/octet-stream", "\(path) has an unknown type")
                 tags.insert(try #require(reply.header("ETag")))
             }

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostRing
+import RoostServerCore
 
 /// Decides which groups a shard works on, and when. The work itself is a series of rounds, see ``GroupRound``.
 ///

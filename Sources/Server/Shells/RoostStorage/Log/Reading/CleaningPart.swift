@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// A part of a segment that is being cleaned: as many complete blocks as fit into one piece.
 struct CleaningPart {

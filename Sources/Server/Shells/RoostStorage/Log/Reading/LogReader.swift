@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// Reads records by location. Only one thread uses it. Blocks are verified each time they are read from disk.
 final class LogReader {

@@ -1,6 +1,7 @@
 import Logging
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// A command for the reader thread.
 enum ReadCommand: Sendable {

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostServerCore
 
 /// The state of a log after recovery.
 struct RecoveredLog: Sendable {

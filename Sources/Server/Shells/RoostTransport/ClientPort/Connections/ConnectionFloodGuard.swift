@@ -1,6 +1,7 @@
 import Logging
 import NIOCore
 import RoostCore
+import RoostServerCore
 
 /// Blocks addresses that keep opening connections and closing them before their turn.
 ///

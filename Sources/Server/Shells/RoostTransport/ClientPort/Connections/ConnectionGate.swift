@@ -1,5 +1,6 @@
 import NIOCore
 import RoostCore
+import RoostServerCore
 import Synchronization
 
 /// Enforces the connection limits across all event loops.

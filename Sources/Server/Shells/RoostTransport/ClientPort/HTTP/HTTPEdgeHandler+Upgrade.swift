@@ -2,7 +2,7 @@ import NIOCore
 import NIOHTTP1
 import NIOWebSocket
 import RoostCore
-import RoostWire
+import RoostFrameCodec
 
 extension HTTPEdgeHandler {
     /// Answers `101`, removes the HTTP handlers from the pipeline and adds the WebSocket handler.

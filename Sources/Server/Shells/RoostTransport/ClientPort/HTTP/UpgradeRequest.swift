@@ -1,6 +1,6 @@
 import Foundation
 import NIOHTTP1
-import RoostWire
+import RoostFrameCodec
 
 /// Classifies the first request of a connection.
 enum UpgradeRequest {

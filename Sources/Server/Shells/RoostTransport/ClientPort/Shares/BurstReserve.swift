@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Work that an event loop keeps for the few clients that became busy last, see ``WorkShares``.
 ///

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Divides the work of an event loop among its clients, so that busy ones do not delay everybody else.
 ///

@@ -1,6 +1,6 @@
 import NIOCore
 import RoostCore
-import RoostWire
+import RoostFrameCodec
 
 /// The only handler of an upgraded connection: it turns bytes into calls to the delegate.
 final class WebSocketHandler: ChannelInboundHandler {

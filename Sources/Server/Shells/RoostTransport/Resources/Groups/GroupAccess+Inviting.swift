@@ -1,6 +1,7 @@
 import HTTPTypes
 import RoostCore
 import RoostRegisters
+import RoostServerCore
 
 /// Adds people to groups or invites them first, as their settings demand.
 extension GroupAccess {

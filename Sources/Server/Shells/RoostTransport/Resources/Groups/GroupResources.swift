@@ -3,6 +3,7 @@ import Hummingbird
 import RoostCore
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 
 /// `/v1/groups`: the caller's groups, and changes to a group as a whole.
 struct GroupResources: Sendable {

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 
 /// Finds people by name, within the limit that keeps accounts from guessing names.
 extension AccountAccess {

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostRegisters
+import RoostServerCore
 
 /// Reads and changes accounts for the resources. Register results become values, or errors for the client.
 struct AccountAccess: Sendable {

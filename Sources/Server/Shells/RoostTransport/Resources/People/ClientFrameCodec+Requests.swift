@@ -1,6 +1,7 @@
 import RoostCore
+import RoostFrameCodec
+import RoostFrames
 import RoostNode
-import RoostSession
 
 extension ClientFrameCodec {
     /// A waiting message request as JSON: the same frame that delivers the message once the request is accepted.

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostNode
+import RoostServerCore
 
 /// `GET /v1/users…`: finds one person by the full name, e-mail address or telephone number. There is no listing.
 struct LookupResources: Sendable {

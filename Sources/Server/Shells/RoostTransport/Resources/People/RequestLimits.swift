@@ -1,5 +1,6 @@
 import HTTPTypes
 import RoostCore
+import RoostServerCore
 import Synchronization
 
 /// Rate limits for requests that are costly for others; `nil` for no limit.

@@ -2,9 +2,10 @@ import HTTPTypes
 import Hummingbird
 import NIOCore
 import RoostCore
+import RoostFrameCodec
 import RoostNode
 import RoostRegisters
-import RoostWire
+import RoostServerCore
 
 /// `/v1/requests`: people who want to write to the caller, or to add it to a group, and must ask first.
 struct RequestResources: Sendable {
