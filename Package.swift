@@ -125,7 +125,7 @@ let package = Package(
     targets: [
         system("Base/COpenSSL", pkgConfig: "libcrypto", debian: "libssl-dev"),
         system("Base/CCRC32C"),
-        library("Base/RoostCore", ["COpenSSL", "CCRC32C"]),
+        library("Base/RoostCore", [.target(name: "COpenSSL", condition: .when(platforms: [.linux])), "CCRC32C"]),
         library("Base/RoostTLS", ["RoostCore", nioCore, nioTLS, nioSSL]),
 
         library("Protocol/RoostFrames", ["RoostCore"]),
