@@ -3,7 +3,7 @@ import Testing
 /// Checks that the pages for users are complete.
 @Suite struct DocumentationTests {
     @Test func `the client protocol's page lists every error of the HTTP resources`() throws {
-        let page = try Repository.text("Sources/Server/Machines/RoostSession/RoostSession.docc/ClientProtocol.md")
+        let page = try Repository.text("Sources/Docs/Apps/Protocol.md")
         let registry = try Repository.text("Sources/Server/Shells/RoostTransport/Resources/ErrorAnswer.swift")
         let codes = registry.matches(of: /case \w+ = "([A-Z_]+)"/).map(\.output.1)
         #expect(codes.count > 10)
@@ -11,7 +11,7 @@ import Testing
     }
 
     @Test func `the operations page lists every setting`() throws {
-        let page = try Repository.text("Sources/Server/Shells/RoostServer/RoostServer.docc/Operations.md")
+        let page = try Repository.text("Sources/Docs/Run/Install.md")
         let settings = try Repository.text("Sources/Server/Shells/RoostServer/Configuration/NodeSettings.swift")
         let keys = settings.matches(of: /(?:text|number|isSet)\("([a-z-]+)"[,)]/).map(\.output.1)
         #expect(keys.count > 5)
@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func `the page of dependencies gives a reason for each`() throws {
-        let page = try Repository.text("Sources/Base/RoostCore/RoostCore.docc/Dependencies.md")
+        let page = try Repository.text("Sources/Docs/Develop/Dependencies.md")
         let manifest = try Repository.text("Package.swift")
         let packages = manifest.matches(of: /\.package\(\s*url: "[^"]*\/([^"\/]+)"/).map(\.output.1)
         #expect(packages.count > 5)
@@ -27,7 +27,7 @@ import Testing
     }
 
     @Test func `the map of the code lists every target`() throws {
-        let map = try Repository.text("Sources/Base/RoostCore/RoostCore.docc/RoostCore.md")
+        let map = try Repository.text("Sources/Docs/Design/Architecture.md")
         for layer in Layering.layers { #expect(map.contains("`\(layer.directory)`"), "\(layer.directory)") }
     }
 
@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test func `the page for users lists every command of the chat`() throws {
-        let page = try Repository.text("Sources/Base/RoostCore/RoostCore.docc/Using.md")
+        let page = try Repository.text("Sources/Docs/Use/Terminal.md")
         let folder = "Sources/Commands/roost/Chat/Commands"
         let source = try Repository.entries(folder).map { try Repository.text("\(folder)/\($0)") }.joined()
         let commands = Set(source.matches(of: /SlashCommand\(\s*"\/([a-z-]+)/).map(\.output.1))

@@ -6,7 +6,7 @@ extension ClusterProcessTests {
     /// The page "Running a cluster" begins with commands for three hosts. This test runs exactly these commands.
     @Suite(.serialized, .enabled(if: TestHosts.areAvailable, TestHosts.absence)) struct StartPage {
         private static let page = URL(filePath: #filePath)
-            .appending(path: "../../../Sources/Server/Shells/RoostServer/RoostServer.docc/Operations.md").standardized
+            .appending(path: "../../../Sources/Docs/Run/Install.md").standardized
 
         /// The commands under the heading "Start", one from each block.
         private func commands() throws -> [String] {

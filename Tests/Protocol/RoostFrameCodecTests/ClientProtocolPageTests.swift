@@ -9,7 +9,7 @@ import Testing
         var url = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
         for _ in 0..<4 { url.deleteLastPathComponent() }
         return try String(
-            contentsOf: url.appending(path: "Sources/Server/Machines/RoostSession/RoostSession.docc/ClientProtocol.md"), encoding: .utf8
+            contentsOf: url.appending(path: "Sources/Docs/Apps/Protocol.md"), encoding: .utf8
         )
     }
 
