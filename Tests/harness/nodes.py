@@ -1,4 +1,4 @@
-"""Starts Roost nodes for scripts that test media with third-party programs."""
+"""Starts Roost nodes for scripts."""
 
 import argparse
 import base64

@@ -9,8 +9,8 @@ import subprocess
 import time
 import urllib.parse
 
-import nodes
-from plaintext import masked
+from . import nodes
+from .plaintext import masked
 
 
 class Chat:

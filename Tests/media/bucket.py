@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import time
 
-import nodes
+from harness import nodes
 
 NAME = "media"
 

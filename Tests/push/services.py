@@ -4,16 +4,13 @@ import base64
 import collections
 import contextlib
 import http.server
-import pathlib
 import queue
 import socketserver
 import ssl
-import sys
 import threading
 import time
 
-sys.path += [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ["media", "security"]]
-import nodes
+from harness import nodes
 
 nodes.modules(
     "http_ece", "standardwebhooks", "jwt", "h2", "websockets",

@@ -5,17 +5,15 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parents[1] / "media"))
-import nodes
+from harness import nodes
 
 playwright, *_ = nodes.modules(
     "playwright.sync_api", "axe_playwright_python", "zxingcpp", "PIL",
     packages=["playwright", "axe-playwright-python", "zxing-cpp", "pillow"])
 
+HERE = pathlib.Path(__file__).resolve().parent
 PASSWORD = "correct horse"
 PATIENCE_S = 45
 DESKTOP = {"viewport": {"width": 1280, "height": 800}}
