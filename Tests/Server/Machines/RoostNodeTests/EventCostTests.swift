@@ -3,7 +3,7 @@ import RoostFrames
 import RoostNode
 import Testing
 
-/// What each event costs a cluster of three nodes. `Costs.md` has the same numbers: change both together.
+/// What each event costs a cluster of three nodes. `Design/Architecture.md` has the same numbers: change both together.
 @Suite("Cost of events")
 struct EventCostTests {
     private struct Cost: Equatable {
