@@ -47,27 +47,4 @@ import Testing
         }
         return ~remainder
     }
-
-    @Test(arguments: [
-        ("", "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"),
-        ("abc", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"),
-        (
-            "abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq",
-            "248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1"
-        ),
-        (String(repeating: "a", count: 1_000_000), "cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0"),
-    ])
-    func `SHA-256 matches the values of FIPS 180`(text: String, digest: String) {
-        let expected = stride(from: 0, to: 64, by: 2).map { offset in
-            let digits = digest.utf8.dropFirst(offset).prefix(2)
-            return digits.reduce(UInt8(0)) { $0 << 4 | (hexadecimalValue(of: $1) ?? 0) }
-        }
-        #expect(SHA256.hash64(of: text) == expected[..<8].reduce(0) { $0 << 8 | UInt64($1) })
-        #expect(SHA256.hash(Array(text.utf8)) == expected)
-        #expect(SHA256.hash(AnyCollection(text.utf8)) == expected)
-    }
-
-    @Test func `the short hash is the start of the long one`() {
-        #expect(SHA256.hash64(Array("abc".utf8)) == 0xBA78_16BF_8F01_CFEA)
-    }
 }

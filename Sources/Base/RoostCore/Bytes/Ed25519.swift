@@ -1,6 +1,4 @@
-import COpenSSL
-
-/// Ed25519 signatures (RFC 8032), checked by OpenSSL's libcrypto.
+/// Ed25519 signatures (RFC 8032).
 public enum Ed25519 {
     /// The length of a public key in bytes.
     public static let keyBytes = 32
@@ -17,11 +15,6 @@ public enum Ed25519 {
         guard signature.count == signatureBytes, key.count == keyBytes else { return false }
         let label = Array(label.description.utf8)
         let message = [UInt8(label.count)] + label + Array(data)
-        guard let key = EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nil, Array(key), keyBytes) else { return false }
-        defer { EVP_PKEY_free(key) }
-        guard let context = EVP_MD_CTX_new() else { preconditionFailure("no memory to check a signature") }
-        defer { EVP_MD_CTX_free(context) }
-        guard EVP_DigestVerifyInit(context, nil, nil, nil, key) == 1 else { return false }
-        return EVP_DigestVerify(context, Array(signature), signatureBytes, message, message.count) == 1
+        return CryptoBackend.isEd25519Signature(Array(signature), by: Array(key), of: message)
     }
 }

@@ -1,6 +1,4 @@
-import COpenSSL
-
-/// SHA-256 (FIPS 180-4), calculated by OpenSSL's libcrypto.
+/// SHA-256 (FIPS 180-4).
 public enum SHA256 {
     /// The length of a digest in bytes.
     public static let digestBytes = 32
@@ -24,24 +22,15 @@ public enum SHA256 {
 
     static func first64(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: digestBytes) { digest in
-            write(bytes, to: digest.baseAddress)
+            CryptoBackend.writeSHA256(of: bytes, to: digest)
             return UInt64(bigEndian: UnsafeRawBufferPointer(digest).loadUnaligned(as: UInt64.self))
         }
     }
 
     private static func digest(_ bytes: UnsafeRawBufferPointer) -> [UInt8] {
         [UInt8](unsafeUninitializedCapacity: digestBytes) { output, count in
-            write(bytes, to: output.baseAddress)
+            CryptoBackend.writeSHA256(of: bytes, to: output)
             count = digestBytes
         }
-    }
-
-    /// Uses the context functions: the one-call form looks up its algorithm each time, under a lock, which takes
-    /// several times as long as hashing a chat message.
-    private static func write(_ bytes: UnsafeRawBufferPointer, to digest: UnsafeMutablePointer<UInt8>?) {
-        var context = SHA256_CTX()
-        SHA256_Init(&context)
-        SHA256_Update(&context, bytes.baseAddress, bytes.count)
-        SHA256_Final(digest, &context)
     }
 }
