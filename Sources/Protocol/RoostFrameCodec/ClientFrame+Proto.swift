@@ -1,6 +1,11 @@
-import FoundationEssentials
 import RoostCore
 import RoostFrames
+
+#if canImport(FoundationEssentials)
+    import FoundationEssentials
+#else
+    import Foundation
+#endif
 
 extension ClientFrame {
     init(_ kind: Roost_V1_ClientFrame.OneOf_Kind) throws(WireError) {

@@ -1,6 +1,11 @@
-import FoundationEssentials
 import RoostCore
 import RoostFrames
+
+#if canImport(FoundationEssentials)
+    import FoundationEssentials
+#else
+    import Foundation
+#endif
 
 extension ServerFrame {
     init(_ kind: Roost_V1_ServerFrame.OneOf_Kind) throws(WireError) {

@@ -29,7 +29,7 @@ final class LocalFile: Sendable {
         let bytes = [UInt8](unsafeUninitializedCapacity: range.count) { buffer, count in
             while count < range.count {
                 let place = buffer.baseAddress.map { $0 + count }
-                let done = pread(descriptor, place, range.count - count, range.lowerBound + count)
+                let done = pread(descriptor, place, range.count - count, off_t(range.lowerBound + count))
                 hasFailed = done < 0
                 guard done > 0 else { break }
                 count += done
@@ -43,7 +43,7 @@ final class LocalFile: Sendable {
         var count = 0
         while count < bytes.count {
             let done = bytes.withUnsafeBytes {
-                pwrite(descriptor, $0.baseAddress.map { $0 + count }, bytes.count - count, offset + count)
+                pwrite(descriptor, $0.baseAddress.map { $0 + count }, bytes.count - count, off_t(offset + count))
             }
             guard done > 0 else { throw .system(path) }
             count += done
