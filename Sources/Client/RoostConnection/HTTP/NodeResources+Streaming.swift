@@ -94,7 +94,7 @@ extension NodeResources {
     private func openSocket() async throws -> Socket {
         do {
             return try await ClientBootstrap(group: group)
-                .channelOption(.socketOption(.tcp_nodelay), value: 1)
+                .channelOption(.tcpOption(.tcp_nodelay), value: 1)
                 .connect(to: address)
                 .flatMapThrowing { [answerSeconds] channel in
                     let pipeline = channel.pipeline.syncOperations
