@@ -1,10 +1,11 @@
-import { agreeToGroup, fetchGroup, groupOf } from "../device/groups.js";
-import { agreeToPerson, fetchKeys, verifiedMarks } from "../device/keys.js";
+import { write } from "../device/drafts.js";
+import { fetchGroup, fetchKeys } from "../device/fetching.js";
+import { agreeToGroup } from "../device/groups.js";
+import { agreeToPerson, verifiedMarks } from "../device/keys.js";
 import { firstEntry, retire } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
 import { groupKeysForNewDevice } from "../device/sender-keys.js";
-import { write } from "../device/sending.js";
-import { isGroup, minute } from "../device/state.js";
+import { groupOf, isGroup, minute } from "../device/state.js";
 import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
 import { headAfterAdding, isSameDevice, makeEntry } from "../encryption/chain.js";
 import { createLinkCode, linkAnswer, linkRequest, readLinkCode } from "../encryption/linking.js";

@@ -1,17 +1,30 @@
 import { createDevice } from "../encryption/device.js";
 import { withoutOldPrekeys } from "../encryption/prekey.js";
 import { ClientSession } from "../session/client-session.js";
-import { announceDevices, fetchGroup } from "./groups.js";
-import { fetchKeys, forgetRemovedDevices } from "./keys.js";
+import { forgetOldCopies } from "./copies.js";
+import { fetchGroup, fetchKeys } from "./fetching.js";
+import { announceDevices, takeFetchedGroup } from "./groups.js";
+import { forgetRemovedDevices, takeFetchedKeys } from "./keys.js";
 import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
-import { queueOf, receive } from "./receiving.js";
-import { forgetOldCopies, repair } from "./repair.js";
+import { openHeld, receive } from "./receiving.js";
+import { repair } from "./repair.js";
 import { settleDoubts } from "./sender-keys.js";
 import { sealAgain, sealDrafts, sent } from "./sending.js";
-import { day, isGroup, Link, minute, second, State } from "./state.js";
+import { day, isGroup, Link, minute, queueOf, second, State } from "./state.js";
 import { trustOf } from "./trust.js";
 
 /** @typedef {import("../session/actions.js").Action} Action */
+
+/** @type {import("./state.js").Takers} */
+const takers = {
+    async keys(state, user, outcome) {
+        if (await takeFetchedKeys(state, user, outcome)) await openHeld(state, user);
+    },
+    async group(state, name, asked, outcome) {
+        const fetched = await takeFetchedGroup(state, name, asked, outcome);
+        if (fetched !== undefined) await openHeld(state, fetched);
+    },
+};
 
 /**
  * The session with a node and the encryption as one machine, without clock, socket and database.
@@ -39,7 +52,7 @@ export class Device {
         const isOther = saved.has("own") && saved.get("own").device !== BigInt(device);
         const records = isOther ? new Map() : saved;
         const own = records.get("own") ?? (await createDevice(user, BigInt(device), random));
-        const state = new State(own, records, random);
+        const state = new State(own, records, random, takers);
         if (isOther) for (const key of saved.keys()) state.records.set(key, null);
         if (!records.has("own")) state.records.set("own", own);
         const fraction = () => random.bytes(6).reduce((sum, byte) => (sum + byte) / 256, 0);

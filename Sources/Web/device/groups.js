@@ -1,28 +1,16 @@
 import { formats, readBody } from "../encryption/body.js";
 import { fromBase64 } from "../encryption/bytes.js";
 import { changeMembers, enterGroup, withConfirmed } from "../encryption/members.js";
-import { fetchLater, outdate } from "./keys.js";
-import { isKnown, openHeld } from "./receiving.js";
-import { addReaders } from "./repair.js";
-import { refuseDrafts, write } from "./sending.js";
-import { codeOf, minute } from "./state.js";
+import { addReaders } from "./copies.js";
+import { refuseDrafts, write } from "./drafts.js";
+import { fetchGroup, fetchLater, outdate } from "./fetching.js";
+import { codeOf, groupOf, isKnown, minute } from "./state.js";
 
 // The member lists of groups, as this device derives them from the events.
 
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").Incoming} Incoming */
 /** @typedef {import("../encryption/members.js").Members} Members */
-
-/**
- * Undefined if this account is not in the group, or this device has no list.
- *
- * @param {State} state
- * @param {string} name
- */
-export function groupOf(state, name) {
-    const group = state.groups.get(name);
-    return group?.hasLeft ? undefined : group;
-}
 
 /** @param {unknown} name */
 const isName = (name) => typeof name === "string" && /^[a-z0-9._-]{1,64}$/.test(name);
@@ -181,38 +169,36 @@ function leave(state, name) {
 }
 
 /**
- * Takes the list as the server shows it.
+ * Takes the list as the server shows it: the answer to `fetchGroup`.
  *
  * @param {State} state
  * @param {string} name
+ * @param {number | undefined} asked The version that this device had when it asked.
+ * @param {import("./state.js").Outcome} outcome
+ * @returns {Promise<string | undefined>} The argument for `openHeld`, unless the messages must go on waiting.
  */
-export function fetchGroup(state, name) {
+export async function takeFetchedGroup(state, name, asked, { answer, code = "" }) {
     const { user, link } = state;
-    if (!link.isOnline || link.fetching.has(name) || link.refetchAtMs.has(name)) return;
-    link.fetching.set(name, false);
-    const asked = groupOf(state, name)?.members.version;
-    state.request("GET", `groups/${encodeURIComponent(name)}`, undefined, async ({ answer, code = "" }) => {
-        link.fetching.delete(name);
-        const known = groupOf(state, name)?.members;
-        // An event has brought the list meanwhile.
-        if (known?.version !== asked) return openHeld(state, "");
-        const members = answer?.members?.map((/** @type {any} */ member) => member.user);
-        const version = Number(answer?.version);
-        if (["UNKNOWN_GROUP", "NOT_FOUND", "BAD_REQUEST", "BAD_GROUP"].includes(code)) leave(state, name);
-        else if (!areNames(members) || !isVersion(version)) return fetchLater(state, name);
-        else {
-            const before = known?.agreed ? known : state.groups.get(name)?.before;
-            const openLink = answer.hasLink === true;
-            const allowed = known?.agreed ? known.members : [user];
-            const letsNobodyIn = members.every((/** @type {string} */ member) => allowed.includes(member));
-            const byLink = (letsNobodyIn && !openLink) || (known?.agreed && known.openLink);
-            const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
-            if (known) state.groups.change(name, { before, strangers: [] });
-            replaceList(state, { ...list, leftAt: known?.leftAt });
-            for (const { id, to } of state.drafts.all) if (to === name) state.drafts.change(id, { version: 0 });
-        }
-        return openHeld(state, name);
-    });
+    link.fetching.delete(name);
+    const known = groupOf(state, name)?.members;
+    // An event has brought the list meanwhile.
+    if (known?.version !== asked) return "";
+    const members = answer?.members?.map((/** @type {any} */ member) => member.user);
+    const version = Number(answer?.version);
+    if (["UNKNOWN_GROUP", "NOT_FOUND", "BAD_REQUEST", "BAD_GROUP"].includes(code)) leave(state, name);
+    else if (!areNames(members) || !isVersion(version)) return void fetchLater(state, name);
+    else {
+        const before = known?.agreed ? known : state.groups.get(name)?.before;
+        const openLink = answer.hasLink === true;
+        const allowed = known?.agreed ? known.members : [user];
+        const letsNobodyIn = members.every((/** @type {string} */ member) => allowed.includes(member));
+        const byLink = (letsNobodyIn && !openLink) || (known?.agreed && known.openLink);
+        const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
+        if (known) state.groups.change(name, { before, strangers: [] });
+        replaceList(state, { ...list, leftAt: known?.leftAt });
+        for (const { id, to } of state.drafts.all) if (to === name) state.drafts.change(id, { version: 0 });
+    }
+    return name;
 }
 
 /** @param {State} state @param {string} name */

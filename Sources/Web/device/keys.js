@@ -4,58 +4,33 @@ import { withoutRemoved } from "../encryption/contact.js";
 import { readPrekey } from "../encryption/prekey.js";
 import { Refused } from "../encryption/refused.js";
 import { compareChains } from "../encryption/views.js";
+import { changeReaders } from "./copies.js";
+import { refuseDrafts } from "./drafts.js";
+import { awaitsPrekey, fetchKeys, fetchLater } from "./fetching.js";
 import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
-import { openHeld } from "./receiving.js";
-import { changeReaders } from "./repair.js";
-import { refuseDrafts } from "./sending.js";
-import { day, hour, inParts, minute, second } from "./state.js";
+import { day, hour, inParts } from "./state.js";
 
 // The chains and prekeys of accounts.
 
 /** @typedef {import("./state.js").State} State */
 
-/** @param {State} state @param {string} user */
-export function fetchKeys(state, user) {
-    const { isOnline, fetching, refetchAtMs } = state.link;
-    if (!isOnline) return;
-    const isAsked = fetching.has(user);
-    fetching.set(user, isAsked);
-    if (isAsked) return;
-    refetchAtMs.delete(user);
-    const from = state.contacts.get(user)?.chain.entries.length ?? 0;
-    state.request("GET", `users/${encodeURIComponent(user)}/keys?from=${from}`, undefined, async ({ answer, code }) => {
-        const isOld = fetching.get(user);
-        fetching.delete(user);
-        const isFinal = answer ? await takeKeys(state, user, answer) : await lackKeys(state, user, code);
-        if (isOld) fetchKeys(state, user);
-        if (isOld || !isFinal) return;
-        if (state.people.get(user)?.isOutdated) state.people.change(user, { isOutdated: false });
-        await openHeld(state, user);
-    });
-}
-
 /**
- * The devices of a member of a group may have changed.
+ * Takes the answer to `fetchKeys`.
  *
  * @param {State} state
  * @param {string} user
+ * @param {import("./state.js").Outcome} outcome
+ * @returns {Promise<boolean>} Whether the messages that have waited for it can be opened.
  */
-export function outdate(state, user) {
-    state.people.change(user, { isOutdated: true });
-    state.link.refetchAtMs.delete(user);
-    if (state.link.fetching.has(user) || user === state.user) fetchKeys(state, user);
-}
-
-/**
- * Asks again, later each time.
- *
- * @param {State} state
- * @param {string} name
- */
-export function fetchLater({ link, nowMs }, name) {
-    const count = link.refetches.get(name) ?? 0;
-    link.refetches.set(name, count + 1);
-    link.refetchAtMs.set(name, nowMs + Math.min(second * 1.5 ** count, minute));
+export async function takeFetchedKeys(state, user, { answer, code }) {
+    const { fetching } = state.link;
+    const isOld = fetching.get(user);
+    fetching.delete(user);
+    const isFinal = answer ? await takeKeys(state, user, answer) : await lackKeys(state, user, code);
+    if (isOld) fetchKeys(state, user);
+    if (isOld || !isFinal) return false;
+    if (state.people.get(user)?.isOutdated) state.people.change(user, { isOutdated: false });
+    return true;
 }
 
 /** @param {State} state @param {string} user @param {string} [code] @returns {Promise<boolean>} Whether it is final. */
@@ -134,15 +109,6 @@ async function takePrekeys(state, { user, devices }, published) {
     if (prekeys.size === devices.size) state.link.refetches.delete(user);
     if (state.readers(user).some((reader) => awaitsPrekey(state, reader))) fetchLater(state, user);
 }
-
-/**
- * A new device publishes its prekey a moment after it was added.
- *
- * @param {State} state
- * @param {{ user: string, device: bigint }} reader
- */
-export const awaitsPrekey = (state, { user, device }) =>
-    state.isRecent(`added ${user} ${device}`, 10 * second) && !state.link.fetched.get(user)?.prekeys.has(device);
 
 /** @param {State} state @param {string} user */
 function distrust(state, user) {

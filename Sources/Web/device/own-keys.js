@@ -2,9 +2,9 @@ import { fromBase64, isSame, toBase64 } from "../encryption/bytes.js";
 import { emptyChain, headAfterAdding, isSameDevice, makeEntry } from "../encryption/chain.js";
 import { linkAnswer } from "../encryption/linking.js";
 import { createPrekey, isPrekeyDue } from "../encryption/prekey.js";
-import { fetchKeys, fetchLater } from "./keys.js";
-import { copyLifetimeMs } from "./repair.js";
-import { write } from "./sending.js";
+import { copyLifetimeMs } from "./copies.js";
+import { write } from "./drafts.js";
+import { fetchKeys, fetchLater } from "./fetching.js";
 import { second } from "./state.js";
 
 // What a device does by itself about its account's chain and its prekey.

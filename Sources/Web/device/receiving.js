@@ -4,12 +4,14 @@ import { readGroupBody } from "../encryption/group-message.js";
 import { openMessage } from "../encryption/message.js";
 import { messageId } from "../encryption/payload.js";
 import { placeOf } from "../history/entry.js";
-import { fetchGroup, neededForGroup, takeEvent } from "./groups.js";
-import { fetchKeys, outdate, takeVerified } from "./keys.js";
-import { keepUnread, resend, takeResent } from "./repair.js";
-import { openFromGroup, takeGroupKeys } from "./sender-keys.js";
-import { write } from "./sending.js";
-import { codeOf, hour, isGroup, second } from "./state.js";
+import { write } from "./drafts.js";
+import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
+import { neededForGroup, takeEvent } from "./groups.js";
+import { takeVerified } from "./keys.js";
+import { keepUnread, resend, showInstead, takeResent } from "./repair.js";
+import { openFromGroup, senderKeyOf, takeGroupKeys } from "./sender-keys.js";
+import { openSlot } from "./slots.js";
+import { codeOf, hour, isGroup, isKnown, queueOf, second } from "./state.js";
 
 // From a frame to a message in the history.
 
@@ -44,13 +46,6 @@ export async function receive(state, frame) {
 }
 
 /**
- * Messages keep their order within a group, and otherwise for each author.
- *
- * @param {Incoming} incoming
- */
-export const queueOf = ({ to, place }) => (isGroup(to) ? to : place.author);
-
-/**
  * Asks the nodes for what a message needs. False if it needs nothing more.
  *
  * @param {State} state
@@ -69,12 +64,6 @@ function asksFirst(state, incoming, fetched) {
     if (isGroup(needed)) fetchGroup(state, needed);
     else if (fetched === undefined || !isAsked) fetchKeys(state, needed);
     return true;
-}
-
-/** @param {State} state @param {string} user @param {bigint} device */
-export function isKnown(state, user, device) {
-    const chain = state.contacts.get(user)?.chain;
-    return !!chain && (chain.devices.has(device) || chain.removed.has(device));
 }
 
 /**
@@ -102,7 +91,7 @@ export async function openHeld(state, fetched) {
 }
 
 /** @param {State} state @param {Incoming} incoming @returns {Promise<void>} */
-export async function open(state, incoming) {
+async function open(state, incoming) {
     const { to, kind, body, place, device, lostFrom } = incoming;
     // Not earlier: the person's `read` covers all that has arrived.
     state.updates.push({ type: "arrived", place, lostFrom });
@@ -138,29 +127,6 @@ async function refuse(state, incoming, error) {
         const { payload } = (body[0] === formats.group ? readGroupBody : readBody)(body);
         keepUnread(state, incoming, toBase64(await messageId(payload)));
     } else if (code === "device" || code === "members") showInstead(state, incoming, "lost");
-}
-
-/**
- * Shows a line in the place of a message that the person would have seen.
- *
- * @param {State} state
- * @param {Incoming} incoming
- * @param {"waiting" | "lost" | "unknown"} type
- * @param {string} [message]
- */
-export function showInstead(state, { place, kind, isEarly }, type, message) {
-    if (kind !== "CONTROL" && !isEarly) state.show(place, { type }, message);
-}
-
-/** @param {State} state @param {Incoming} incoming @param {import("../encryption/members.js").Members} [members] */
-export async function openSlot(state, incoming, members) {
-    const { own, nowMs, self: { prekeys } } = state;
-    const from = incoming.place.author;
-    const contacts = await state.contactsOf(from, members ? from : incoming.to);
-    const opened = await openMessage({ ...incoming, own, from, contacts, prekeys, nowMs, members });
-    for (const [user, contact] of opened.contacts) state.contacts.set(user, contact);
-    if (opened.prekeys !== prekeys) state.changeSelf({ prekeys: opened.prekeys });
-    return opened;
 }
 
 /** @param {State} state @param {Incoming} incoming */
@@ -206,10 +172,28 @@ export async function apply(state, { place, device, kind, to }, content, message
     const isOwn = writer.user === state.user && (await state.chain(state.user)).devices.has(device);
     // The history sees every type, because it may have a line that waits for the message.
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
-    if (content.type === "group keys") await takeGroupKeys(state, writer, to, content);
+    if (content.type === "group keys") {
+        await takeGroupKeys(state, writer, to, content);
+        await openUnread(state);
+    }
     if (content.type === "verified" && isOwn) takeVerified(state, content.people);
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
-    if (content.type === "resent") await takeResent(state, writer.user, content);
+    const repaired = content.type === "resent" && takeResent(state, writer.user, content);
+    if (repaired) await apply(state, repaired.incoming, repaired.content, repaired.message);
+}
+
+/**
+ * Opens the messages that have waited for a sender key.
+ *
+ * @param {State} state
+ */
+async function openUnread(state) {
+    for (const { id, incoming } of state.unread.all) {
+        if (incoming.body[0] !== formats.group || incoming.hasWaited || !senderKeyOf(state, incoming)) continue;
+        if (!state.unread.get(id)) continue;
+        state.unread.delete(id);
+        await open(state, { ...incoming, hasWaited: true });
+    }
 }
 
 /**

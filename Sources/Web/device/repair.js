@@ -1,17 +1,14 @@
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { contentBytesMax, openContent, readContent } from "../encryption/content.js";
-import { apply, queueOf, showInstead } from "./receiving.js";
+import { write } from "./drafts.js";
 import { shareKey } from "./sender-keys.js";
-import { write } from "./sending.js";
-import { day, hour, isGroup, minute, second } from "./state.js";
+import { hour, isGroup, minute, queueOf, second } from "./state.js";
 
-// Messages that cannot be read: the reader asks for them, and the sender keeps copies to answer.
+// Messages that cannot be read: the reader asks for them, and the sender answers from its copies.
 
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").Unread} Unread */
 
-export const copyLifetimeMs = 14 * day;
-const copiesMax = 2000;
 const unreadMax = 5000;
 /** Nobody can use up the whole limit. A sender key that comes late holds up at most this many. */
 const unreadOfAuthorMax = 1000;
@@ -30,6 +27,18 @@ export function keepUnread(state, incoming, message) {
     if (!hasRoom) return;
     const id = state.takeId();
     state.unread.set(id, { id, incoming, message, tries: 0, nextTryMs: state.nowMs + firstTryAfterMs });
+}
+
+/**
+ * Shows a line in the place of a message that the person would have seen.
+ *
+ * @param {State} state
+ * @param {import("./state.js").Incoming} incoming
+ * @param {"waiting" | "lost" | "unknown"} type
+ * @param {string} [message]
+ */
+export function showInstead(state, { place, kind, isEarly }, type, message) {
+    if (kind !== "CONTROL" && !isEarly) state.show(place, { type }, message);
 }
 
 /** @param {Unread} unread */
@@ -69,23 +78,29 @@ function giveUp(state, { id, incoming, message }) {
     showInstead(state, incoming, "lost", message);
 }
 
-/** @param {State} state @param {string} author @param {import("../encryption/content.js").Content} resent */
-export async function takeResent(state, author, { id, to, content: json }) {
+/**
+ * Returns the unread message with its content, if this repairs one.
+ *
+ * @param {State} state
+ * @param {string} author
+ * @param {import("../encryption/content.js").Content} resent
+ */
+export function takeResent(state, author, { id, to, content: json }) {
     const message = toBase64(id);
     const waiting = state.unread.all.find((one) => one.message === message && one.incoming.place.author === author);
     if (!waiting) return undefined;
     // The server names the recipient of an unread message. It must not move one to another conversation.
     const mustName = author === state.user && !isGroup(waiting.incoming.to);
-    if (!json || ((to || mustName) && to !== waiting.incoming.to)) return giveUp(state, waiting);
+    if (!json || ((to || mustName) && to !== waiting.incoming.to)) return void giveUp(state, waiting);
     let content;
     try {
         content = openContent(json, waiting.incoming.lifetimeS);
     } catch (error) {
-        return state.count(error);
+        return void state.count(error);
     }
-    if (content.type === "resent") return giveUp(state, waiting);
+    if (content.type === "resent") return void giveUp(state, waiting);
     state.unread.delete(waiting.id);
-    return apply(state, waiting.incoming, content, message);
+    return { incoming: waiting.incoming, content, message };
 }
 
 /**
@@ -113,39 +128,6 @@ export function resend(state, reader, to, ids) {
         write(state, to, { type: "resent", id: fromBase64(message), ...answer }, { only: [reader] });
     }
     shareKey(state, to, [reader]);
-}
-
-/** @param {State} state @param {Omit<import("./state.js").Copy, "atMs">} copy */
-export function keepCopy(state, copy) {
-    state.copies.set(copy.id, { ...copy, atMs: state.nowMs });
-    if (state.copies.size > copiesMax) state.copies.delete(state.copies.all[0].id);
-}
-
-/**
- * A message can pass the check for `STALE_KEYS` and still be ordered behind an event. So new members may ask for the
- * messages of the last seconds.
- *
- * @param {State} state
- * @param {string} group
- * @param {string[]} added
- */
-export const addReaders = (state, group, added) => changeReaders(state, ({ to, readers, atMs }) =>
-    (to === group && Math.abs(state.nowMs - atMs) < 10 * second ? [...readers, ...added] : readers));
-
-/** @param {State} state @param {(sent: { to: string, readers: string[], atMs: number }) => string[]} change */
-export function changeReaders({ drafts, copies, nowMs }, change) {
-    for (const { id, to, posted } of drafts.all) {
-        if (posted) drafts.change(id, { posted: { ...posted, readers: change({ ...posted, to, atMs: nowMs }) } });
-    }
-    for (const copy of copies.all) {
-        const readers = change(copy);
-        if (readers.length !== copy.readers.length) copies.change(copy.id, { readers });
-    }
-}
-
-/** @param {State} state */
-export function forgetOldCopies(state) {
-    for (const { id, atMs } of state.copies.all) if (state.nowMs >= atMs + copyLifetimeMs) state.copies.delete(id);
 }
 
 /**

@@ -3,11 +3,11 @@ import { openGroupMessage, readGroupBody, sealGroupMessage } from "../encryption
 import { Refused } from "../encryption/refused.js";
 import { believable, prepareSenderKey, readerName, senderKeyId } from "../encryption/sender-key.js";
 import { compareMembers } from "../encryption/views.js";
-import { agreeToGroup, fetchGroup, groupOf, setList } from "./groups.js";
-import { fetchKeys, outdate } from "./keys.js";
-import { open, openSlot } from "./receiving.js";
-import { hasPrekeys, hasSession, isFresh, needKeys, sealSlots, write } from "./sending.js";
-import { day, inParts, second } from "./state.js";
+import { write } from "./drafts.js";
+import { fetchGroup, fetchKeys, hasPrekeys, isFresh, needKeys, outdate } from "./fetching.js";
+import { agreeToGroup, setList } from "./groups.js";
+import { hasSession, openSlot, sealSlots } from "./slots.js";
+import { day, groupOf, inParts, second } from "./state.js";
 
 // Writing and reading in groups.
 
@@ -27,7 +27,7 @@ const keysOfMessageMax = 100;
 /**
  * @param {State} state
  * @param {import("./state.js").Draft} draft
- * @returns {Promise<import("./sending.js").Sealed | undefined>}
+ * @returns {Promise<import("./slots.js").Sealed | undefined>}
  */
 export async function sealForGroup(state, draft) {
     const { own, link, nowMs, random } = state;
@@ -80,7 +80,7 @@ export function shareKey(state, group, readers) {
 }
 
 /** @param {State} state @param {import("./state.js").Incoming} incoming */
-function senderKeyOf(state, { place, device, to, body }) {
+export function senderKeyOf(state, { place, device, to, body }) {
     const { key } = readGroupBody(body);
     return state.senderKeys.get(`${place.author} ${device}`)?.keys.find(({ group, id }) => group === to && id === key);
 }
@@ -136,7 +136,7 @@ export async function settleDoubts(state) {
 }
 
 /**
- * Saves sender keys, and opens the messages that have waited for them.
+ * Saves sender keys.
  *
  * @param {State} state
  * @param {Reader} from
@@ -161,12 +161,6 @@ export async function takeGroupKeys(state, from, to, { keys: given, lists = [] }
             if (group) setList(state, group.members);
             else fetchGroup(state, name);
         }
-    }
-    for (const { id, incoming } of state.unread.all) {
-        if (incoming.body[0] !== formats.group || incoming.hasWaited || !senderKeyOf(state, incoming)) continue;
-        if (!state.unread.get(id)) continue;
-        state.unread.delete(id);
-        await open(state, { ...incoming, hasWaited: true });
     }
 }
 

@@ -1,27 +1,20 @@
 import { formats } from "../encryption/body.js";
 import { toBase64 } from "../encryption/bytes.js";
-import { contentBytesMax, isControl, lifetimeOf, readContent, writeContent } from "../encryption/content.js";
-import { sealMessage } from "../encryption/message.js";
-import { readerName } from "../encryption/sender-key.js";
-import { isRenewalDue, sessionToSend } from "../encryption/sessions.js";
+import { isControl, lifetimeOf, readContent } from "../encryption/content.js";
+import { isRenewalDue } from "../encryption/sessions.js";
 import { ticks } from "../session/outbound-stream.js";
-import { awaitsPrekey, fetchKeys, fetchLater } from "./keys.js";
-import { keepCopy } from "./repair.js";
+import { keepCopy } from "./copies.js";
+import { write } from "./drafts.js";
+import { fetchKeys, isFresh, needKeys } from "./fetching.js";
 import { sealForGroup } from "./sender-keys.js";
-import { codeOf, isGroup, minute } from "./state.js";
+import { sealSlots, sessionsWith } from "./slots.js";
+import { isGroup } from "./state.js";
 
 // From a draft to an encrypted message.
 
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").Draft} Draft */
-/** @typedef {import("./state.js").Reader} Reader */
 /** @typedef {import("../encryption/content.js").Content} Content */
-/** @typedef {{ body: Uint8Array, id: Uint8Array, readers: string[], other: number }} Sealed */
-
-const draftsMax = 10_000;
-const prekeysFreshMs = 10 * minute;
-/** How many accounts are asked for at a time. */
-const fetchesMax = 16;
 
 /**
  * The person has written a message.
@@ -44,29 +37,6 @@ export function compose(state, to, content) {
         write(state, user, { type: "answer" }, { only, renew: true });
     }
 }
-
-/**
- * Adds a draft and returns its id, unless it exceeds a limit.
- *
- * @param {State} state
- * @param {string} to
- * @param {Content} content
- * @param {Partial<Draft>} [options]
- */
-export function write(state, to, content, options) {
-    const json = writeContent(content);
-    // The messages of a full outbox still need their keys.
-    if (json.length > contentBytesMax || state.drafts.size >= (options ? 2 : 1) * draftsMax) return undefined;
-    const id = state.takeId();
-    state.drafts.set(id, { ...options, id, to, json });
-    return id;
-}
-
-/** @param {State} state @param {Reader} reader */
-const sessionsWith = (state, { user, device }) => state.contacts.get(user)?.sessions.get(device) ?? [];
-
-/** @param {State} state @param {Reader} reader */
-export const hasSession = (state, reader) => !!sessionToSend(sessionsWith(state, reader), state.nowMs);
 
 /**
  * Encrypts the drafts whose keys are there, in order for each recipient.
@@ -108,33 +78,6 @@ export async function sealDrafts(state, post) {
     if (rest.length !== drafts.length || rest.at(-1) !== drafts.at(-1)) await sealDrafts(state, post);
 }
 
-/**
- * Fetches keys, unless they are on their way or the last attempt has failed.
- *
- * @param {State} state
- * @param {string} user
- */
-export function needKeys(state, user) {
-    const { fetching, refetchAtMs } = state.link;
-    if (!fetching.has(user) && !refetchAtMs.has(user) && fetching.size < fetchesMax) fetchKeys(state, user);
-}
-
-/**
- * Whether the nodes were just asked for the prekeys of these devices. If not, asks them.
- *
- * @param {State} state
- * @param {Reader[]} readers
- */
-export function hasPrekeys(state, readers) {
-    const lacking = readers.filter(({ user }) => !isFresh(state, user));
-    for (const { user } of lacking) needKeys(state, user);
-    return lacking.length === 0 && !readers.some((reader) => awaitsPrekey(state, reader));
-}
-
-/** @param {State} state @param {string} user */
-export const isFresh = ({ link, nowMs }, user) =>
-    nowMs < (link.fetched.get(user)?.atMs ?? -Infinity) + prekeysFreshMs;
-
 /** @param {State} state @param {Draft} draft */
 async function sealForPerson(state, draft) {
     const { id, to } = draft;
@@ -152,39 +95,6 @@ async function sealForPerson(state, draft) {
     const message = toBase64(state.random.bytes(16));
     state.updates.push({ type: "progress", id, fields: { tick: ticks.sent, message } });
     return undefined;
-}
-
-/**
- * Encrypts a draft on the sessions with its readers.
- *
- * @param {State} state
- * @param {Draft} draft
- * @param {Reader[]} listed The devices that may read it.
- * @param {import("../encryption/members.js").Members} [members] If it goes to a group.
- * @returns {Promise<Sealed | undefined>}
- */
-export async function sealSlots(state, { id, to, json: content, only, renew, waitsUntilMs = 0 }, listed, members) {
-    const { own, link, nowMs, random } = state;
-    const names = only?.map(readerName);
-    const readers = listed.filter((reader) => names?.includes(readerName(reader)) ?? true);
-    if (!hasPrekeys(state, readers.filter((reader) => renew || !hasSession(state, reader)))) return undefined;
-    const prekeys = new Map(readers.map(({ user }) => [user, link.fetched.get(user)?.prekeys ?? new Map()]));
-    const contacts = await state.contactsOf(members ? own.user : to, ...prekeys.keys());
-    try {
-        const message = { own, to, contacts, prekeys, content, nowMs, random, renew, members };
-        const sealed = await sealMessage({ ...message, only: readers });
-        for (const [user, contact] of sealed.contacts) state.contacts.set(user, contact);
-        return { ...sealed, readers: [to, own.user], other: sealed.view.other };
-    } catch (error) {
-        if (codeOf(error) !== "prekey") state.count(error);
-        // A message that nobody has typed is not worth waiting.
-        if (only && (nowMs >= waitsUntilMs || readers.length === 0)) state.drafts.delete(id);
-        else if (!only || !link.refetchAtMs.has(to)) {
-            if (!only) link.keyless.add(to);
-            fetchLater(state, to);
-        }
-        return undefined;
-    }
 }
 
 /** @param {State} state @param {number} id */
@@ -205,12 +115,4 @@ export function sealAgain(state, { to, ids, other }) {
     for (const id of ids) state.drafts.change(id, { posted: undefined, version: other });
     state.link.times.set(`stale ${to}`, state.nowMs);
     for (const user of new Set([state.user, isGroup(to) ? state.user : to])) fetchKeys(state, user);
-}
-
-/** @param {State} state @param {string} to @param {string} code */
-export function refuseDrafts(state, to, code) {
-    for (const { id } of state.drafts.all.filter((draft) => draft.to === to && !draft.posted)) {
-        state.drafts.delete(id);
-        state.updates.push({ type: "refused", id, code });
-    }
 }

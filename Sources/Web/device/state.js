@@ -107,7 +107,16 @@ export const inParts = (items, size) =>
  * An HTTP request. The shell makes it after the transaction, and passes the outcome to `take` as an event.
  *
  * @typedef {{ type: "request", method: string, path: string, body?: object, take: Taker }} Request
- * @typedef {(outcome: { answer?: any, code?: string }) => unknown} Taker
+ * @typedef {{ answer?: any, code?: string }} Outcome
+ * @typedef {(outcome: Outcome) => unknown} Taker
+ */
+
+/**
+ * Any rule may fetch keys or a group, and the answer may need any rule. So device.js, which knows them all, takes it.
+ *
+ * @typedef {object} Takers
+ * @property {(state: State, user: string, outcome: Outcome) => Promise<void>} keys
+ * @property {(state: State, name: string, asked: number | undefined, outcome: Outcome) => Promise<void>} group
  */
 
 /** What holds for one connection. */
@@ -151,11 +160,13 @@ export class State {
      * @param {import("../encryption/device.js").OwnDevice} own
      * @param {ReadonlyMap<string, any>} records
      * @param {import("../encryption/randomness.js").Randomness} random
+     * @param {Takers} takers
      */
-    constructor(own, records, random) {
+    constructor(own, records, random, takers) {
         this.own = own;
         this.user = own.user;
         this.random = random;
+        this.takers = takers;
         this.#nextId = records.get("ids")?.next ?? 1;
         /** @type {Self} */
         this.self = records.get("self") ?? { standing: "starting", prekeys: [], newDevices: [], lists: [], clockMs: 0 };
@@ -280,6 +291,30 @@ export class State {
         this.failures[code] = (this.failures[code] ?? 0) + 1;
     }
 }
+
+/**
+ * Undefined if this account is not in the group, or this device has no list.
+ *
+ * @param {State} state
+ * @param {string} name
+ */
+export function groupOf(state, name) {
+    const group = state.groups.get(name);
+    return group?.hasLeft ? undefined : group;
+}
+
+/** @param {State} state @param {string} user @param {bigint} device */
+export function isKnown(state, user, device) {
+    const chain = state.contacts.get(user)?.chain;
+    return !!chain && (chain.devices.has(device) || chain.removed.has(device));
+}
+
+/**
+ * Messages keep their order within a group, and otherwise for each author.
+ *
+ * @param {Incoming} incoming
+ */
+export const queueOf = ({ to, place }) => (isGroup(to) ? to : place.author);
 
 /**
  * Why input was refused. Any other error is a fault of the program, and is thrown again.

@@ -1,11 +1,10 @@
 // A server that wants to read: it forges events and answers, and replays what members have signed.
 
-import { fetchGroup } from "../../../Sources/Web/device/groups.js";
-import { fetchKeys } from "../../../Sources/Web/device/keys.js";
+import { write } from "../../../Sources/Web/device/drafts.js";
+import { fetchGroup, fetchKeys } from "../../../Sources/Web/device/fetching.js";
 import { firstEntry } from "../../../Sources/Web/device/own-keys.js";
 import { apply, incomingOf, receive } from "../../../Sources/Web/device/receiving.js";
 import { forget, resend } from "../../../Sources/Web/device/repair.js";
-import { write } from "../../../Sources/Web/device/sending.js";
 import { fromBase64, toBase64, utf8 } from "../../../Sources/Web/encryption/bytes.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { createPrekey } from "../../../Sources/Web/encryption/prekey.js";

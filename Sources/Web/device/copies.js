@@ -1,0 +1,41 @@
+import { day, second } from "./state.js";
+
+// Sent messages, kept for readers who could not decrypt them.
+
+/** @typedef {import("./state.js").State} State */
+
+export const copyLifetimeMs = 14 * day;
+const copiesMax = 2000;
+
+/** @param {State} state @param {Omit<import("./state.js").Copy, "atMs">} copy */
+export function keepCopy(state, copy) {
+    state.copies.set(copy.id, { ...copy, atMs: state.nowMs });
+    if (state.copies.size > copiesMax) state.copies.delete(state.copies.all[0].id);
+}
+
+/**
+ * A message can pass the check for `STALE_KEYS` and still be ordered behind an event. So new members may ask for the
+ * messages of the last seconds.
+ *
+ * @param {State} state
+ * @param {string} group
+ * @param {string[]} added
+ */
+export const addReaders = (state, group, added) => changeReaders(state, ({ to, readers, atMs }) =>
+    (to === group && Math.abs(state.nowMs - atMs) < 10 * second ? [...readers, ...added] : readers));
+
+/** @param {State} state @param {(sent: { to: string, readers: string[], atMs: number }) => string[]} change */
+export function changeReaders({ drafts, copies, nowMs }, change) {
+    for (const { id, to, posted } of drafts.all) {
+        if (posted) drafts.change(id, { posted: { ...posted, readers: change({ ...posted, to, atMs: nowMs }) } });
+    }
+    for (const copy of copies.all) {
+        const readers = change(copy);
+        if (readers.length !== copy.readers.length) copies.change(copy.id, { readers });
+    }
+}
+
+/** @param {State} state */
+export function forgetOldCopies(state) {
+    for (const { id, atMs } of state.copies.all) if (state.nowMs >= atMs + copyLifetimeMs) state.copies.delete(id);
+}

@@ -1,0 +1,34 @@
+import { contentBytesMax, writeContent } from "../encryption/content.js";
+
+// Messages that wait to be encrypted.
+
+/** @typedef {import("./state.js").State} State */
+/** @typedef {import("./state.js").Draft} Draft */
+/** @typedef {import("../encryption/content.js").Content} Content */
+
+const draftsMax = 10_000;
+
+/**
+ * Adds a draft and returns its id, unless it exceeds a limit.
+ *
+ * @param {State} state
+ * @param {string} to
+ * @param {Content} content
+ * @param {Partial<Draft>} [options]
+ */
+export function write(state, to, content, options) {
+    const json = writeContent(content);
+    // The messages of a full outbox still need their keys.
+    if (json.length > contentBytesMax || state.drafts.size >= (options ? 2 : 1) * draftsMax) return undefined;
+    const id = state.takeId();
+    state.drafts.set(id, { ...options, id, to, json });
+    return id;
+}
+
+/** @param {State} state @param {string} to @param {string} code */
+export function refuseDrafts(state, to, code) {
+    for (const { id } of state.drafts.all.filter((draft) => draft.to === to && !draft.posted)) {
+        state.drafts.delete(id);
+        state.updates.push({ type: "refused", id, code });
+    }
+}
