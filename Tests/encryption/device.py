@@ -1,29 +1,27 @@
 """Connects the reference implementation to a node. Anything that it cannot read or check raises an error."""
 
 import collections
+import contextlib
 import json
+import threading
 import time
 import urllib.error
 import urllib.request
 from base64 import b32encode, b64decode, urlsafe_b64encode
 
 import websocket
+from harness.waiting import PATIENCE, wait_for
 from reference.chain import ADD, Keys, link_answer, link_request
 from reference.client import Client, base64
 from reference.crypto import Refused, random
 from reference.file import file_id, open_file, seal_file
 
 PASSWORD = "correct horse"
-DEADLINE_SECONDS = 60
 DEVICES_CHANGED = b"\3"
 
 
 def eventually(look):
-    deadline = time.monotonic() + DEADLINE_SECONDS
-    while not (found := look()):
-        assert time.monotonic() < deadline, "the condition did not come true"
-        time.sleep(0.05)
-    return found
+    return wait_for("the condition", look)
 
 
 def media_name(id):
@@ -41,6 +39,7 @@ class Device:
         self.id = int(login["device"])
         self.client = Client(user, self.id, self)
         self.socket = None
+        self.closed = threading.Event()
         self.linked_at_ms = 0
         self.numbers, self.watermarks = collections.Counter(), collections.Counter()
         self.messages, self.bodies = [], {}
@@ -51,7 +50,7 @@ class Device:
 
     def request(self, method, path, body=None, headers=()):
         request = urllib.request.Request(self.url + path, body, {**self.headers, **dict(headers)}, method=method)
-        return urllib.request.urlopen(request, timeout=DEADLINE_SECONDS)
+        return urllib.request.urlopen(request, timeout=PATIENCE)
 
     def ask(self, method, path, body=None, tolerated=None):
         try:
@@ -151,13 +150,21 @@ class Device:
         if self.socket is None:
             url = self.url.replace("http", "ws", 1) + "/v1/connect"
             self.socket = websocket.create_connection(
-                url, DEADLINE_SECONDS, header=self.headers, subprotocols=["roost.v1.json"], suppress_origin=True
+                url, PATIENCE, header=self.headers, subprotocols=["roost.v1.json"], suppress_origin=True
             )
             self.write({"hello": {}})
+            threading.Thread(target=self.keep_alive, daemon=True).start()
             while "drained" not in self.read():
                 pass
 
+    def keep_alive(self):
+        """The node closes a silent connection, and on a busy machine a test can take that long."""
+        with contextlib.suppress(OSError, websocket.WebSocketException):
+            while not self.closed.wait(10):
+                self.write({"ping": {"nonce": "1"}})
+
     def close(self):
+        self.closed.set()
         if self.socket:
             self.socket.shutdown()
 

@@ -3,10 +3,10 @@
 import argparse
 import base64
 import hashlib
-import importlib
 import json
 import os
 import pathlib
+import random
 import shutil
 import signal
 import subprocess
@@ -16,23 +16,13 @@ import time
 import urllib.error
 import urllib.request
 
+from .waiting import PATIENCE
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 MIB = 1 << 20
 TICKS = os.sysconf("SC_CLK_TCK")
-CLIENTS = ["tuspy", "aiotus"]
-
-
-def modules(*names, packages=CLIENTS):
-    """Imports modules. If one is missing, installs the packages from PyPI into .build first."""
-    folder = ROOT / ".build/roost-tests/python" / packages[0]
-    sys.path.insert(0, str(folder))
-    try:
-        return [importlib.import_module(name) for name in names]
-    except ImportError:
-        command = [sys.executable, "-m", "pip", "install", "--quiet", "--root-user-action", "ignore"]
-        subprocess.run([*command, "--target", str(folder), *packages], check=True)
-        importlib.invalidate_caches()
-        return [importlib.import_module(name) for name in names]
+# Contents differ from each other, but each run has the same ones.
+RANDOM = random.Random(1)
 
 
 class Node:
@@ -59,7 +49,7 @@ class Node:
             self.process.wait()
             self.process = None
 
-    def wait_until_ready(self, path="/readyz", seconds=60):
+    def wait_until_ready(self, path="/readyz", seconds=PATIENCE):
         deadline = time.monotonic() + seconds
         while True:
             try:
@@ -94,7 +84,7 @@ class Cluster:
 
     def __init__(self, binary, size, port, options=()):
         self.binary = binary
-        self.folder = tempfile.mkdtemp(prefix="roost-media-")
+        self.folder = tempfile.mkdtemp(prefix="roost-nodes-")
         seeds = ",".join(f"127.0.0.1:{port + 10 * number + 1}" for number in range(size))
         self.nodes = [Node(binary, self.folder, number, port, seeds, options) for number in range(size)]
 
@@ -145,7 +135,7 @@ def random_file(folder, count):
     path = pathlib.Path(folder) / f"{count}-{time.monotonic_ns()}"
     with open(path, "wb") as file:
         for start in range(0, count, MIB):
-            file.write(os.urandom(min(MIB, count - start)))
+            file.write(RANDOM.randbytes(min(MIB, count - start)))
     return path
 
 
@@ -155,11 +145,11 @@ def program(path):
     return pathlib.Path(path).resolve()
 
 
-def argument_parser(description):
+def argument_parser(description, port):
     """A parser for the arguments that all scripts share."""
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument(
         "roost", nargs="?", type=program, default=os.environ.get("ROOST_BIN", str(ROOT / ".build/release/roost")),
         help="the program to test (default: ROOST_BIN, or the release build)")
-    parser.add_argument("--port", type=int, default=17600, help="the first of 100 ports to use (default: 17600)")
+    parser.add_argument("--port", type=int, default=port, help=f"the first of 100 ports to use (default: {port})")
     return parser

@@ -11,6 +11,7 @@ import urllib.parse
 
 from . import nodes
 from .plaintext import masked
+from .waiting import PATIENCE
 
 
 class Chat:
@@ -36,7 +37,7 @@ class Chat:
         self.process.stdin.write("".join(f"{line}\n" for line in lines).encode())
 
     def prints(self, text):
-        deadline = time.monotonic() + 60
+        deadline = time.monotonic() + PATIENCE
         while text not in (printed := self.output.read_text("utf-8", "replace")):
             assert time.monotonic() < deadline and self.process.poll() is None, f"{text!r} is not in:\n{printed}"
             time.sleep(0.05)
@@ -46,7 +47,7 @@ class PlainClient:
     """A new user whose message bodies are not encrypted."""
 
     def __init__(self, name, node):
-        self.socket = socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(node.url).port), timeout=60)
+        self.socket = socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(node.url).port), PATIENCE)
         self.socket.sendall(
             "GET /v1/connect HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
             "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAECAwQFBgcICQoLDA0ODw==\r\n"

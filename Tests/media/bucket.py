@@ -8,7 +8,8 @@ import subprocess
 import tempfile
 import time
 
-from harness import nodes
+from harness import packages
+from harness.waiting import PATIENCE
 
 NAME = "media"
 
@@ -19,7 +20,7 @@ class Bucket:
     def __init__(self, port):
         if not shutil.which("minio"):
             raise SystemExit("minio is not in the PATH. Install MinIO's server, or leave out --s3.")
-        boto3, self.errors = nodes.modules("boto3", "botocore.exceptions", packages=["boto3"])
+        boto3, self.errors = packages.modules("s3", "boto3", "botocore.exceptions")
         self.port = port
         self.secret = secrets.token_hex()
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="roost-s3-"))
@@ -58,7 +59,7 @@ class Bucket:
         (key,) = self.retry(f"{name} did not reach the bucket", find)
         return self.client.get_object(Bucket=NAME, Key=key)["Body"].read()
 
-    def retry(self, failure, request, seconds=90):
+    def retry(self, failure, request, seconds=PATIENCE):
         """Repeats a request until it returns something."""
         deadline = time.monotonic() + seconds
         reason = ""

@@ -7,7 +7,8 @@ import os
 import urllib.error
 import urllib.request
 
-from services import PATIENCE, encode
+from harness.waiting import PATIENCE
+from services import encode
 
 import http_ece
 from cryptography.hazmat.primitives.asymmetric import ec

@@ -10,29 +10,19 @@ import ssl
 import threading
 import time
 
-from harness import nodes
+from harness import packages
+from harness.waiting import wait_for
 
-nodes.modules(
-    "http_ece", "standardwebhooks", "jwt", "h2", "websockets",
-    packages=["http-ece", "standardwebhooks", "pyjwt", "h2", "websockets"])
+packages.modules("crypto")
 import h2.config
 import h2.connection
 import h2.events
 
-PATIENCE = 60
 Request = collections.namedtuple("Request", "path headers body time client")
 
 
 def encode(data):
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
-
-
-def wait_for(what, condition, seconds=PATIENCE):
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"waited in vain for {what}"
-        time.sleep(0.1)
-    return result
 
 
 class HTTP1(http.server.BaseHTTPRequestHandler):

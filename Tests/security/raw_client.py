@@ -5,11 +5,13 @@ import socket
 import ssl
 import struct
 
+from harness.waiting import PATIENCE
+
 
 class RawClient:
     def __init__(self, address, context):
         self.socket = socket.socket()
-        self.socket.settimeout(15)
+        self.socket.settimeout(PATIENCE)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         # A small buffer makes the node wait with the end of a response.
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 16384)

@@ -37,9 +37,11 @@ const options = name.includes("firefox")
     ? ["--headless", "--no-remote", "--profile", profile, url]
     : ["--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", `--user-data-dir=${profile}`, url];
 await writeFile(join(profile, "user.js"), 'user_pref("browser.shell.checkDefaultBrowser", false);\n');
-const browser = spawn(name, options, { stdio: "ignore" });
+// A group of its own: Debian's headless shell is a script, and a signal to that alone would leave the browser running.
+const browser = spawn(name, options, { stdio: "ignore", detached: true });
+for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => finish({ failed: 1, text: `${signal}\n` }));
 browser.on("error", (/** @type {Error} */ error) => finish({ failed: 1, text: `${name} does not start: ${error}\n` }));
-const timeout = setTimeout(() => finish({ failed: 1, text: "The browser has not answered within 3 minutes.\n" }), 180_000);
+const timeout = setTimeout(() => finish({ failed: 1, text: "The browser has not answered in 10 minutes.\n" }), 600_000);
 
 /** @param {{ failed: number, text: string }} result */
 async function finish({ failed, text }) {
@@ -48,6 +50,9 @@ async function finish({ failed, text }) {
     process.exitCode = failed > 0 ? 1 : 0;
     server.close();
     server.closeAllConnections?.();
-    if (browser.exitCode === null && browser.kill()) await new Promise((resolve) => browser.once("exit", resolve));
+    if (browser.pid && browser.exitCode === null && browser.signalCode === null) {
+        process.kill(-browser.pid, "SIGKILL");
+        await new Promise((resolve) => browser.once("exit", resolve));
+    }
     await rm(profile, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -8,8 +8,8 @@ let failed = 1;
 try {
     const { runTests } = await import("./all.js");
     const result = await runTests(show, decodeURIComponent(location.hash.slice(1)));
-    failed = result.failed;
-    show(`${result.passed} passed, ${failed} failed`);
+    failed = result.passed > 0 ? result.failed : 1;
+    show(`${result.passed} passed, ${result.failed} failed`);
 } catch (error) {
     show(String(error instanceof Error ? error.stack : error));
 }

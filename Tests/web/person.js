@@ -19,6 +19,8 @@ export class Person {
     errors = /** @type {any[]} */ ([]);
     /** The `send` frames. */
     sends = /** @type {any[]} */ ([]);
+    /** How many `receiptsKnown` frames it has written. */
+    confirmations = 0;
     /** Of all runs. */
     failures = /** @type {Record<string, number>} */ ({});
     trust = noTrust();
@@ -63,6 +65,7 @@ export class Person {
             /** @param {string} text */
             send(text) {
                 if (text.startsWith('{"send"')) person.sends.push(JSON.parse(text).send);
+                if (text.startsWith('{"receiptsKnown"')) person.confirmations++;
                 super.send(text);
             }
 

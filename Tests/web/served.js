@@ -21,7 +21,7 @@ function meaning(path, bytes) {
     return path.endsWith(".css") ? text.replace(/\/\*.*?\*\//gs, "").replace(/\s+/g, " ") : bytes.join();
 }
 
-const node = await TestNode.open(process.argv[2] ?? ".build/release/roost");
+const node = await TestNode.open(process.argv[2] ?? ".build/release/roost", 18_250);
 try {
     let total = 0;
     /** @param {string} path @param {string} encodings */

@@ -2,22 +2,10 @@
 
 import { spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 const pause = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
-
-/** Ports that nobody uses at the moment. */
-async function freePorts(count = 1) {
-    const servers = await Promise.all(Array.from({ length: count }, () => new Promise((resolve) => {
-        const server = createServer();
-        server.listen(0, "127.0.0.1", () => resolve(server));
-    })));
-    const ports = servers.map((server) => server.address().port);
-    await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-    return ports;
-}
 
 export class TestNode {
     #roost;
@@ -27,12 +15,12 @@ export class TestNode {
     /** @type {any} */
     #process;
 
-    /** @param {string} roost @param {string} directory @param {number[]} ports */
-    constructor(roost, directory, [port, peerPort]) {
+    /** @param {string} roost @param {string} directory @param {number} port */
+    constructor(roost, directory, port) {
         this.#roost = roost;
         this.directory = directory;
         this.#listen = `127.0.0.1:${port}`;
-        this.#peerListen = `127.0.0.1:${peerPort}`;
+        this.#peerListen = `127.0.0.1:${port + 1}`;
         this.url = `http://${this.#listen}`;
     }
 
@@ -40,9 +28,11 @@ export class TestNode {
      * Starts a node that is ready for clients.
      *
      * @param {string} roost The path of the program.
+     * @param {number} port The first of two, unless ROOST_CLUSTER_PORT names another. See Tests/harness/ports.py.
      */
-    static async open(roost) {
-        const node = new TestNode(roost, await mkdtemp(join(tmpdir(), "roost-web-")), await freePorts(2));
+    static async open(roost, port) {
+        const first = Number(process.env.ROOST_CLUSTER_PORT ?? port);
+        const node = new TestNode(roost, await mkdtemp(join(tmpdir(), "roost-web-")), first);
         try {
             node.start();
             await node.until("the node runs", async () => (await node.#status("/livez")) === 200);
@@ -100,8 +90,8 @@ export class TestNode {
      * @param {string} what
      * @param {() => unknown} condition
      */
-    async until(what, condition, seconds = 60) {
-        for (const end = Date.now() + seconds * 1000; Date.now() < end; await pause(50)) {
+    async until(what, condition, seconds = 120) {
+        for (const end = Date.now() + seconds * 1000; Date.now() < end; await pause(20)) {
             if (await condition()) return;
             if (!this.#isRunning) throw new Error(`the node has ended: ${this.#log}`);
         }

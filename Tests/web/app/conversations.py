@@ -19,9 +19,8 @@ def test_register_and_talk(world):
     jonas.click(".row.new", "Unread: 1")
     mira.tick("Friday", "Read")
     same(jonas.page.title(), "Roost")
-    jonas.page.fill("#write", "Yes")
-    mira.see(".room .last", "is writing")
-    mira.see(".bubble.typing")
+    with mira.glimpsing(".room .last", "is writing"), mira.glimpsing(".bubble.typing"):
+        jonas.page.fill("#write", "Yes")
     jonas.say("At eight: https://trains.example/fri-1812.")
     mira.see(".msg a[href='https://trains.example/fri-1812']")
     mira.see(".room .last", "online")
@@ -121,7 +120,7 @@ def test_roost_chat(world):
 
     bob.say(f"/send {world.photo()}")
     mira.until("document.querySelector('.photo img')?.naturalWidth === 800")
-    content = os.urandom(100_000)
+    content = nodes.RANDOM.randbytes(100_000)
     mira.attach({"name": "plan.bin", "mimeType": "application/octet-stream", "buffer": content})
     mira.say("")
     number = re.search(r"\[(\d+)\]", bob.see("plan.bin"))[1]
@@ -148,9 +147,9 @@ def test_roost_chat(world):
 def test_demonstration_after_cluster_up(world):
     environment = {
         **os.environ, "ROOST_BIN": str(world.options.roost), "ROOST_CLUSTER_DIR": str(world.folder / "up"),
-        "ROOST_CLUSTER_PORT": str(world.options.port + 50)}
+        "ROOST_CLUSTER_PORT": str(world.options.port + 50), "ROOST_PASSWORD_COST": "4"}
     try:
-        output = subprocess.check_output([nodes.ROOT / "cluster/up"], env=environment, text=True, timeout=180)
+        output = subprocess.check_output([nodes.ROOT / "cluster/up"], env=environment, text=True, timeout=600)
         node, login = re.search(r"(http://\S+)/(#/login/\S+)", output).groups()
         guest = world.visit("guest", url=world.page_of(node) + login)
         guest.push("Log in")

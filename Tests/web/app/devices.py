@@ -58,7 +58,7 @@ def test_two_tabs_that_open_at_once(world):
 
 
 def test_link_and_remove_a_second_browser(world):
-    mira, jonas = world.pair(script=DETECTOR, permissions=["camera"])
+    mira, jonas = world.pair(script=DETECTOR, permissions=["camera"], has_worker=True)
     mira.tell(jonas, "Before")
     second = world.visit(mira.name, node=1).log_in()
     code = scan(second)
@@ -132,8 +132,8 @@ def test_safety_number_and_deleted_storage(world):
     number = scan(jonas)
     hold_to_camera(mira, number[::-1])
     mira.see("dialog [role=alert]", "differ")
-    hold_to_camera(mira, number)
-    mira.see(".toast", "Compared")
+    with mira.glimpsing(".toast", "Compared"):
+        hold_to_camera(mira, number)
 
     jonas.page.goto("about:blank")
     jonas.context.new_cdp_session(jonas.page).send(
@@ -158,7 +158,7 @@ def test_safety_number_and_deleted_storage(world):
 
 def test_push_with_all_tabs_closed(world):
     """Chromium's push service is Google's, so DevTools delivers the push."""
-    mira, jonas = world.pair(permissions=["notifications"], on_disk=True)
+    mira, jonas = world.pair(permissions=["notifications"], on_disk=True, has_worker=True)
     second = world.visit(mira.name).log_in()
     mira.add_device(scan(second))
     second.see(".app")

@@ -1,6 +1,5 @@
 """Networks and nodes that fail."""
 
-import os
 import shutil
 import signal
 
@@ -8,7 +7,7 @@ from world import nodes, same, until
 
 
 def test_photo_and_offline_with_a_reload(world):
-    mira, jonas = world.pair()
+    mira, jonas = world.pair(has_worker=True)
     jonas.attach(world.photo())
     jonas.tell(mira, "One is blue")
     is_whole = "document.querySelector('.photo img')?.naturalWidth === 800"
@@ -41,7 +40,7 @@ def test_upload_continues_after_a_reload(world):
             ? new Promise(() => {}) : fetch(url, options);
     }""")
     path = world.folder / "film.bin"
-    path.write_bytes(os.urandom(2_500_000))
+    path.write_bytes(nodes.RANDOM.randbytes(2_500_000))
     mira.attach(path)
     mira.say("")
     mira.until("offsets.length === 2")
@@ -56,7 +55,7 @@ def test_new_release_waits_for_the_person(world):
     copy = world.folder / "release"
     for folder in "Sources/Web", "Tests/web":
         shutil.copytree(nodes.ROOT / folder, copy / folder)
-    mira = world.person("mira", url=world.serve(copy, world.nodes[0].url))
+    mira = world.person("mira", url=world.serve(copy, world.nodes[0].url), has_worker=True)
     mira.wait_for_worker()
     # One file comes from another release, as during an upgrade: the worker must refuse them all.
     mira.context.route("**/screens/room.js", lambda route: route.fulfill(body=""))

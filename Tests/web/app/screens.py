@@ -9,7 +9,7 @@ WRONG_KEY = "(bytes) => bytes.length === 32 ? new Uint8Array(32) : bytes"
 
 def tour(world):
     """Yields each screen's name, as in the prototype, and the tab that shows it."""
-    mira = world.visit(world.new_name("mira"))
+    mira = world.visit(world.new_name("mira"), has_worker=True)
     mira.see("#name")
     yield "create", mira
     mira.log_in().see("[role=alert]", "not right")
@@ -179,24 +179,26 @@ def trouble(world, mira, jonas, ada):
     yield "offline", mira
 
 
-def barriers(page):
+def barriers(page, asks_axe):
     """What axe finds, and what scrolls sideways."""
     if not page.evaluate("'axe' in window"):
         page.evaluate(f"() => {{ {AXE_SCRIPT}\n }}")
-    return page.evaluate("""async () => [
-        ...(await axe.run({ resultTypes: ["violations"], preload: false })).violations
+    return page.evaluate("""async (asksAxe) => [
+        ...(asksAxe ? (await axe.run({ resultTypes: ["violations"], preload: false })).violations : [])
             .map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 150)}`),
         ...[...document.querySelectorAll("body, .scroll, dialog")]
             .filter((part) => part.scrollWidth > part.clientWidth)
             .map((part) => `too wide: ${part.cloneNode().outerHTML}`),
-    ]""")
+    ]""", asks_axe)
 
 
 def test_axe_finds_nothing_on_any_screen(world):
     found = []
-    for name, tab in tour(world):
+    for number, (name, tab) in enumerate(tour(world)):
         for theme, size in ("dark", {"width": 320, "height": 568}), ("light", DESKTOP["viewport"]):
             tab.page.set_viewport_size(size)
             tab.page.emulate_media(color_scheme=theme)
-            found += [f"{name}, {theme}: {barrier}" for barrier in barriers(tab.page)]
+            # In the short form axe sees every screen, with the two layouts in turn.
+            asks_axe = not world.is_short or theme == ("dark", "light")[number % 2]
+            found += [f"{name}, {theme}: {barrier}" for barrier in barriers(tab.page, asks_axe)]
     assert not found, "\n".join(found)

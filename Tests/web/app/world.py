@@ -1,38 +1,33 @@
 """A cluster, a Chromium, and the people who use them. Installs what it needs from PyPI."""
 
 import contextlib
+import json
 import os
 import pathlib
 import shutil
 import subprocess
-import time
 
-from harness import nodes
+from harness import nodes, packages, ports
+from harness.waiting import PATIENCE, wait_for
 
-playwright, *_ = nodes.modules(
-    "playwright.sync_api", "axe_playwright_python", "zxingcpp", "PIL",
-    packages=["playwright", "axe-playwright-python", "zxing-cpp", "pillow"])
+[playwright] = packages.modules("browser", "playwright.sync_api")
 
 HERE = pathlib.Path(__file__).resolve().parent
 PASSWORD = "correct horse"
-PATIENCE_S = 45
 DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PHONE = {"viewport": {"width": 390, "height": 844}, "has_touch": True}
+# As in some private windows.
+NO_WORKER = "if (navigator.serviceWorker) navigator.serviceWorker.register = () => Promise.reject(new Error('refused'))"
 
 
-def argument_parser(description):
-    parser = nodes.argument_parser(description)
+def argument_parser(description, port=ports.CHROMIUM):
+    parser = nodes.argument_parser(description, port)
     parser.add_argument("--from-disk", action="store_true", help="serve Sources/Web as it is, without a build")
     return parser
 
 
 def until(what, condition):
-    """Waits until the condition returns something true, and returns that."""
-    deadline = time.monotonic() + PATIENCE_S
-    while not (found := condition()):
-        assert time.monotonic() < deadline, f"not within {PATIENCE_S} s: {what}"
-        time.sleep(0.1)
-    return found
+    return wait_for(what, condition, pause=0.1)
 
 
 def same(actual, expected):
@@ -42,14 +37,19 @@ def same(actual, expected):
 class World(contextlib.ExitStack):
     """Ends all its processes at the end of the `with` block."""
 
-    def __init__(self, options):
+    def __init__(self, options, is_short=False):
+        """The short form saves CPU time. It prefers Chromium's headless shell, which builds no window for each person,
+        and only those who ask for a service worker get one: it loads every file a second time."""
         super().__init__()
         self.options = options
+        self.is_short = is_short
         self.errors = []
         self.names = set()
         self.contexts = []
 
     def start(self, size=3):
+        if not shutil.which("chromium"):
+            raise SystemExit("Chromium is missing. Type: sudo apt-get install -y chromium")
         self.cluster = self.enter_context(nodes.Cluster(self.options.roost, size, self.options.port))
         self.nodes = self.cluster.nodes
         self.folder = pathlib.Path(self.cluster.folder)
@@ -58,9 +58,10 @@ class World(contextlib.ExitStack):
         self.launch = {
             "executable_path": shutil.which("chromium"),
             "args": [
-                "--disable-gpu", "--use-fake-device-for-media-stream", "--no-proxy-server",
-                "--host-resolver-rules=MAP *.example 127.0.0.1"]}
-        self.browser = self.enter_context(self.chromium.launch(**self.launch))
+                "--disable-gpu", "--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream",
+                "--no-proxy-server", "--host-resolver-rules=MAP *.example 127.0.0.1"]}
+        program = self.is_short and shutil.which("chromium-headless-shell") or self.launch["executable_path"]
+        self.browser = self.enter_context(self.chromium.launch(**{**self.launch, "executable_path": program}))
 
     def spawn(self, command, **options):
         process = self.enter_context(subprocess.Popen(command, text=True, **options))
@@ -81,7 +82,7 @@ class World(contextlib.ExitStack):
         self.names.add(name)
         return name
 
-    def visit(self, name, node=0, url=None, script=None, on_disk=False, **options):
+    def visit(self, name, node=0, url=None, script=None, on_disk=False, has_worker=False, **options):
         """Opens the page in a browser with storage of its own. `script` runs before the page's own."""
         options = {**DESKTOP, "reduced_motion": "reduce", "locale": "en-GB", **options}
         if on_disk:
@@ -89,12 +90,14 @@ class World(contextlib.ExitStack):
         else:
             context = self.browser.new_context(**options)
         self.contexts.append(context)
-        context.set_default_timeout(PATIENCE_S * 1000)
+        context.set_default_timeout(PATIENCE * 1000)
         context.on("weberror", lambda error: self.errors.append(f"{name}: {error.error} {error.error.stack}"))
         # The browser itself reports lost connections and refused requests.
         harmless = ("WebSocket connection", "Failed to load resource", "when fetching the script", "in incognito mode")
         context.on("console", lambda line: line.type != "error" or any(part in line.text for part in harmless)
                    or self.errors.append(f"{name}: {line.text}"))
+        if self.is_short and not has_worker:
+            context.add_init_script(NO_WORKER)
         if script:
             context.add_init_script(script)
         return Tab(context, name, url or self.urls[node])
@@ -152,6 +155,20 @@ class Tab:
 
     def see_no(self, selector, text=None):
         self.find(selector, text).first.wait_for(state="detached")
+
+    @contextlib.contextmanager
+    def glimpsing(self, selector, text=""):
+        """The block must make something appear. It may be gone again before a busy machine lets this script look."""
+        name = json.dumps(f"glimpsed {selector} {text}")
+        self.page.evaluate(f"""([selector, text]) => {{
+            const matches = (part) => part.checkVisibility() && part.textContent.includes(text);
+            const look = () => window[{name}] ||= [...document.querySelectorAll(selector)].some(matches);
+            window[{name}] = false;
+            new MutationObserver(look).observe(document, {{
+                attributes: true, characterData: true, childList: true, subtree: true }});
+        }}""", [selector, text])
+        yield
+        self.until(f"window[{name}]")
 
     def click(self, selector, text=None):
         self.find(selector, text).last.click()

@@ -80,6 +80,9 @@ scenario("600 messages arrive once and in order while the node is killed 3 times
         updates.filter(({ fields }) => fields?.tick === 3).length >= texts.length));
     await until("everything has arrived", () => people.every((person) => person.texts.length >= texts.length));
     for (const person of people) same(person.texts, texts);
-    // The receipts are confirmed a second later. A correct client gets no error about its frames.
-    await pause(1500);
+    // The receipts are confirmed a second later. An error about that frame would come before the next message.
+    for (const person of people) await person.skip(1000);
+    await until("the receipts are confirmed", () => people.every(({ confirmations }) => confirmations > 0));
+    await Promise.all([tell(alice, bob.name, "last", bob), tell(bob, alice.name, "last", alice)]);
+    await rest(alice, bob);
 });

@@ -4,7 +4,7 @@ import { readBody } from "../../../Sources/Web/encryption/body.js";
 import { fromBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { password } from "../person.js";
 import { holds, same } from "../suite.js";
-import { fails, forgeOnce, link, logIn, rest, scenario, signUp, tell, until } from "./world.js";
+import { fails, forgeOnce, link, logIn, rest, scenario, signUp, tell, triesToSend, until } from "./world.js";
 
 scenario("a linked device reads and writes, and a removed one gets no slot", async () => {
     const [alice, bob] = await signUp("alice", "bob");
@@ -27,6 +27,9 @@ scenario("a linked device reads and writes, and a removed one gets no slot", asy
     await fails("WRONG_CREDENTIALS", alice.commands.removeDevice(tablet.account.device, "wrong horse"));
     await alice.commands.removeDevice(tablet.account.device, password);
     await phone.commands.logOut();
+    // The nodes need not tell anybody of a change. Alice tells her contacts when she has seen it.
+    await alice.commands.safetyNumber(alice.name);
+    await until("bob was told of both", () => bob.device.state.readers(alice.name).length === 1);
     await tell(alice, bob.name, "both are gone", bob);
     await tell(bob, alice.name, "after", alice);
     same([...readBody(fromBase64(bob.sends.at(-1).body)).slots.keys()], [BigInt(alice.account.device)]);
@@ -99,7 +102,7 @@ scenario("lost keys mean a new device, and a new identity stops those who have v
     await until("bob is asked", () => bob.trust.held.get(alice.name) === "newIdentity");
     await bob.commands.verify(alice.name, false);
     bob.say(alice.name, "is it you?");
-    await bob.skip(1000);
+    await triesToSend(bob);
     same([bob.sends, bob.texts, bob.events, carol.events], [[], ["old"], ["newIdentity"], ["newIdentity"]]);
     await fails("CHANGED_MEANWHILE", carol.commands.verify(alice.name));
     same(await bob.commands.safetyNumber(alice.name), await again.commands.safetyNumber(bob.name));

@@ -4,7 +4,7 @@ import { forget } from "../../../Sources/Web/device/repair.js";
 import { day, hour } from "../../../Sources/Web/device/state.js";
 import { fromBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { holds, same } from "../suite.js";
-import { damage, enter, forgeOnce, link, rest, scenario, signUp, tell, unique, until } from "./world.js";
+import { damage, enter, forgeOnce, link, rest, scenario, signUp, tell, triesToSend, unique, until } from "./world.js";
 
 const faults = { hasFaults: true };
 
@@ -105,7 +105,7 @@ scenario("a server that hides a device is noticed, and nothing is sent until the
     await tell(alice, bob.name, "hello", bob);
     await until("bob is warned", () => bob.trust.held.get(alice.name) === "chainsDiffer");
     bob.say(alice.name, "careful");
-    await bob.skip(1000);
+    await triesToSend(bob);
     same([bob.events, bob.sends], [["chainsDiffer"], []]);
     bob.forgeAnswer = () => {};
     await bob.commands.agree(alice.name);

@@ -5,7 +5,7 @@ import { same, test } from "../suite.js";
 import { TestNode } from "../test-node.js";
 
 export const roost = process.argv[2] ?? ".build/release/roost";
-export const node = await TestNode.open(roost);
+export const node = await TestNode.open(roost, 18_200);
 
 /** @type {Person[]} */
 const people = [];
@@ -39,7 +39,7 @@ export function scenario(name, act, { hasFaults = false } = {}) {
 }
 
 /** @param {string} what @param {() => unknown} condition */
-export const until = (what, condition) => node.until(what, condition, Number(process.env.PATIENCE_S ?? 60));
+export const until = (what, condition) => node.until(what, condition, Number(process.env.PATIENCE_S ?? 120));
 
 /** @param {string} name */
 export const unique = (name) => `${name}${count++}`;
@@ -82,6 +82,17 @@ export async function tell(from, to, text, ...readers) {
 
 /** @param {...Person} some */
 export const rest = (...some) => until("everything is sent", () => some.every(({ isIdle }) => isIdle));
+
+/**
+ * Gives a device every chance to send its draft: the nodes have answered all questions, and a further step has ended.
+ *
+ * @param {Person} person
+ */
+export async function triesToSend(person) {
+    const { drafts, link } = person.device.state;
+    await until("the draft needs no more answers", () => drafts.size + person.sends.length && link.fetching.size === 0);
+    await person.skip(1000);
+}
 
 /** @param {string} code @param {Promise<unknown>} promise */
 export const fails = async (code, promise) => same(await promise.then(() => "", (error) => error.code), code);

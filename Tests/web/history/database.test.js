@@ -43,7 +43,7 @@ const texts = async (database) => (await database.entries("jonas")).map(({ text,
 /** @param {Database} database */
 const unread = async (database) => (await database.chats()).map(({ unread }) => unread);
 
-if (typeof indexedDB !== "undefined") {
+if (typeof document !== "undefined") {
     test("unread messages are counted until they are seen, here or elsewhere", () => withDatabase(async (database) => {
         await save(database, [received(1), received(2), received(3)]);
         same(await unread(database), [3]);
@@ -215,8 +215,9 @@ if (typeof indexedDB !== "undefined") {
         await save(database, [received(1, { lifetimeS: 60 }), received(2)]);
         await database.removeEnded(Date.now() + 3600_000);
         same(await texts(database), ["message 1", "message 2"], "before it was seen");
+        const beforeMs = Date.now();
         await database.see("jonas", Infinity);
-        await database.removeEnded(Date.now() + 30_000);
+        await database.removeEnded(beforeMs + 30_000);
         same((await texts(database)).length, 2, "messages after half the time");
         await database.removeEnded(Date.now() + 61_000);
         same(await texts(database), ["message 2"]);

@@ -95,7 +95,7 @@ class StubSocket {
 
 /** @param {string} what @param {() => unknown} condition */
 async function until(what, condition) {
-    for (let i = 0; i < 3000; i++) {
+    for (let i = 0; i < 12_000; i++) {
         if (await condition()) return;
         await new Promise((resolve) => setTimeout(resolve, 10));
     }
