@@ -2,6 +2,9 @@ import NIOCore
 import RoostCore
 
 /// Writes masked WebSocket frames of a client into one buffer, which is sent at once.
+///
+/// The load generator writes with it too. NIO's `WebSocketFrameEncoder` masks one byte at a time and needs a buffer for
+/// each frame: 10,800 instructions for 230 bytes where this takes 5,400 (callgrind, one frame a flush).
 struct WebSocketWriter {
     enum Opcode: UInt8 {
         case text = 1

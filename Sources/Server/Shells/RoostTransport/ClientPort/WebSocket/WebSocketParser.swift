@@ -18,6 +18,10 @@ public enum WebSocketEvent: Equatable, Sendable {
 /// It accepts arbitrary bytes and buffers at most one message of at most `messageBytesMax` bytes. It never allocates
 /// for a declared length before the bytes arrive, allocates nothing for a message that arrives in one read, and keeps
 /// no buffer between messages.
+///
+/// NIO's `WebSocketFrameDecoder` does not fit a port that is open to strangers. It shows a frame only when its whole
+/// payload has arrived, so a wrong head is refused late, and the work of partial frames cannot be charged to their
+/// sender. NIO also unmasks one byte at a time.
 public struct WebSocketParser: Sendable {
     private enum Progress {
         /// Collects the bytes of a frame's head.
