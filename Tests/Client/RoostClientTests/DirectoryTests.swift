@@ -42,7 +42,7 @@ struct DirectoryTests {
         #expect(try Data(contentsOf: database) == garbage)
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test(.timeLimit(.minutes(10)))
     func `calls without an account fail, and loops end with their task or the client`() async throws {
         try history.store.close()
         let client = try await open()

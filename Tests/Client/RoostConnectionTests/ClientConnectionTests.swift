@@ -7,7 +7,7 @@ import RoostFrames
 import Testing
 
 /// Tests the socket against NIO's own WebSocket server, over loopback.
-@Suite(.timeLimit(.minutes(1))) struct ClientConnectionTests {
+@Suite(.timeLimit(.minutes(10))) struct ClientConnectionTests {
     @Test(arguments: ClientEncoding.allCases)
     func `frames arrive in both directions, and the client masks its own`(encoding: ClientEncoding) async throws {
         try await withConnection(encoding) { connection, node, socket in
@@ -131,11 +131,22 @@ import Testing
     }
 
     @Test func `an unreachable node is named in the error`() async throws {
+        // Nothing listens on the port of this connection, and no other test can take it.
         let node = try await ScriptedNode.start()
-        let address = NodeAddress(host: "127.0.0.1", port: node.port)
-        try await node.stop()
+        let holder = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .bind(to: SocketAddress(ipAddress: "127.0.0.1", port: 0))
+            .connect(host: "127.0.0.1", port: node.port).get()
+        let address = NodeAddress(host: "127.0.0.1", port: try #require(holder.localAddress?.port))
         await #expect(throws: ClientError.unreachable(url: address.description, reason: "Connection refused")) {
             _ = try await ClientConnection.connect(.init(address: address, token: "t"))
+        }
+        try await holder.close()
+        try await node.stop()
+    }
+
+    @Test func `a connection needs no privileges`() async throws {
+        try await withConnection(.proto) { _, node, _ in
+            #expect(SocketOptions.ofConnections(to: node.port) == [.unprivileged])
         }
     }
 

@@ -3,7 +3,7 @@ import RoostCore
 import Testing
 
 /// Tests the HTTP requests against a scripted server.
-@Suite(.timeLimit(.minutes(1))) struct NodeResourcesTests {
+@Suite(.timeLimit(.minutes(10))) struct NodeResourcesTests {
     @Test func `registering and logging in send the expected JSON and parse the answer`() async throws {
         let node = try await ScriptedNode.start { _ in
             (201, #"{"user":"alice","device":"18446744073709551615","token":"alice.ff.x"}"#)

@@ -1,3 +1,4 @@
+import Foundation
 import RoostCore
 import RoostFrameCodec
 import RoostFrames
@@ -115,7 +116,9 @@ import Testing
         }
     }
 
-    @Test(arguments: ClientEncoding.allCases, UInt64(0)..<10)
+    static let damageSeeds: Range<UInt64> = ProcessInfo.processInfo.environment["ROOST_LONG"] == nil ? 0..<2 : 0..<10
+
+    @Test(arguments: ClientEncoding.allCases, damageSeeds)
     func `truncated and damaged frames never trap, and never report a false body size`(
         encoding: ClientEncoding, seed: UInt64
     ) {

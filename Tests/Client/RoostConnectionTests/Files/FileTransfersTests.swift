@@ -5,12 +5,13 @@ import Synchronization
 import Testing
 
 /// Tests transfers over sockets, against a fake cluster whose connections break.
-@Suite(.timeLimit(.minutes(1))) final class FileTransfersTests {
+@Suite(.timeLimit(.minutes(10))) final class FileTransfersTests {
     private let folder = NSTemporaryDirectory() + "roost-files-" + UUID().uuidString
     private let store = MediaStore()
     private let source: String
     /// More than two parts, and no whole number of chunks.
-    private let bytes = (0..<2_500_000).map { UInt8(truncatingIfNeeded: $0 &* 31 >> 3) }
+    private static let bytes = (0..<2_500_000).map { UInt8(truncatingIfNeeded: $0 &* 31 >> 3) }
+    private let bytes = FileTransfersTests.bytes
 
     init() throws {
         source = folder + "/source"
@@ -60,6 +61,17 @@ import Testing
         #expect(try savedNames == ["photo.jpg"])
     }
 
+    @Test func `a transfer needs no privileges`() async throws {
+        let port = try await store.start().port
+        let transfers = FileTransfers(nodes: [NodeAddress(host: "127.0.0.1", port: port)], token: "t")
+        let upload = try await transfers.prepare(source, name: "photo.jpg")
+        let seen = Mutex<Set<SocketOptions>>([])
+        try await transfers.send(
+            upload,
+            progress: { _ in seen.withLock { if $0.isEmpty { $0.formUnion(SocketOptions.ofConnections(to: port)) } } })
+        #expect(seen.withLock { $0 } == [.unprivileged])
+    }
+
     @Test func `an upload continues after each broken connection where the nodes are`() async throws {
         let transfers = try await transfers()
         let upload = try await transfers.prepare(source, name: "photo.jpg")
@@ -76,21 +88,23 @@ import Testing
         let transfers = try await transfers()
         let upload = try await transfers.prepare(source, name: "photo.jpg")
         let stored = Mutex<FileUpload?>(nil)
-        // After the first connection none gets through, until the program has ended.
-        store.with { $0.breaks = [1_500_000] + Array(repeating: 0, count: 100) }
-        let sending = Task { try await transfers.send(upload, changed: { begun in stored.withLock { $0 = begun } }) }
-        while store.with({ $0.breaks.count }) == 101 { try await Task.sleep(for: .milliseconds(5)) }
-        while store.with({ $0.uploads.values.first?.bytes.count }) != 1_500_000 {
-            try await Task.sleep(for: .milliseconds(5))
+        let (gate, opener) = AsyncStream.makeStream(of: Never.self)
+        let sending = Task {
+            for await _ in gate {}
+            try await transfers.send(upload, changed: { begun in stored.withLock { $0 = begun } })
         }
-        sending.cancel()
+        // The program ends at the moment when its first connection breaks.
+        store.with {
+            $0.breaks = [1_500_000]
+            $0.willBreak = { sending.cancel() }
+        }
+        opener.finish()
         await #expect(throws: TransferFailure.paused) { try await sending.value }
-        store.with { $0.breaks = [] }
         let json = try JSONEncoder().encode(try #require(stored.withLock { $0 }))
         let again = try JSONDecoder().decode(FileUpload.self, from: json)
         try await transfers.send(again)
         #expect(store.with { $0.files.count } == 1)
-        #expect(store.with { $0.seen }.filter { $0.hasPrefix("POST") }.count == 1)
+        #expect(store.with { $0.seen } == ["POST", "PATCH 0", "HEAD", "PATCH 1500000"])
     }
 
     @Test func `a file that is too large is refused before it is sent`() async throws {

@@ -20,6 +20,8 @@ final class MediaStore: Sendable {
         var seen: [String] = []
         /// After this many bytes of the next bodies, the connection breaks.
         var breaks: [Int] = []
+        /// Runs before the connection of an upload breaks.
+        var willBreak: @Sendable () -> Void = {}
         /// The answer to the next request, in place of the right one.
         var refusal: (status: Int, code: String)?
         /// The longest file that it takes.
@@ -98,7 +100,9 @@ private final class MediaHandler: ChannelInboundHandler {
         store.with { $0.uploads[head.uri]?.bytes += bytes }
         guard let left = breakAfter else { return }
         breakAfter = left - bytes.count
-        if left == bytes.count { context.close(promise: nil) }
+        guard left == bytes.count else { return }
+        store.with { $0.willBreak }()
+        context.close(promise: nil)
     }
 
     private func answer(_ context: ChannelHandlerContext) {

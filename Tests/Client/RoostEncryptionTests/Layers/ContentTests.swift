@@ -29,15 +29,21 @@ import Testing
     }
 
     @Test func `a long run of combining marks is never compared or hashed`() {
-        func cpuSeconds() -> Double {
-            var time = timespec()
-            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-            return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
+        func cpuSeconds(_ work: () -> Void) -> Double {
+            var (start, end) = (timespec(), timespec())
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &start)
+            work()
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &end)
+            return Double(end.tv_sec - start.tv_sec) + Double(end.tv_nsec - start.tv_nsec) / 1e9
         }
-        let marks = "a" + String(repeating: "\u{301}", count: 15_000) + String(repeating: "\u{316}", count: 15_000)
-        let start = cpuSeconds()
-        #expect(Content(Array(#"{"type":"\#(marks)"}"#.utf8)) == .unknown)
-        #expect(cpuSeconds() - start < 1)
+        func run(_ count: Int) -> String {
+            "a" + String(repeating: "\u{301}", count: count) + String(repeating: "\u{316}", count: count)
+        }
+        let marks = run(15_000)
+        // Hashing sorts the marks, in quadratic time. So a third of the run takes a ninth as long, on any machine.
+        let hashing = cpuSeconds { _ = run(5000).hashValue }
+        let parsing = cpuSeconds { #expect(Content(Array(#"{"type":"\#(marks)"}"#.utf8)) == .unknown) }
+        #expect(parsing < hashing)
         let named = #"{"type":"text","text":"x\"","\#(marks)\"" :1}"#
         for json in [Array(named.utf8), Array(named.data(using: .utf16LittleEndian) ?? Data())] {
             let content = Content(json)

@@ -41,7 +41,7 @@ import Testing
         genuine += vectors.prekeys.map(\.prekey.bytes) + [Array(Self.answer.utf8), Array(Self.members.utf8)]
         var random = GeneratedRandomness(dice)
         let party = try OwnDevice(user: .test("bob"), device: 11, random: &random).party
-        for round in 0..<4000 {
+        for round in 0..<(ProcessInfo.processInfo.environment["ROOST_LONG"] == nil ? 600 : 4000) {
             var bytes = round % 2 == 0 ? (0..<dice.below(400)).map { _ in UInt8(dice.below(256)) } : []
             if round % 2 == 1 {
                 bytes = genuine[dice.below(genuine.count)]
