@@ -81,6 +81,8 @@ let crypto: Target.Dependency = .product(name: "Crypto", package: "swift-crypto"
 let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
 let httpClient: Target.Dependency = .product(name: "AsyncHTTPClient", package: "async-http-client")
 let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
+let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
+let systemPackage: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
 
 /// Links Swift's libraries into a program, so that it runs on hosts without Swift. SwiftPM's own option would compile
 /// everything once more. Foundation does not declare its own dependencies, so they are listed here.
@@ -121,6 +123,8 @@ let package = Package(
         .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
+        .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
+        .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
     ],
     targets: [
         system("Base/COpenSSL", pkgConfig: "libcrypto", debian: "libssl-dev"),
@@ -223,12 +227,13 @@ let package = Package(
                 "RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice", "RoostConsensus", "RoostRegisters",
                 "RoostNode", "RoostSimulator",
             ]),
+        library("Testing/RoostPrograms", [subprocess, systemPackage]),
         library("Testing/RoostHostile", ["RoostCore", nioCore, nioPosix]),
         library(
             "Testing/RoostNemesis",
             [
-                "RoostCore", "RoostFrames", "RoostFiles", "RoostConnection", "RoostHostile", nioCore, nioPosix,
-                nioHTTP1, histogram,
+                "RoostCore", "RoostFrames", "RoostFiles", "RoostConnection", "RoostOperator", "RoostHostile",
+                "RoostPrograms", nioCore, nioPosix, nioHTTP1, histogram,
             ]),
         library(
             "Testing/RoostFuzzing",
@@ -248,8 +253,8 @@ let package = Package(
             "roost-bench",
             [
                 "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostEncryption", "RoostDevice", "RoostConnection",
-                "RoostClient", "RoostOperator", "RoostHostile", nioCore, nioPosix, nioHTTP1, nioWebSocket, arguments,
-                histogram,
+                "RoostClient", "RoostOperator", "RoostHostile", "RoostPrograms", nioCore, nioPosix, nioHTTP1,
+                nioWebSocket, arguments, histogram,
             ], path: "bench/Sources"),
         program(
             "roost-counts",
@@ -315,14 +320,13 @@ let package = Package(
         tests(
             "Testing/RoostFuzzingTests",
             ["RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing"], exclude: ["Corpus"]),
-        tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
+        tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"], exclude: ["ProgramTests.swift"]),
         tests("Testing/RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
         tests(
             "ClusterTests",
             [
                 "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostDevice", "RoostConnection",
-                "RoostClient", "RoostStorage", "RoostOperator", "RoostHostile", "RoostNemesis", nioCore, nioPosix,
-                nioHTTP1, grdb,
+                "RoostClient", "RoostHostile", "RoostPrograms", "RoostNemesis", nioCore, nioPosix, nioHTTP1, grdb,
             ]),
     ],
     swiftLanguageModes: [.v6]

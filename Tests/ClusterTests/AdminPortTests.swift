@@ -4,13 +4,13 @@ import NIOHTTP1
 import RoostConnection
 import RoostCore
 import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
     /// The admin port of real nodes, and how commands find it.
     @Suite(.serialized) struct AdminPort {
-        @Test(.timeLimit(.minutes(1)))
-        func `only the admin port answers operators, and only those with the token`() async throws {
+        @Test func `only the admin port answers operators, and only those with the token`() async throws {
             try await TestCluster.run(1) { cluster in
                 let node = cluster[1]
                 for path in ["/admin/v1/status", "//admin/v1/status", "/metrics"] {
@@ -30,8 +30,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a command finds its node by name, address or directory, and explains errors`() async throws {
+        @Test func `a command finds its node by name, address or directory, and explains errors`() async throws {
             try await TestCluster.run(1) { cluster in
                 let node = cluster[1]
                 let port = try node.operators().address
@@ -40,18 +39,17 @@ extension ClusterProcessTests {
                     ["--node", "\(node.address)"], ["--data", node.dataDirectory.path],
                     ["--node", "\(port)", "--token-file", token],
                 ] {
-                    let status = try await roost(cluster, ["status"] + way)
+                    let status = try await runRoost(["status"] + way)
                     #expect(status.code == 0 && status.printed.contains("n1    serving"), "\(way): \(status.printed)")
                 }
-                let unknown = try await roost(cluster, ["status", "--node", "n77"])
+                let unknown = try await runRoost(["status", "--node", "n77"])
                 #expect(unknown.code != 0 && unknown.printed.contains("--token-file"), "\(unknown.printed)")
-                let nowhere = try await roost(cluster, ["status", "--data", "/nowhere"])
+                let nowhere = try await runRoost(["status", "--data", "/nowhere"])
                 #expect(nowhere.code != 0 && nowhere.printed.contains("/nowhere"), "\(nowhere.printed)")
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `operators and health checks get answers despite a blocked log and no free files`()
+        @Test func `operators and health checks get answers despite a blocked log and no free files`()
             async throws
         {
             try await TestCluster.run(1, settings: ["--connections-per-address", "1000000"]) { cluster in
@@ -60,32 +58,24 @@ extension ClusterProcessTests {
                 let unread = Pipe()
                 // A pipe holds 16 pages, so the first line blocks its writer.
                 try unread.fileHandleForWriting.write(contentsOf: Data(count: 16 * Int(getpagesize())))
-                let process = try Program.start(
-                    ["prlimit", "--nofile=256", try RoostBinary.path()] + node.arguments,
-                    output: unread.fileHandleForWriting)
-                defer { process.terminate() }
-                try await wait(for: "the node to be ready again") { await node.isReady() }
+                try await node.launch(
+                    prefix: ["prlimit", "--nofile=256"], output: .handle(unread.fileHandleForWriting))
+                defer { withExtendedLifetime(unread) {} }
+                try await node.ready()
 
                 // This causes a warning on an event loop.
-                try IdleSockets(1, to: node.peerPort, saying: "this is no peer").close()
-                let idle = try IdleSockets(400, to: node.address.port, saying: "")
+                try await blocking { try IdleSockets(1, to: node.peerPort, saying: "this is no peer").close() }
+                let idle = try await blocking { try IdleSockets(400, to: node.address.port, saying: "") }
                 defer { idle.close() }
                 for _ in 1...3 {
                     #expect(try await NodeResources(node.address).request(.GET, "/readyz").status == 200)
                     #expect(try await NodeResources(node.address).request(.HEAD, "/livez").status == 200)
-                    #expect(try await roost(cluster, ["status", "--data", node.dataDirectory.path]).code == 0)
+                    #expect(try await runRoost(["status", "--data", node.dataDirectory.path]).code == 0)
                 }
-                process.terminate()
-                try await wait(for: "the end of the node") { !process.isRunning }
-                #expect(process.terminationStatus == 0)
+                #expect(try await node.stop() == 0)
             }
         }
 
-        private func roost(_ cluster: TestCluster, _ arguments: [String]) async throws -> TestCluster.CommandResult {
-            let process = try RoostProcess(
-                arguments, output: cluster.directory.appending(path: "\(UUID().uuidString).txt"))
-            return .init(code: try await process.exitCode(seconds: 30), printed: try await process.printed())
-        }
     }
 }
 

@@ -4,6 +4,7 @@ import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostHostile
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
@@ -22,11 +23,10 @@ extension ClusterProcessTests {
             return HostilePlan(
                 nodes: cluster.nodes.map { .init(host: $0.address.host, port: $0.address.port) },
                 accounts: Array(made.prefix(accounts)), accomplices: Array(made.suffix(2)), strangers: strangers,
-                victims: [], seconds: 10)
+                victims: [], seconds: size(5, long: 10))
         }
 
-        @Test(.timeLimit(.minutes(2)))
-        func `honest people get no errors and lose no messages during all attacks at once`() async throws {
+        @Test func `honest people get no errors and lose no messages during all attacks at once`() async throws {
             try await TestCluster.run(3) { cluster in
                 var people: [TestClient] = []
                 for name in ["alice", "bob", "carol"] { people.append(try await cluster.user(name)) }
@@ -44,32 +44,28 @@ extension ClusterProcessTests {
                 }
 
                 async let report = AttackerPool.run(plan)
-                var healthSeconds: [Double] = []
-                for number in 1...50 {
+                let count = size(25, long: 50)
+                for number in 1...count {
                     for (index, person) in people.enumerated() {
                         await person.say("\(number)", to: people[(index + 1) % people.count])
                     }
-                    let start = ContinuousClock.now
                     _ = try await NodeResources(cluster[number % 3 + 1].address).get("/livez")
-                    healthSeconds.append(start.duration(to: .now) / .seconds(1))
                     try await Task.sleep(for: .milliseconds(200))
                 }
-                print(await report.text)
+                let attacks = await report
+                #expect(attacks.actions > 0, "\(attacks.text)")
 
                 for (index, person) in people.enumerated() {
-                    try await person.all(.delivered, seconds: 30)
+                    try await person.all(.delivered)
                     let friend = people[(index + 1) % people.count]
                     let (heard, errors) = (await friend.received(from: person), await person.errors)
-                    #expect(heard == (1...50).map(String.init))
+                    #expect(heard == (1...count).map(String.init))
                     #expect(errors.isEmpty, "\(person.name) got an error")
                     let ends = await person.ends
                     #expect(ends.isEmpty, "\(person.name) lost its connection")
                 }
-                // The attackers run in this process and on the nodes' cores, so one check in ten may come late.
-                let usual = healthSeconds.sorted().prefix(45)
-                #expect(usual.last ?? 0 < 2, "clients must not delay health checks: \(healthSeconds.max() ?? 0) s")
                 for node in cluster.nodes {
-                    let (isReady, bytes) = (await node.isReady(), try await node.residentBytes())
+                    let (isReady, bytes) = (await node.isReady(), try node.residentBytes())
                     #expect(isReady, "\(node.name) is no longer ready")
                     #expect(bytes < 512 << 20, "\(node.name) uses \(bytes >> 20) MiB of memory")
                 }

@@ -3,6 +3,8 @@ import NIOHTTP1
 import RoostConnection
 import RoostDevice
 import RoostFrameCodec
+import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
@@ -10,22 +12,23 @@ extension ClusterProcessTests {
     @Suite(.serialized) struct BehindAProxy {
         private static let settings = ["--trusted-proxies", "127.0.0.1", "--logins-per-minute", "1"]
 
-        @Test(
-            .enabled(if: ProxyProcess.Kind.haproxy.program != nil, "haproxy is not installed"), .timeLimit(.minutes(2)))
+        @Test(.needs("haproxy"))
         func `a conversation through haproxy survives the death of a node and the removal of another`() async throws {
             try await talk(through: .haproxy)
         }
 
-        @Test(.enabled(if: ProxyProcess.Kind.nginx.program != nil, "nginx is not installed"), .timeLimit(.minutes(2)))
+        @Test(.needs("nginx"))
         func `a conversation through nginx survives the death of a node and the removal of another`() async throws {
             try await talk(through: .nginx)
         }
 
         private func talk(through kind: ProxyProcess.Kind) async throws {
             try await TestCluster.run(3, settings: Self.settings) { cluster in
-                let proxy = try ProxyProcess(kind, before: cluster)
+                let proxy = try await ProxyProcess(kind, before: cluster)
                 do {
-                    try await wait(for: "\(kind) to lead to a node") { await isReady(proxy.address) }
+                    try await wait(for: "\(kind) to lead to a node") {
+                        await NodeResources(proxy.address).succeeds("/readyz")
+                    }
                     try await opensThePage(proxy.address)
                     try await talk(cluster, proxy.address)
                     try await tellsClientsApart(cluster, proxy.address)
@@ -39,33 +42,26 @@ extension ClusterProcessTests {
         }
 
         private func talk(_ cluster: TestCluster, _ proxy: NodeAddress) async throws {
-            let alice = TestClient(try await cluster.register("alice"), nodes: [proxy], encoding: .proto, window: 0)
-            let bob = TestClient(try await cluster.register("bob"), nodes: [proxy], encoding: .json, window: 0)
+            let alice = cluster.client(try await cluster.register("alice"), through: proxy)
+            let bob = cluster.client(try await cluster.register("bob"), through: proxy, encoding: .json)
             try await alice.connect()
             try await bob.connect()
-            let load = Task {
-                for number in 1...Int.max {
-                    await alice.say("\(number)", to: bob)
-                    try await Task.sleep(for: .milliseconds(10))
-                }
-            }
-            try await bob.hear(50)
+            await alice.startCounting(to: bob)
+            try await bob.hear(20)
             let dying = try #require(cluster.nodes.first { $0.name == "n2" })
             try await dying.kill()
-            try await bob.hear(await bob.received.count + 100, seconds: 30)
+            try await bob.hear(await bob.received.count + 50)
             try await dying.start()
             try await cluster.ready([dying])
 
             let remove = try await cluster.roost(["remove", "n3", "--yes"])
             try #require(remove.code == 0, "\(remove.printed)")
-            try #require(try await cluster[3].end() == 0)
-            try await bob.hear(await bob.received.count + 100, seconds: 30)
+            try #require(try await cluster[3].ended() == 0)
+            try await bob.hear(await bob.received.count + 50)
 
-            load.cancel()
-            await #expect(throws: CancellationError.self) { try await load.value }
-            try await alice.all(.delivered, seconds: 30)
-            let count = await alice.ticks.count
-            try #require(await bob.received == (1...count).map(String.init))
+            let texts = await alice.stopCounting()
+            try await alice.all(.delivered)
+            try #require(await bob.received == texts)
             await alice.disconnect()
             await bob.disconnect()
         }
@@ -92,20 +88,12 @@ extension ClusterProcessTests {
             // There are two attempts on each of two nodes. A client cannot get more with false headers.
             var statuses: [Int] = []
             for _ in 1...8 {
-                statuses.append(try SourcedRequest.status(of: request, from: "127.0.0.2", to: proxy.port))
+                statuses.append(try await SourcedRequest.status(of: request, from: "127.0.0.2", to: proxy.port))
             }
             #expect(statuses.first == 401 && statuses.last == 429, "\(statuses)")
-            #expect(try SourcedRequest.status(of: request, from: "127.0.0.3", to: proxy.port) == 401)
+            #expect(try await SourcedRequest.status(of: request, from: "127.0.0.3", to: proxy.port) == 401)
         }
 
-        private func isReady(_ address: NodeAddress) async -> Bool {
-            do {
-                _ = try await NodeResources(address).get("/readyz")
-                return true
-            } catch {
-                return false
-            }
-        }
     }
 }
 
@@ -116,10 +104,14 @@ enum SourcedRequest {
         let reason: String
     }
 
-    static func status(of request: String, from source: String, to port: Int) throws -> Int {
+    static func status(of request: String, from source: String, to port: Int) async throws -> Int {
+        try await blocking { try blockingStatus(of: request, from: source, to: port) }
+    }
+
+    private static func blockingStatus(of request: String, from source: String, to port: Int) throws -> Int {
         let descriptor = try open(from: source, to: port)
         defer { close(descriptor) }
-        var timeout = timeval(tv_sec: 10, tv_usec: 0)
+        var timeout = timeval(tv_sec: Int(hangSeconds), tv_usec: 0)
         setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
         let bytes = Array(request.utf8)
         try call("write", write(descriptor, bytes, bytes.count) == bytes.count ? 0 : -1)

@@ -1,13 +1,12 @@
 import Foundation
 import RoostCore
 import RoostHostile
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// Files in a real S3 bucket.
     @Suite(.serialized) struct Bucket {
-        private static let advice = "no S3 server: install SeaweedFS, so that weed is in the PATH"
-
         /// A file of one and a half parts.
         private static let bytes = {
             var random = SeededRandom(seed: 18)
@@ -15,7 +14,7 @@ extension ClusterProcessTests {
         }()
 
         /// Deletes the bytes of all files on a node's disk. The node does so itself ten minutes after an upload.
-        private func deleteBytes(at node: TestNode) throws {
+        private func deleteBytes(at node: ClusterNode) throws {
             let media = node.dataDirectory.appending(path: "media")
             for case let path as String in FileManager.default.enumerator(atPath: media.path) ?? .init()
             where path.split(separator: "/").last?.count == 64 {
@@ -23,7 +22,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.enabled(if: S3Server.program != nil, Comment(rawValue: advice)), .timeLimit(.minutes(3)))
+        @Test(.needsSeaweedFS, .needs("curl"))
         func `files move to a bucket and come back from it, and text does not need it`() async throws {
             try await S3Server.run { server in
                 try await TestCluster.run(3, settings: server.settings) { cluster in

@@ -4,6 +4,7 @@ import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostFiles
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
@@ -34,8 +35,7 @@ extension ClusterProcessTests {
             try #require(try await node.request(.DELETE, "/v1/media/\(id)").status == 204)
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a paused file goes to its group after a restart, and comes again when it is gone`() async throws {
+        @Test func `a paused file goes to its group after a restart, and comes again when it is gone`() async throws {
             try await TestCluster.run(1) { cluster in
                 let photo = try file("photo.jpg", 300_000, in: cluster)
                 let copy = cluster.directory.appending(path: "copy.jpg")
@@ -44,7 +44,7 @@ extension ClusterProcessTests {
                 try alice.enter("/group hens bob\n/pause\n/send \(try file("wrong.jpg", 9, in: cluster).url.path)")
                 try await alice.enter("/cancel\n/send \(photo.url.path)\nwait for it", until: "✓✓ read hens< wait")
                 try await alice.quit()
-                #expect(try await !bob.hasPrinted("photo.jpg"))
+                #expect(try !bob.hasPrinted("photo.jpg"))
                 alice = try await ChatProcess("alice", to: "hens", of: cluster)
                 let number = try await bob.text(after: "alice@hens> [").prefix { $0 != "]" }
                 try await deleteFile(in: cluster)
@@ -55,8 +55,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a photo that is sent in the chat can be saved on the other side`() async throws {
+        @Test func `a photo that is sent in the chat can be saved on the other side`() async throws {
             try await TestCluster.run(3) { cluster in
                 let photo = try file("holiday photo.jpg", 2_500_000, in: cluster)
                 let saved = try folder("saved", in: cluster)
@@ -78,8 +77,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a file that the nodes no longer have comes from its sender again`() async throws {
+        @Test func `a file that the nodes no longer have comes from its sender again`() async throws {
             try await TestCluster.run(3) { cluster in
                 let photo = try file("photo.jpg", 300_000, in: cluster)
                 let saved = try folder("saved", in: cluster)
@@ -103,8 +101,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `people see a picture of a person and of a group`() async throws {
+        @Test func `people see a picture of a person and of a group`() async throws {
             try await TestCluster.run(3) { cluster in
                 let picture = try file("me.jpg", 40_000, in: cluster)
                 let alice = try await ChatProcess("alice", to: "alice", of: cluster)
@@ -126,8 +123,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a file comes from its sender although both were away`() async throws {
+        @Test func `a file comes from its sender although both were away`() async throws {
             try await TestCluster.run(3) { cluster in
                 let photo = try file("photo.jpg", 300_000, in: cluster)
                 let saved = try folder("saved", in: cluster)

@@ -1,9 +1,10 @@
 import Foundation
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// `roost send` and `roost listen` on a real node.
-    @Suite(.serialized, .timeLimit(.minutes(2))) struct ChatScripts {
+    @Suite(.serialized) struct ChatScripts {
         private struct Line: Decodable {
             let event: String
             let from: String
@@ -19,18 +20,18 @@ extension ClusterProcessTests {
 
         @Test func `scripts send texts and files, and hear each message once`() async throws {
             try await TestCluster.run(1) { cluster in
-                func run(_ device: String, _ arguments: String...) throws -> ChatProcess {
-                    try ChatProcess(arguments, on: device, of: cluster)
+                func run(_ device: String, _ arguments: String...) async throws -> ChatProcess {
+                    try await ChatProcess(arguments, on: device, of: cluster)
                 }
                 try await ChatProcess("bob", to: "robot", of: cluster).quit()
                 try await run("robot", "send", "bob", "who am I?").exits(64)
-                let first = try run(
+                let first = try await run(
                     "robot", "send", "bob", "hi", "--user", "robot", "--register", "--node", cluster.urls)
                 #expect(try await first.exits(0) == "")
                 #expect(try await run("robot", "send", "bobb", "typo").exits(1).contains("there is no user bobb"))
                 try await run("robot", "send", "bob").exits(1)
                 try await run("robot", "send", "bob", "no file", "--file", "/missing").exits(1)
-                let piped = try run("robot", "send", "bob")
+                let piped = try await run("robot", "send", "bob")
                 try piped.enter("two\nlines \u{9B}🦉")
                 try await piped.exits(0)
                 // Bob's own command receives both messages. They must stay for his listener.
@@ -39,12 +40,12 @@ extension ClusterProcessTests {
                 #expect(try lines(in: heard).map(\.text) == ["hi", "two\nlines \u{9B}🦉"] && !heard.contains("\u{9B}"))
 
                 let inbox = cluster.directory.appending(path: "inbox").path
-                let listener = try run("bob", "listen", "--json", "--count", "4", "--save", inbox)
+                let listener = try await run("bob", "listen", "--json", "--count", "4", "--save", inbox)
                 try await listener.prints("connected to")
                 try await run("bob", "send", "robot", "through the listener").exits(0)
-                for sender in try ["1", "2", "3"].map({ try run("robot", "send", "bob", $0) }) {
-                    try await sender.exits(0)
-                }
+                var senders: [ChatProcess] = []
+                for text in ["1", "2", "3"] { senders.append(try await run("robot", "send", "bob", text)) }
+                for sender in senders { try await sender.exits(0) }
                 let report = cluster.directory.appending(path: "report.txt")
                 try Data("all is well".utf8).write(to: report)
                 try await run("robot", "send", "bob", "--file", report.path).exits(0)
@@ -53,7 +54,7 @@ extension ClusterProcessTests {
                 #expect(try String(contentsOfFile: all.last?.path ?? "", encoding: .utf8) == "all is well")
 
                 try await cluster.killAll()
-                #expect(try await run("robot", "send", "bob", "late", "--timeout", "1").exits(75).contains("reach"))
+                #expect(try await run("robot", "send", "bob", "late", "--timeout", "3").exits(75).contains("reach"))
                 try await cluster.start()
                 try await cluster.ready(cluster.nodes)
                 try await run("robot", "send", "bob", "later").exits(0)

@@ -1,9 +1,10 @@
 import Foundation
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// `roost chat` on a real node.
-    @Suite(.serialized, .timeLimit(.minutes(2))) struct ChatCommands {
+    @Suite(.serialized) struct ChatCommands {
         @Test func `people reply, react, edit, delete and search, also after a restart`() async throws {
             try await TestCluster.run(1) { cluster in
                 var bob = try await ChatProcess("bob", to: "alice", of: cluster)
@@ -84,9 +85,10 @@ extension ClusterProcessTests {
                 try await bob.prints("then type /trust alice")
                 try await bob.enter("is it you?", until: "… alice< is it you?")
                 try await bob.quit()
-                let held = try ChatProcess(["send", "alice", "really?", "--timeout", "1"], on: "bob", of: cluster)
+                let held = try await ChatProcess(
+                    ["send", "alice", "really?", "--timeout", "4"], on: "bob", of: cluster)
                 #expect(try await held.exits(75).contains("alice has a new identity"))
-                #expect(try await !phone.hasPrinted("is it you?"))
+                #expect(try !phone.hasPrinted("is it you?"))
                 let again = try await ChatProcess("bob", to: "alice", of: cluster)
                 try await again.prints("then type /trust alice")
                 try await again.enter("/trust", until: "alice> it is me")
@@ -102,13 +104,14 @@ extension ClusterProcessTests {
                 let command = ["demo", "host", "guest", "--data", data, "--nodes", cluster.urls]
                 for isFirst in [true, false] {
                     try await wait(for: "all to leave") { try await cluster.status().first?.sessions == 0 }
-                    let host = try ChatProcess(command, on: "host", of: cluster)
+                    let host = try await ChatProcess(command, on: "host", of: cluster)
                     try await wait(for: "the host to connect") { try await cluster.status().first?.sessions == 1 }
-                    let guest = try ChatProcess(["chat", "guest", "--node", cluster.urls], on: "guest", of: cluster)
+                    let guest = try await ChatProcess(
+                        ["chat", "guest", "--node", cluster.urls], on: "guest", of: cluster)
                     if isFirst { try await guest.prints("I will answer") }
                     try await guest.enter("/reply #1 hello", until: "> (re guest: “hello”)")
                     #expect(try await guest.exits(0).contains("> Welcome to Roost") == isFirst)
-                    await host.process.signal(SIGKILL)
+                    try await host.process.end()
                 }
             }
         }

@@ -1,6 +1,8 @@
 import Foundation
 import RoostConnection
 import RoostFrames
+import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
@@ -10,40 +12,29 @@ extension ClusterProcessTests {
         @discardableResult private func key(
             _ verb: String, _ id: String..., of cluster: TestCluster
         ) async throws -> [String] {
-            let process = try RoostProcess(
-                ["key", verb, "--json", TestCluster.keyFile(in: cluster.directory).path] + id,
-                output: cluster.directory.appending(path: "key-\(verb).txt"))
-            try #require(await process.exitCode() == 0)
-            let printed = try await Data(process.printed().utf8)
+            let outcome = try await runRoost(["key", verb, "--json", cluster.keyFile.path] + id)
+            try #require(outcome.code == 0, "\(outcome.printed)")
+            let printed = Data(outcome.printed.utf8)
             let ids = try #require(JSONDecoder().decode([String: [String]].self, from: printed)["keys"])
             try await wait(for: "keys \(ids)") { try await cluster.status().allSatisfy { $0.clusterKeys == ids } }
             return ids
         }
 
-        @Test(.timeLimit(.minutes(2)))
-        func `the cluster key is replaced while people talk`() async throws {
+        @Test func `the cluster key is replaced while people talk`() async throws {
             try await TestCluster.run(3) { cluster in
                 let alice = try await cluster.user("alice")
                 let bob = try await cluster.user("bob")
                 try await alice.connect(to: cluster[1])
                 try await bob.connect(to: cluster[2])
-                let talk = Task {
-                    var count = 0
-                    repeat {
-                        count += 1
-                        await alice.say("\(count)", to: bob)
-                    } while (try? await Task.sleep(for: .milliseconds(50))) != nil
-                    return count
-                }
-                defer { talk.cancel() }
+                await alice.startCounting(to: bob)
 
                 let ids = try await key("add", of: cluster)
                 try await key("use", ids[1], of: cluster)
                 #expect(try await cluster[1].operate(["status"]).contains("\(ids[1]): active on n1, n2 and n3."))
                 #expect(try await key("remove", ids[0], of: cluster) == [ids[1]])
                 for node in cluster.nodes {
-                    try await wait(for: "both links of \(node.name) to connect again", seconds: 30) {
-                        try String(contentsOf: node.log, encoding: .utf8).ranges(of: "link up").count >= 4
+                    try await wait(for: "both links of \(node.name) to connect again") {
+                        try node.logText().ranges(of: "link up").count >= 4
                     }
                 }
                 // This process has never had the old key.
@@ -51,10 +42,10 @@ extension ClusterProcessTests {
                 try await cluster[3].start()
                 try await cluster.ready(cluster.nodes)
 
-                talk.cancel()
-                let count = await talk.value
-                try await bob.hear(count)
-                #expect(await bob.received == (1...count).map(String.init))
+                try await alice.sends(more: 1)
+                let texts = await alice.stopCounting()
+                try await bob.hear(texts.count)
+                #expect(await bob.received == texts)
             }
         }
     }

@@ -5,21 +5,21 @@ import RoostCore
 import RoostDevice
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// People who restrict who may write to them and add them to groups, on real nodes.
     @Suite(.serialized) struct Consent {
         private func ask(
-            _ node: TestNode, _ method: String, _ path: String, _ json: String = "{}", by user: TestClient
+            _ node: ClusterNode, _ method: String, _ path: String, _ json: String = "{}", by user: TestClient
         ) async throws -> (status: Int, body: String) {
             let answer = try await NodeResources(node.address).request(
                 .init(rawValue: method), path, token: user.credentials.token, json: Array(json.utf8))
             return (answer.status, String(decoding: answer.body, as: UTF8.self))
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a message request waits until it is accepted, and a declined sender learns nothing`() async throws {
+        @Test func `a message request waits until it is accepted, and a declined sender learns nothing`() async throws {
             try await TestCluster.run(3) { cluster in
                 let (alice, bob) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 let mallory = try await cluster.user("mallory")
@@ -63,8 +63,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `an invitation waits until it is accepted, and then the group's messages begin`() async throws {
+        @Test func `an invitation waits until it is accepted, and then the group's messages begin`() async throws {
             try await TestCluster.run(3) { cluster in
                 let (alice, bob) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 let privacy = #"{"privacy":{"groups":"nobody"}}"#

@@ -2,16 +2,15 @@ import RoostConnection
 import RoostDevice
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
 import Testing
-
-/// The suites run one after another, because each starts its own cluster and the machine may have only two cores.
-@Suite(.serialized) struct ClusterProcessTests {}
 
 extension ClusterProcessTests {
     /// Two people on two nodes.
     @Suite(.serialized) struct Conversations {
-        @Test(.timeLimit(.minutes(1)))
-        func `all receipts arrive, and an offline person gets everything in order through another node`() async throws {
+        @Test func `all receipts arrive, and an offline person gets everything in order through another node`()
+            async throws
+        {
             try await TestCluster.run(3) { cluster in
                 let alice = try await cluster.user("alice")
                 let bob = try await cluster.user("bob")
@@ -35,8 +34,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `JSON and protobuf clients talk to each other`() async throws {
+        @Test func `JSON and protobuf clients talk to each other`() async throws {
             try await TestCluster.run(1) { cluster in
                 let alice = try await cluster.user("alice", encoding: .json)
                 let bob = try await cluster.user("bob", encoding: .proto)

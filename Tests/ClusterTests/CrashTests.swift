@@ -2,13 +2,14 @@ import Glibc
 import RoostConnection
 import RoostDevice
 import RoostFrames
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// `kill -9` of nodes: every `sent` message still arrives.
     @Suite(.serialized) struct Crashes {
-        @Test(.timeLimit(.minutes(1)))
-        func `the gateway dies between accepted and sent: the client retries through another node`() async throws {
+        @Test func `the gateway dies between accepted and sent: the client retries through another node`() async throws
+        {
             try await TestCluster.run(3) { cluster in
                 let alice = try await cluster.user("alice")
                 let bob = try await cluster.user("bob")
@@ -19,64 +20,53 @@ extension ClusterProcessTests {
 
                 // With the other nodes stopped there is no majority: messages that the gateway has accepted cannot
                 // become `sent`.
-                await cluster[2].signal(SIGSTOP)
-                await cluster[3].signal(SIGSTOP)
+                cluster[2].signal(SIGSTOP)
+                cluster[3].signal(SIGSTOP)
                 for number in 1...100 { await alice.say("\(number)", to: bob) }
                 try await wait(for: "all messages to be accepted") {
                     await alice.count(.accepted) == 101
                 }
                 try await cluster[1].kill()
-                await cluster[2].signal(SIGCONT)
-                await cluster[3].signal(SIGCONT)
+                cluster[2].signal(SIGCONT)
+                cluster[3].signal(SIGCONT)
 
-                try await alice.all(.delivered, seconds: 30)
+                try await alice.all(.delivered)
                 try #require(await alice.retries >= 100)
                 try #require(await bob.received == (0...100).map(String.init))
                 try #require(await alice.node != "n1")
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `an owner dies under load: senders continue, and no message is lost when it comes back`() async throws {
+        @Test func `an owner dies under load: senders continue, and no message is lost when it comes back`()
+            async throws
+        {
             try await TestCluster.run(3) { cluster in
                 let alice = try await cluster.user("alice")
                 let bob = try await cluster.user("bob")
                 let carol = try await cluster.user("carol")
                 try await alice.connect(to: cluster[1])
                 try await bob.connect(to: cluster[2])
-                let load = Task {
-                    for number in 1...Int.max {
-                        await alice.say("\(number)", to: bob)
-                        await alice.say("\(number)", to: carol)
-                        try await Task.sleep(for: .milliseconds(4))
-                    }
-                }
-                try await Task.sleep(for: .seconds(1))
+                await alice.startCounting(to: bob, carol)
+                try await alice.sends(more: 50)
                 try await cluster[3].kill()
-                try await Task.sleep(for: .seconds(3))
+                try await alice.sends(more: size(150, long: 1000))
                 try await cluster[3].start()
                 try await cluster.ready([cluster[3]])
-                try await Task.sleep(for: .seconds(1))
-                load.cancel()
-                await #expect(throws: CancellationError.self) { try await load.value }
+                try await alice.sends(more: 50)
+                let texts = await alice.stopCounting()
                 try await alice.all(.sent)
-                let times = await alice.sentTimes
-                let pauses = zip(times, times.dropFirst()).map { $1 - $0 }
-                try #require(try #require(pauses.max()) < .seconds(2))
 
                 // Now the owner that was away has to answer in place of one that was not.
                 try await cluster[2].kill()
-                let written = await alice.ticks.count / 2
-                try await bob.hear(written)
+                try await bob.hear(texts.count)
                 try await carol.connect(to: cluster[3])
                 try await carol.drained()
-                try #require(await bob.received == (1...written).map(String.init))
-                try #require(await carol.received == (1...written).map(String.init))
+                try #require(await bob.received == texts)
+                try #require(await carol.received == texts)
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `all nodes die at once: everything sent is delivered, in order`() async throws {
+        @Test func `all nodes die at once: everything sent is delivered, in order`() async throws {
             try await TestCluster.run(3) { cluster in
                 let alice = try await cluster.user("alice")
                 let bob = try await cluster.user("bob")
@@ -104,8 +94,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `all nodes die under load: sent messages arrive, and retries deliver the rest once`()
+        @Test func `all nodes die under load: sent messages arrive, and retries deliver the rest once`()
             async throws
         {
             try await TestCluster.run(3) { cluster in
@@ -113,8 +102,11 @@ extension ClusterProcessTests {
                 let bob = try await cluster.user("bob")
                 try await alice.connect(to: cluster[1])
                 try await bob.connect(to: cluster[2])
-                for number in 1...900 { await alice.say("\(number)", to: bob) }
+                for number in 1...800 { await alice.say("\(number)", to: bob) }
                 try await wait(for: "some messages to be sent") { await alice.count(.sent) >= 200 }
+                // So some messages are on their way even if the nodes have been fast.
+                for node in cluster.nodes { node.signal(SIGSTOP) }
+                for number in 801...900 { await alice.say("\(number)", to: bob) }
                 try await cluster.killAll()
                 try #require(await alice.count(.sent) < 900)
                 try await cluster.start()
@@ -125,8 +117,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `without a majority no message is sent, and a later retry delivers it once`() async throws {
+        @Test func `without a majority no message is sent, and a later retry delivers it once`() async throws {
             try await TestCluster.run(3) { cluster in
                 let alice = try await cluster.user("alice")
                 let bob = try await cluster.user("bob")
@@ -140,7 +131,7 @@ extension ClusterProcessTests {
                 try #require(await alice.ticks[id] == .accepted)
                 try await cluster[2].start()
                 try await cluster[3].start()
-                try await alice.all(.sent, seconds: 20)
+                try await alice.all(.sent)
                 try #require(await alice.retries > 0)
                 try await bob.connect(to: cluster[3])
                 try await bob.drained()

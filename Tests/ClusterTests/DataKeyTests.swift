@@ -3,6 +3,8 @@ import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostFrames
+import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
@@ -10,27 +12,19 @@ extension ClusterProcessTests {
     @Suite(.serialized) struct DataKeys {
         private let file = FileManager.default.temporaryDirectory.appending(path: "roost-key-\(UUID().uuidString)")
 
-        @Test(.timeLimit(.minutes(2)))
-        func `the log shows no name or text, needs its key, and takes a new one while the node runs`() async throws {
+        @Test func `the log shows no name or text, needs its key, and takes a new one while the node runs`()
+            async throws
+        {
             var random = SystemRandomNumberGenerator()
             let (old, new) = (MasterKey.random(using: &random), MasterKey.random(using: &random))
             defer { unlink(file.path) }
             try await TestCluster.run(1) { cluster in
-                let plain = cluster[1]
-                let node = TestNode(
-                    name: plain.name, clientPort: plain.address.port, peerPort: plain.peerPort,
-                    seeds: plain.peerAddress, directory: cluster.directory, settings: ["--data-key", file.path])
-                do {
-                    try await check(cluster, node, old: old, new: new)
-                } catch {
-                    try await node.kill()
-                    throw error
-                }
+                try await check(cluster, cluster[1], old: old, new: new)
             }
         }
 
-        /// `node` is the cluster's node with the key file.
-        private func check(_ cluster: TestCluster, _ node: TestNode, old: MasterKey, new: MasterKey) async throws {
+        private func check(_ cluster: TestCluster, _ node: ClusterNode, old: MasterKey, new: MasterKey) async throws {
+            let withKey = ["--data-key", file.path]
             let alice = try await cluster.user("alice")
             let bob = try await cluster.user("robert")
             var texts: [String] = []
@@ -48,11 +42,11 @@ extension ClusterProcessTests {
                 return secrets.filter { secret in files.contains { $0.range(of: Data(secret.utf8)) != nil } }
             }
             try await say()
-            try await cluster[1].kill()
+            try await node.kill()
             try #require(try visible() == secrets)
 
             try write([old])
-            try await node.start()
+            try await node.start(adding: withKey)
             try await logs(node, "the whole log is encrypted now")
             try await say()
             try await node.kill()
@@ -60,14 +54,14 @@ extension ClusterProcessTests {
 
             try write([new])
             let before = try contents(of: node)
-            for refused in [node, cluster[1]] {
-                let result = try await cluster.refusal(of: refused)
+            for settings in [withKey, []] {
+                let result = try await cluster.refusal(of: node, adding: settings)
                 try #require(result.code > 0 && result.printed.contains("with key \(old.id)"), "\(result.printed)")
             }
             try #require(try contents(of: node) == before)
 
             try write([old])
-            try await node.start()
+            try await node.start(adding: withKey)
             try write([new])
             try await logs(node, "the log still needs key \(old.id)")
             try await say()
@@ -77,7 +71,7 @@ extension ClusterProcessTests {
             try await say()
             try await node.kill()
 
-            try await node.start()
+            try await node.start(adding: withKey)
             try await cluster.ready([node])
             try await bob.connect(to: node)
             try await bob.hear(texts.count)
@@ -85,11 +79,9 @@ extension ClusterProcessTests {
             await bob.disconnect()
             try #require(try await node.stop() == 0)
             try #require(try visible() == [])
-            let inspection = try RoostProcess(
-                ["log", "inspect", node.dataDirectory.path, "--data-key", file.path],
-                output: cluster.directory.appending(path: "inspection.txt"))
-            try #require(try await inspection.exitCode() == 0)
-            try #require(try await inspection.printed().contains("\(new.id)  sealed"))
+            let inspection = try await runRoost(["log", "inspect", node.dataDirectory.path] + withKey)
+            try #require(
+                inspection.code == 0 && inspection.printed.contains("\(new.id)  sealed"), "\(inspection.printed)")
         }
 
         private func write(_ keys: [MasterKey]) throws {
@@ -98,14 +90,14 @@ extension ClusterProcessTests {
             try #require(chmod(temporary.path, 0o600) == 0 && rename(temporary.path, file.path) == 0)
         }
 
-        private func logs(_ node: TestNode, _ text: String) async throws {
-            try await wait(for: "the log line '\(text)'", seconds: 30) {
-                try String(contentsOf: node.log, encoding: .utf8).contains(text)
+        private func logs(_ node: ClusterNode, _ text: String) async throws {
+            try await wait(for: "the log line '\(text)'") {
+                try node.logText().contains(text)
             }
         }
 
         /// The files of a stopped node by path, except its reserved space, which is large and never written.
-        private func contents(of node: TestNode) throws -> [String: Data] {
+        private func contents(of node: ClusterNode) throws -> [String: Data] {
             var files: [String: Data] = [:]
             for path in try FileManager.default.subpathsOfDirectory(atPath: node.dataDirectory.path) {
                 let url = node.dataDirectory.appending(path: path)

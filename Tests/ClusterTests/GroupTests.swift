@@ -5,6 +5,7 @@ import RoostCore
 import RoostDevice
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
@@ -26,14 +27,14 @@ extension ClusterProcessTests {
         }
 
         private func ask(
-            _ node: TestNode, _ method: String, _ path: String, _ json: String = "{}", by user: TestClient
+            _ node: ClusterNode, _ method: String, _ path: String, _ json: String = "{}", by user: TestClient
         ) async throws -> HTTPAnswer {
             try await NodeResources(node.address).request(
                 .init(rawValue: method), path, token: user.credentials.token, json: Array(json.utf8))
         }
 
         /// Creates a group of these users. The first one is its admin.
-        private func group(of users: [TestClient], at node: TestNode) async throws -> Address {
+        private func group(of users: [TestClient], at node: ClusterNode) async throws -> Address {
             let names = users.dropFirst().map { "\"\($0.name)\"" }.joined(separator: ",")
             let answer = try await ask(
                 node, "POST", "/v1/groups", #"{"name":"hens","members":[\#(names)]}"#, by: users[0])
@@ -54,8 +55,7 @@ extension ClusterProcessTests {
             return await users[0].heard(in: group)
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `of two changes signed for one version, one wins and reaches the members`() async throws {
+        @Test func `of two changes signed for one version, one wins and reaches the members`() async throws {
             try await TestCluster.run(3) { cluster in
                 var users: [TestClient] = []
                 for name in ["ada", "bob", "cleo"] { users.append(try await cluster.user(name)) }
@@ -82,8 +82,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `offline members get everything in the same order, through any node`() async throws {
+        @Test func `offline members get everything in the same order, through any node`() async throws {
             try await TestCluster.run(3) { cluster in
                 var users: [TestClient] = []
                 for name in ["ada", "bob", "cleo", "dan", "eve"] { users.append(try await cluster.user(name)) }
@@ -119,8 +118,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a removed member gets the messages before the removal, and none after it`() async throws {
+        @Test func `a removed member gets the messages before the removal, and none after it`() async throws {
             try await TestCluster.run(3) { cluster in
                 let (ada, bob) = (try await cluster.user("ada"), try await cluster.user("bob"))
                 let group = try await group(of: [ada, bob], at: cluster[2])
@@ -149,8 +147,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `two admins remove each other at once: one stays, and the death of a node loses nothing`()
+        @Test func `two admins remove each other at once: one stays, and the death of a node loses nothing`()
             async throws
         {
             try await TestCluster.run(3) { cluster in

@@ -7,8 +7,8 @@ import Testing
 
 extension ClusterProcessTests {
     /// Nodes on separate hosts that listen on all interfaces: this finds errors that loopback hides.
-    @Suite(.serialized, .enabled(if: TestHosts.areAvailable, TestHosts.absence)) struct OnHostsOfTheirOwn {
-        @Test(.timeLimit(.minutes(2)), arguments: Network.Addressing.allCases)
+    @Suite(.serialized, .needsHosts) struct OnHostsOfTheirOwn {
+        @Test(arguments: Network.Addressing.allCases)
         func `three hosts find each other, serve, and log nothing when idle`(
             addressing: Network.Addressing
         ) async throws {
@@ -19,11 +19,11 @@ extension ClusterProcessTests {
                 try await bob.connect(to: cluster[3])
                 await alice.say("over the network", to: bob)
                 try await alice.all(.delivered)
-                try await cluster.staysSilent(seconds: 10)
+                try await cluster.staysSilent()
             }
         }
 
-        @Test(.timeLimit(.minutes(1)), .enabled(if: Network.hasClocks, "a wrong clock needs libfaketime"))
+        @Test(.needsClocks)
         func `a host whose clock is two hours ahead serves, and the status names it`() async throws {
             try await TestCluster.run(3, on: .ipv4, firstClockAhead: 7200) { cluster in
                 let alice = try await cluster.user("alice")
@@ -38,30 +38,29 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)), .enabled(if: Network.hasClocks, "a wrong clock needs libfaketime"))
+        @Test(.needsClocks)
         func `a host whose clock is two hours behind can leave the ring`() async throws {
-            try await TestCluster.run(4, on: .ipv4, firstClockAhead: -7200, slots: 16) { cluster in
-                _ = try await cluster[1].operate(["remove", "n1", "--yes"], seconds: 30)
-                try #require(try await cluster[1].end() == 0)
+            try await TestCluster.run(4, on: .ipv4, firstClockAhead: -7200) { cluster in
+                _ = try await cluster[1].operate(["remove", "n1", "--yes"])
+                try #require(try await cluster[1].ended() == 0)
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a host that is cut off sends its clients to the others, and accepts them again afterwards`()
+        @Test func `a host that is cut off sends its clients to the others, and accepts them again afterwards`()
             async throws
         {
             try await TestCluster.run(3, on: .ipv4) { cluster in
-                let network = try #require(cluster.hosts).network
+                let network = try #require(cluster.network)
                 let alice = try await cluster.user("alice")
                 try await alice.connect(to: cluster[1])
                 for other in 2...3 {
                     try await network.cut(from: 1, to: other)
                     try await network.cut(from: other, to: 1)
                 }
-                try await wait(for: "n1 to be unready", seconds: 12) { await !cluster[1].isReady() }
+                try await wait(for: "n1 to be unready") { await !cluster[1].isReady() }
                 try await wait(for: "alice to be cut off") { await alice.ends.contains { $0.code == .unavailable } }
                 try #require(await cluster[2].isReady())
-                try await wait(for: "alice to be on another node") { await alice.node != "n1" }
+                try await wait(for: "alice to be on another node") { await (alice.node ?? "n1") != "n1" }
                 try await network.healAll()
                 try await wait(for: "n1 to be ready again") { await cluster[1].isReady() }
             }
@@ -70,14 +69,19 @@ extension ClusterProcessTests {
 }
 
 extension TestCluster {
-    /// Throws if a node logs anything within this time, once it has started.
-    func staysSilent(seconds: Double) async throws {
-        // The first seconds contain messages about links, the ring and the last rumours.
-        try await Task.sleep(for: .seconds(3))
-        let before = try nodes.map { try Data(contentsOf: $0.log).count }
-        try await Task.sleep(for: .seconds(seconds))
+    /// Throws if a node logs anything in some seconds, once it has found all others.
+    func staysSilent() async throws {
+        for node in nodes {
+            try await wait(for: "\(node.name) to log its links and its ring") {
+                let text = try node.logText()
+                return text.ranges(of: "link up").count >= nodes.count - 1 && text.contains("ring adopted")
+            }
+        }
+        let before = try nodes.map { try $0.logText().count }
+        // Each node probes another one once a second.
+        try await Task.sleep(for: .seconds(size(4, long: 13)))
         for (node, count) in zip(nodes, before) {
-            let news = String(decoding: try Data(contentsOf: node.log).dropFirst(count), as: UTF8.self)
+            let news = try node.logText().dropFirst(count)
             try #require(news.isEmpty, "\(node.name) logged: \(news)")
         }
     }

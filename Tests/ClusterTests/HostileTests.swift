@@ -6,6 +6,7 @@ import RoostCore
 import RoostDevice
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
@@ -20,27 +21,19 @@ extension ClusterProcessTests {
                 let bob = try await cluster.user("bob")
                 try await alice.connect(to: cluster.nodes[0])
                 try await bob.connect(to: cluster.nodes[cluster.nodes.count - 1])
-                let talk = Task {
-                    for number in 1...Int.max {
-                        await alice.say("\(number)", to: bob)
-                        try await Task.sleep(for: .milliseconds(5))
-                    }
-                }
-                defer { talk.cancel() }
+                await alice.startCounting(to: bob)
                 try await body(cluster, bob)
-                try await wait(for: "alice and bob to exchange messages") { await alice.ticks.count > 20 }
-                talk.cancel()
+                try await alice.sends(more: 10)
+                let texts = await alice.stopCounting()
                 try await alice.all(.delivered)
-                let written = await alice.ticks.count
-                try #require(await bob.received(from: alice) == (1...written).map(String.init))
+                try #require(await bob.received(from: alice) == texts)
                 try #require(await alice.errors.isEmpty)
                 try #require(await alice.ends.isEmpty, "their connections must stay open")
                 try #require(await bob.ends.isEmpty)
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `wrong frames and numbers are refused one by one, and the connection stays open`() async throws {
+        @Test func `wrong frames and numbers are refused one by one, and the connection stays open`() async throws {
             try await beside { cluster, bob in
                 let user = try await cluster.register("mallory")
                 let mallory = try await RawClient.live(as: user, at: cluster[1])
@@ -83,8 +76,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `without a valid token the connection closes with 4001`() async throws {
+        @Test func `without a valid token the connection closes with 4001`() async throws {
             try await beside { cluster, _ in
                 for hello in [ClientFrame.hello(.init()), .hello(.init(token: "wrong")), .ping(nonce: 1)] {
                     let client = try await RawClient.connect(to: cluster[1])
@@ -102,8 +94,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a client that never reads costs its node no memory, and its messages stay`() async throws {
+        @Test func `a client that never reads costs its node no memory, and its messages stay`() async throws {
             try await beside { cluster, _ in
                 let user = try await cluster.register("sleeper")
                 let sleeper = try await RawClient.live(as: user, at: cluster[1], window: 256)
@@ -118,13 +109,13 @@ extension ClusterProcessTests {
                     try await sender.connect(to: cluster[1])
                     senders.append(sender)
                 }
-                let target = TestClient(user, nodes: [cluster[1].address], encoding: .proto, window: 0)
-                let before = try await cluster[1].residentBytes()
+                let target = cluster.client(user)
+                let before = try cluster[1].residentBytes()
                 let body = String(repeating: "z", count: 32 * 1024)
                 let count = 2000
                 for number in 0..<count { await senders[number % 4].say("\(number) \(body)", to: target) }
-                for sender in senders { try await sender.all(.sent, seconds: 40) }
-                let grown = try await cluster[1].residentBytes() - before
+                for sender in senders { try await sender.all(.sent) }
+                let grown = try cluster[1].residentBytes() - before
                 try #require(
                     grown < 32 << 20, "\(grown >> 20) MiB for \(count * body.utf8.count >> 20) MiB of messages")
 
@@ -142,8 +133,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `garbage on the peer ports harms nobody`() async throws {
+        @Test func `garbage on the peer ports harms nobody`() async throws {
             try await beside(3) { cluster, _ in
                 var random = SeededRandom(seed: 4711)
                 for node in cluster.nodes {
@@ -153,15 +143,18 @@ extension ClusterProcessTests {
                         }
                         if round % 4 == 0 { bytes = [0xFF, 0xFF, 0xFF, 0xFF] + bytes }
                         if round % 4 == 1 { bytes = [0, 0, 0, 0] + bytes }
-                        Loopback.send(bytes, to: node.peerPort, SOCK_DGRAM)
-                        Loopback.send(bytes, to: node.peerPort, SOCK_STREAM)
+                        try await Loopback.send(bytes, to: node.peerPort, SOCK_DGRAM)
+                        try await Loopback.send(bytes, to: node.peerPort, SOCK_STREAM)
                     }
-                    Loopback.send(Array("GET / HTTP/1.1\r\n\r\n".utf8), to: node.peerPort, SOCK_STREAM)
-                    Loopback.send([], to: node.peerPort, SOCK_DGRAM)
+                    try await Loopback.send(Array("GET / HTTP/1.1\r\n\r\n".utf8), to: node.peerPort, SOCK_STREAM)
+                    try await Loopback.send([], to: node.peerPort, SOCK_DGRAM)
                 }
-                try await Task.sleep(for: .milliseconds(500))
                 for node in cluster.nodes {
-                    try #require(await node.isRunning)
+                    try await wait(for: "\(node.name) to have refused the garbage") {
+                        let dropped = try await node.metric("roost_gossip_datagrams_dropped_total")
+                        return try await node.metric("roost_peer_refusals_total") >= 20 && dropped >= 20
+                    }
+                    try #require(node.isRunning)
                     try #require(await node.isReady())
                 }
             }
@@ -171,7 +164,11 @@ extension ClusterProcessTests {
 
 /// Sends bytes to a port.
 private enum Loopback {
-    static func send(_ bytes: [UInt8], to port: Int, _ kind: __socket_type) {
+    static func send(_ bytes: [UInt8], to port: Int, _ kind: __socket_type) async throws {
+        try await blocking { sendNow(bytes, to: port, kind) }
+    }
+
+    private static func sendNow(_ bytes: [UInt8], to port: Int, _ kind: __socket_type) {
         let descriptor = socket(AF_INET, Int32(kind.rawValue), 0)
         guard descriptor >= 0 else { return }
         defer { close(descriptor) }

@@ -4,7 +4,7 @@ import Testing
 
 extension ClusterProcessTests {
     /// The library's calls for profiles, people and files.
-    @Suite(.serialized, .timeLimit(.minutes(2))) struct LibraryAccount {
+    @Suite(.serialized) struct LibraryAccount {
         @Test func `people set up their accounts, find each other and leave`() async throws {
             try await TestApps.run { apps in
                 let alice = try await apps.register("alice")
@@ -59,7 +59,9 @@ extension ClusterProcessTests {
                 try await alice.delete(sent)
                 await #expect(throws: RoostClient.Failure.cancelled) { try await bob.waitForDownload(again) }
                 await apps.close()
-                for name in ["alice", "bob"] { #expect(try !apps.files(at: apps.directory(name), contain: "lullaby")) }
+                for name in ["alice", "bob"] {
+                    #expect(try await !apps.files(at: apps.directory(name), contain: "lullaby"))
+                }
             }
         }
     }

@@ -2,11 +2,12 @@ import Foundation
 import RoostClient
 import RoostConnection
 import RoostCore
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// The library as an app uses it.
-    @Suite(.serialized, .timeLimit(.minutes(2))) struct Library {
+    @Suite(.serialized) struct Library {
         @Test func `what was written offline leaves after a restart`() async throws {
             try await TestApps.run { apps in
                 let bob = try await apps.register("bob")
@@ -46,19 +47,26 @@ extension ClusterProcessTests {
             try await TestApps.run { apps in
                 let (alice, bob) = (try await apps.register("alice"), try await apps.register("bob"))
                 try await alice.send("xylophone", to: "bob")
-                try await alice.setLifetime(seconds: 2, in: "bob")
-                try await bob.has("new messages disappear after 2 s")
+                try await alice.setLifetime(seconds: 3600, in: "bob")
+                try await bob.has("new messages disappear after 3600 s")
                 try await alice.send("zeppelin", to: "bob")
                 try await bob.has("zeppelin")
                 try await bob.markRead("alice")
+                for (name, client) in [("alice", alice), ("bob", bob)] {
+                    try await client.has("zeppelin") { $0.disappearsAt != nil }
+                    // An hour passes. With a short lifetime the nodes could drop the message before bob has it.
+                    try await apps.execute(
+                        "UPDATE message SET disappearsAt = disappearsAt - 3600000 WHERE disappearsAt > 0", on: name)
+                }
                 for text in ["eppelin", "ylophone"] {
-                    #expect(try apps.files(at: apps.directory("alice"), contain: "ylophone"))
+                    #expect(try await apps.files(at: apps.directory("alice"), contain: "ylophone"))
                     if text == "ylophone" { try await bob.erase("alice") }
                     try await wait(for: "“\(text)” to leave the disks") {
-                        try await Task.sleep(for: .milliseconds(200))
-                        return try ["alice", "bob"].allSatisfy {
-                            try !apps.files(at: apps.directory($0), contain: text)
+                        for name in ["alice", "bob"] where try await apps.files(at: apps.directory(name), contain: text)
+                        {
+                            return false
                         }
+                        return true
                     }
                 }
             }
@@ -105,7 +113,7 @@ extension ClusterProcessTests {
                 #expect(try await phone.devices().map(\.isCurrent) == [true])
                 try await laptop.reports { $0 == .state(.loggedOut) }
                 #expect(try await laptop.texts(in: "bob") == ["hello", "hi!"])
-                #expect(try !apps.files(at: apps.directory("tablet"), contain: "hello"))
+                #expect(try await !apps.files(at: apps.directory("tablet"), contain: "hello"))
                 await #expect(throws: RoostClient.Failure.lastDevice) { try await phone.logOut() }
             }
         }
@@ -155,7 +163,7 @@ extension ClusterProcessTests {
                 try await alice.exportHistory(to: backup)
                 await alice.close()
                 // A token begins with the user's name and a dot.
-                for secret in ["eppelin", "\"alice."] { #expect(try !apps.files(at: backup, contain: secret)) }
+                for secret in ["eppelin", "\"alice."] { #expect(try await !apps.files(at: backup, contain: secret)) }
                 await #expect(throws: RoostClient.Failure.otherAccount(user: "alice")) {
                     try await bob.importHistory(from: backup)
                 }
@@ -186,26 +194,26 @@ extension ClusterProcessTests {
                     try await alice.has("pong \(round)")
                     try await bob.flush()
                 }
-                func restart(_ between: () throws -> Void) async throws {
+                func restart(_ between: () async throws -> Void) async throws {
                     await apps.close()
                     try await node.kill()
-                    try between()
+                    try await between()
                     try await node.start()
                     try await apps.cluster.ready([node])
                     (alice, bob) = (try await apps.open("alice"), try await apps.open("bob"))
                 }
                 try await talk(1)
                 try await restart {
-                    try apps.copy(apps.directory("alice"), over: apps.directory("old-alice"))
-                    try apps.copy(node.dataDirectory, over: apps.directory("old-node"))
+                    try await copyDirectory(apps.directory("alice"), over: apps.directory("old-alice"))
+                    try await copyDirectory(node.dataDirectory, over: apps.directory("old-node"))
                 }
                 try await talk(2)
                 await alice.close()
-                try apps.copy(apps.directory("old-alice"), over: apps.directory("alice"))
+                try await copyDirectory(apps.directory("old-alice"), over: apps.directory("alice"))
                 alice = try await apps.open("alice")
                 try await talk(3)
                 #expect(try await alice.notices() == [.databaseRestored])
-                try await restart { try apps.copy(apps.directory("old-node"), over: node.dataDirectory) }
+                try await restart { try await copyDirectory(apps.directory("old-node"), over: node.dataDirectory) }
                 try await talk(4)
                 #expect(try await bob.texts(in: "alice") == (1...4).flatMap { ["ping \($0)", "pong \($0)"] })
             }
@@ -217,13 +225,13 @@ extension ClusterProcessTests {
                 try await alice.send("one", to: "bob")
                 try await bob.has("one")
                 // The machine's records are written after it has used its keys and numbers.
-                try apps.execute(
+                try await apps.execute(
                     "CREATE TRIGGER full BEFORE INSERT ON record BEGIN SELECT raise(FAIL, 'full'); END", on: "bob")
                 try await alice.send("two", to: "bob")
                 try await bob.reports { if case .notice(.delayed) = $0 { true } else { false } }
                 await #expect(throws: RoostClient.Failure.self) { try await bob.send("lost", to: "alice") }
                 try await alice.has("two") { $0.status == .sent }
-                try apps.execute("DROP TRIGGER full", on: "bob")
+                try await apps.execute("DROP TRIGGER full", on: "bob")
                 try await bob.has("two")
                 try await bob.send("three", to: "alice")
                 try await alice.has("three")

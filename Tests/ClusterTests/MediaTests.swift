@@ -1,6 +1,8 @@
 import Foundation
 import RoostFiles
 import RoostHostile
+import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
@@ -15,8 +17,8 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `an upload continues at another node when its gateway dies, and a third node reads it`() async throws {
+        @Test func `an upload continues at another node when its gateway dies, and a third node reads it`() async throws
+        {
             try await TestCluster.run(3) { cluster in
                 let alice = MediaClient(user: try await cluster.register("alice"))
                 let bob = MediaClient(user: try await cluster.register("bob"))
@@ -32,7 +34,7 @@ extension ClusterProcessTests {
                 let socket = try await alice.open(
                     "PATCH", upload, at: cluster[1], MediaClient.part(at: first), length: bytes.count - first)
                 await socket.send(Array(bytes[first..<first + FileID.partBytes]))
-                try await Task.sleep(for: .seconds(1))
+                try await written(moreThan: first, in: cluster)
                 try await cluster[1].kill()
 
                 let offset = try await alice.offset(of: upload, at: cluster[2])
@@ -52,8 +54,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a new request ends an old one that is half dead`() async throws {
+        @Test func `a new request ends an old one that is half dead`() async throws {
             try await TestCluster.run(3) { cluster in
                 let alice = MediaClient(user: try await cluster.register("alice"))
                 let bytes = Self.bytes(400_000)
@@ -61,12 +62,12 @@ extension ClusterProcessTests {
                 let old = try await alice.open(
                     "PATCH", upload, at: cluster[1], MediaClient.part(at: 0), length: bytes.count)
                 await old.send(Array(bytes[..<300_000]))
-                try await Task.sleep(for: .seconds(1))
+                try await written(moreThan: 0, in: cluster)
                 let offset = try await alice.offset(of: upload, at: cluster[2])
                 try #require(offset > 0)
                 // The rest of the old request comes too late. Other bytes would spoil the file.
                 await old.send([UInt8](repeating: 0, count: 100_000))
-                let refusal = await old.answer()
+                let refusal = await old.patientAnswer()
                 try #require(refusal?.code == "UPLOAD_TAKEN_OVER", "\(String(describing: refusal?.status))")
                 let last = try await alice.ask(
                     "PATCH", upload, at: cluster[2], MediaClient.part(at: offset), Array(bytes[offset...]))
@@ -76,8 +77,21 @@ extension ClusterProcessTests {
             }
         }
 
+        /// Waits until the second node has more than this many bytes of the only upload.
+        private func written(moreThan count: Int, in cluster: TestCluster) async throws {
+            let folder = cluster[2].dataDirectory.appending(path: "media/uploads").path
+            try await wait(for: "n2 to have more than \(count) bytes") {
+                let parts = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).filter {
+                    $0.hasSuffix(".part")
+                }
+                return try parts.contains {
+                    try FileManager.default.attributesOfItem(atPath: "\(folder)/\($0)")[.size] as? Int ?? 0 > count
+                }
+            }
+        }
+
         /// The files on a node's disk, without their records.
-        private func stored(at node: TestNode) throws -> Int {
+        private func stored(at node: ClusterNode) throws -> Int {
             let paths = FileManager.default.enumerator(atPath: node.dataDirectory.appending(path: "media").path)
             return paths?.count { path in
                 let names = (path as? String)?.split(separator: "/") ?? []
@@ -85,8 +99,8 @@ extension ClusterProcessTests {
             } ?? 0
         }
 
-        @Test(.timeLimit(.minutes(2)))
-        func `files and unfinished uploads follow a change of the ring, and can be read meanwhile`() async throws {
+        @Test func `files and unfinished uploads follow a change of the ring, and can be read meanwhile`() async throws
+        {
             try await TestCluster.run(3) { cluster in
                 let alice = MediaClient(user: try await cluster.register("alice"))
                 let contents = (1...12).map { Self.bytes(1000 * $0, seed: UInt64($0)) } + [Self.bytes(1_500_000)]
@@ -97,7 +111,7 @@ extension ClusterProcessTests {
                 let first = try await alice.ask(
                     "PATCH", upload, at: cluster[1], MediaClient.part(at: 0), Array(paused[..<half]))
                 try #require(first.status == 204)
-                func readAll(at node: TestNode) async throws {
+                func readAll(at node: ClusterNode) async throws {
                     for bytes in contents {
                         let file = MediaClient.id(of: bytes)
                         // The end of the file, because the socket of a test keeps at most 1 MiB.
@@ -105,56 +119,52 @@ extension ClusterProcessTests {
                         try #require(try await alice.read(file, end, at: node) == Array(bytes[end]))
                     }
                 }
-                try await cluster.withJoiningNode("n4") { joiningNode in
-                    try #require(try await cluster.roost(["add", "n4", "--yes"]).code == 0)
-                    try await cluster.ready([joiningNode])
-                    try await readAll(at: joiningNode)
-                    try #require(try await cluster.roost(["remove", "n2", "--yes"]).code == 0)
-                    try #require(try await cluster[2].end() == 0)
-                    try await readAll(at: joiningNode)
-                    try #require(try await alice.offset(of: upload, at: joiningNode) == half)
-                    let last = try await alice.ask(
-                        "PATCH", upload, at: joiningNode, MediaClient.part(at: half), Array(paused[half...]))
-                    try #require(last.status == 204 && last.fields["upload-offset"] == "\(paused.count)")
-                    try await wait(for: "the new node to have all files", seconds: 80) {
-                        try stored(at: joiningNode) == contents.count + 1
-                    }
-                    let file = MediaClient.id(of: contents[0])
-                    try #require(try await alice.ask("DELETE", "/v1/media/\(file)", at: joiningNode).status == 204)
-                    try #require(try await alice.ask("GET", "/v1/media/\(file)", at: cluster[1]).code == "MEDIA_GONE")
+                let joiningNode = try await cluster.addWaitingNode()
+                try #require(try await cluster.roost(["add", "n4", "--yes"]).code == 0)
+                try await cluster.ready([joiningNode])
+                try await readAll(at: joiningNode)
+                try #require(try await cluster.roost(["remove", "n2", "--yes"]).code == 0)
+                try #require(try await cluster[2].ended() == 0)
+                try await readAll(at: joiningNode)
+                try #require(try await alice.offset(of: upload, at: joiningNode) == half)
+                let last = try await alice.ask(
+                    "PATCH", upload, at: joiningNode, MediaClient.part(at: half), Array(paused[half...]))
+                try #require(last.status == 204 && last.fields["upload-offset"] == "\(paused.count)")
+                try await wait(for: "the new node to have all files") {
+                    try stored(at: joiningNode) == contents.count + 1
                 }
+                let file = MediaClient.id(of: contents[0])
+                try #require(try await alice.ask("DELETE", "/v1/media/\(file)", at: joiningNode).status == 204)
+                try #require(try await alice.ask("GET", "/v1/media/\(file)", at: cluster[1]).code == "MEDIA_GONE")
             }
         }
 
-        @Test(.timeLimit(.minutes(3)))
-        func `a removed node stays until its files are safe, also after restarts`() async throws {
+        @Test func `a removed node stays until its files are safe, also after restarts`() async throws {
             try await TestCluster.run(1, slots: 8) { cluster in
                 let alice = MediaClient(user: try await cluster.register("alice"))
                 let bytes = Self.bytes(1000)
                 let file = try await alice.upload(bytes, at: cluster[1])
-                try await cluster.withJoiningNode("n2") { successor in
-                    // A file in place of the directory keeps the new node from storing media.
-                    let obstacle = successor.dataDirectory.appending(path: "media")
-                    try Data().write(to: obstacle)
-                    try #require(try await cluster.roost(["add", "n2", "--yes"]).code == 0)
-                    _ = try await successor.operate(["remove", "n1", "--yes"], seconds: 60)
-                    try await wait(for: "n1 to send its clients away") { await !cluster[1].isReady() }
+                let successor = try await cluster.addWaitingNode()
+                // A file in place of the directory keeps the new node from storing media.
+                let obstacle = successor.dataDirectory.appending(path: "media")
+                try Data().write(to: obstacle)
+                try #require(try await cluster.roost(["add", "n2", "--yes"]).code == 0)
+                _ = try await successor.operate(["remove", "n1", "--yes"])
+                try await wait(for: "n1 to send its clients away") { await !cluster[1].isReady() }
 
-                    try await cluster[1].kill()
-                    try await successor.kill()
-                    try FileManager.default.removeItem(at: obstacle)
-                    try await cluster[1].start()
-                    try await successor.start()
-                    try #require(try await cluster[1].end(seconds: 60) == 0)
-                    try await cluster.ready([successor])
-                    try #require(try await alice.read(file, 0..<1000, at: successor) == bytes)
-                    try #require(try await cluster.refuses(cluster[1]))
-                }
+                try await cluster[1].kill()
+                try await successor.kill()
+                try FileManager.default.removeItem(at: obstacle)
+                try await cluster[1].start()
+                try await successor.start()
+                try #require(try await cluster[1].ended() == 0)
+                try await cluster.ready([successor])
+                try #require(try await alice.read(file, 0..<1000, at: successor) == bytes)
+                try #require(try await cluster.refuses(cluster[1]))
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `wrong uploads get an error that says why`() async throws {
+        @Test func `wrong uploads get an error that says why`() async throws {
             try await TestCluster.run(1) { cluster in
                 let alice = MediaClient(user: try await cluster.register("alice"))
                 let eve = MediaClient(user: try await cluster.register("eve"))
@@ -192,8 +202,9 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `an uploaded page does not run in a browser, and a link opens one file without a token`() async throws {
+        @Test func `an uploaded page does not run in a browser, and a link opens one file without a token`()
+            async throws
+        {
             try await TestCluster.run(1) { cluster in
                 let alice = MediaClient(user: try await cluster.register("alice"))
                 let page = Array("<html><script>alert(1)</script></html>".utf8)

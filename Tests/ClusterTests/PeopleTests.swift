@@ -4,29 +4,26 @@ import RoostConnection
 import RoostDevice
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
     /// Accounts, handles, blocks, and operators' commands for them, on real nodes.
     @Suite(.serialized) struct People {
         private func ask(
-            _ node: TestNode, _ method: String, _ path: String, _ json: String = "{}", by user: TestClient
+            _ node: ClusterNode, _ method: String, _ path: String, _ json: String = "{}", by user: TestClient
         ) async throws -> Int {
             let answer = try await NodeResources(node.address).request(
                 .init(rawValue: method), path, token: user.credentials.token, json: Array(json.utf8))
             return answer.status
         }
 
-        private func roost(_ cluster: TestCluster, _ arguments: String...) async throws -> (
-            code: Int32, printed: String
-        ) {
-            let output = cluster.directory.appending(path: "\(UUID().uuidString).out")
-            let process = try RoostProcess(arguments + ["--node", "\(cluster[1].address)"], output: output)
-            return (try await process.exitCode(seconds: 30), try await process.printed())
+        private func roost(_ cluster: TestCluster, _ arguments: String...) async throws -> Program.Outcome {
+            try await runRoost(arguments + ["--node", "\(cluster[1].address)"])
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `if many accounts want one e-mail address at once, only one gets it`() async throws {
+        @Test func `if many accounts want one e-mail address at once, only one gets it`() async throws {
             try await TestCluster.run(3) { cluster in
                 var users: [TestClient] = []
                 for index in 1...6 { users.append(try await cluster.user("taker\(index)")) }
@@ -51,8 +48,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a blocked sender sees no difference, and can continue after the block`() async throws {
+        @Test func `a blocked sender sees no difference, and can continue after the block`() async throws {
             try await TestCluster.run(3) { cluster in
                 let (alice, bob) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 try await alice.connect(to: cluster[1])
@@ -72,8 +68,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `operators can inspect, disable, enable and delete a user`() async throws {
+        @Test func `operators can inspect, disable, enable and delete a user`() async throws {
             try await TestCluster.run(3) { cluster in
                 let (alice, bob) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 try await alice.connect(to: cluster[1])
@@ -83,11 +78,13 @@ extension ClusterProcessTests {
                 try await wait(for: "bob to be disconnected") { await bob.stopReason != nil }
                 for number in 1...3 { await alice.say("\(number)", to: bob) }
                 try await alice.all(.sent)
-                let queue = try await roost(cluster, "queue", "show", "\(bob.name)", "--json")
-                #expect(queue.code == 0 && queue.printed.contains(#""messages" : 3"#), "\(queue)")
+                // The node that is asked need not be among the first two that have stored them.
+                try await wait(for: "n1 to show three messages") {
+                    let queue = try await roost(cluster, "queue", "show", "\(bob.name)", "--json")
+                    return queue.code == 0 && queue.printed.contains(#""messages" : 3"#)
+                }
                 #expect(try await roost(cluster, "user", "enable", "\(bob.name)").code == 0)
-                let again = TestClient(
-                    bob.credentials, nodes: cluster.nodes.map(\.address), encoding: .json, window: 0)
+                let again = cluster.client(bob.credentials, encoding: .json)
                 try await again.connect(to: cluster[3])
                 try await again.hear(3)
                 await again.disconnect()

@@ -4,6 +4,7 @@ import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostFrameCodec
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
@@ -13,11 +14,10 @@ extension ClusterProcessTests {
         private func device(of user: TestClient, _ name: String, in cluster: TestCluster) async throws -> TestClient {
             let credentials = try await NodeResources(cluster[1].address).logIn(
                 user.name.text, password: "correct horse \(name)")
-            return TestClient(credentials, nodes: cluster.nodes.map(\.address), encoding: .proto, window: 0)
+            return cluster.client(credentials)
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `both away: each gets the other's messages later`() async throws {
+        @Test func `both away: each gets the other's messages later`() async throws {
             try await TestCluster.run(3) { cluster in
                 let (alice, bob) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 try await alice.connect(to: cluster[1])
@@ -43,8 +43,8 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `lost phone: the other device has all messages, and none waits for the phone any more`() async throws {
+        @Test func `lost phone: the other device has all messages, and none waits for the phone any more`() async throws
+        {
             try await TestCluster.run(3) { cluster in
                 let (alice, phone) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 let tablet = try await device(of: phone, "bob", in: cluster)
@@ -78,8 +78,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `travelling between nodes while others write: no message is lost, duplicated or out of order`()
+        @Test func `travelling between nodes while others write: no message is lost, duplicated or out of order`()
             async throws
         {
             try await TestCluster.run(3) { cluster in

@@ -4,7 +4,7 @@ import Testing
 
 extension ClusterProcessTests {
     /// The page "Running a cluster" begins with commands for three hosts. This test runs exactly these commands.
-    @Suite(.serialized, .enabled(if: TestHosts.areAvailable, TestHosts.absence)) struct StartPage {
+    @Suite(.serialized, .needsHosts) struct StartPage {
         private static let page = URL(filePath: #filePath)
             .appending(path: "../../../Sources/Docs/Run/Install.md").standardized
 
@@ -19,8 +19,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(2)))
-        func `the commands of the page create a cluster on three hosts`() async throws {
+        @Test func `the commands of the page create a cluster on three hosts`() async throws {
             let directory = FileManager.default.temporaryDirectory.appending(path: "roost-test-\(UUID().uuidString)")
             try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
             // The page's own addresses. The network is isolated, so they may also be used around this machine.
@@ -34,17 +33,18 @@ extension ClusterProcessTests {
                 try #require(await shell(commands[0], on: 1, of: network, directory, output: "key.txt").exitCode() == 0)
                 for host in 1...3 {
                     nodes.append(
-                        try shell("exec " + commands[1], on: host, of: network, directory, output: "n\(host).log"))
+                        try await shell("exec " + commands[1], on: host, of: network, directory, output: "n\(host).log")
+                    )
                 }
                 // A person needs longer than this to type the next command.
                 for node in nodes {
-                    try await wait(for: "a node to run") { try await node.printed().contains("none yet") }
+                    try await wait(for: "a node to run") { try node.printed().contains("none yet") }
                 }
                 var printed = ""
                 for (number, command) in commands.dropFirst(2).enumerated() {
-                    let process = try shell(command, on: 1, of: network, directory, output: "\(number).txt")
-                    let code = try await process.exitCode(seconds: 70)
-                    printed = try await process.printed()
+                    let process = try await shell(command, on: 1, of: network, directory, output: "\(number).txt")
+                    let code = try await process.exitCode()
+                    printed = try process.printed()
                     try #require(code == 0, "\(command): \(printed)")
                 }
                 for name in ["n1", "n2", "n3"] {
@@ -52,14 +52,14 @@ extension ClusterProcessTests {
                         printed.contains(try Regex("\(name) +serving +member .* 10.0.0.\(name.dropFirst()):7400 ")),
                         "\(printed)")
                 }
-                let talk = try shell(
+                let talk = try await shell(
                     "roost demo --nodes http://n1:7400,http://n2:7400,http://n3:7400", on: 2, of: network, directory,
                     output: "demo.txt")
-                let code = try await talk.exitCode(seconds: 30)
-                let reported = try await talk.printed()
+                let code = try await talk.exitCode()
+                let reported = try talk.printed()
                 try #require(code == 0, "\(reported)")
             } catch {
-                for node in nodes { print(try await node.printed()) }
+                for node in nodes { print(try node.printed()) }
                 try await end(nodes, network, directory)
                 throw error
             }
@@ -67,8 +67,7 @@ extension ClusterProcessTests {
         }
 
         private func end(_ nodes: [RoostProcess], _ network: Network, _ directory: URL) async throws {
-            for node in nodes { await node.signal(SIGKILL) }
-            for node in nodes { _ = try await node.exitCode() }
+            for node in nodes { try await node.end() }
             await network.close()
             try FileManager.default.removeItem(at: directory)
         }
@@ -76,7 +75,7 @@ extension ClusterProcessTests {
         /// Runs a shell command on a host with its own `/var/lib` and with `roost` on the path.
         private func shell(
             _ line: String, on host: Int, of network: Network, _ directory: URL, output: String
-        ) throws -> RoostProcess {
+        ) async throws -> RoostProcess {
             let disk = directory.appending(path: "n\(host)")
             try FileManager.default.createDirectory(at: disk, withIntermediateDirectories: true)
             let binary = URL(filePath: try RoostBinary.path()).deletingLastPathComponent().path
@@ -84,8 +83,8 @@ extension ClusterProcessTests {
                 mount --bind '\(disk.path)' /var/lib && cd '\(directory.path)' &&
                 export PATH='\(binary)':"$PATH" && \(line)
                 """
-            return try RoostProcess(
-                command: network.prefix(host) + ["bash", "-c", script], output: directory.appending(path: output))
+            return try await RoostProcess(
+                network.prefix(host) + ["bash", "-c", script], output: directory.appending(path: output))
         }
     }
 }

@@ -5,13 +5,15 @@ import RoostCore
 import RoostDevice
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// Former ways for strangers to harm others, tried on real nodes.
     @Suite(.serialized) struct Strangers {
         private func ask(
-            _ node: TestNode, _ method: HTTPMethod, _ path: String, _ json: String? = nil, by user: Credentials? = nil
+            _ node: ClusterNode, _ method: HTTPMethod, _ path: String, _ json: String? = nil,
+            by user: Credentials? = nil
         ) async throws -> HTTPAnswer {
             try await NodeResources(node.address).request(
                 method, path, token: user?.token, json: json.map { Array($0.utf8) })
@@ -23,14 +25,14 @@ extension ClusterProcessTests {
 
         private struct Group: Decodable { let group: String }
 
-        private func group(of user: Credentials, at node: TestNode) async throws -> String {
+        private func group(of user: Credentials, at node: ClusterNode) async throws -> String {
             let answer = try await ask(node, .POST, "/v1/groups", #"{"name":"hens","members":[]}"#, by: user)
             try #require(answer.status == 201, "\(String(decoding: answer.body, as: UTF8.self))")
             return try JSONDecoder().decode(Group.self, from: Data(answer.body)).group
         }
 
         /// The bytes that the node has written to its log since it started.
-        private func logBytes(_ node: TestNode) throws -> Int {
+        private func logBytes(_ node: ClusterNode) throws -> Int {
             let files = try #require(FileManager.default.enumerator(atPath: node.dataDirectory.path))
             var bytes = 0
             for case let file as String in files where file.hasSuffix(".segment") {
@@ -40,8 +42,7 @@ extension ClusterProcessTests {
             return bytes
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `no name or path can lead to an unintended request`() async throws {
+        @Test func `no name or path can lead to an unintended request`() async throws {
             try await TestCluster.run(1) { cluster in
                 let alice = try await cluster.register("alice")
                 let group = try await group(of: alice, at: cluster[1])
@@ -68,37 +69,30 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `names that are slow to compare delay nobody`() async throws {
+        @Test func `names that are slow to compare cost no more than others`() async throws {
             try await TestCluster.run(1) { cluster in
                 let marks = String(repeating: "\u{0301}", count: 2600) + String(repeating: "\u{0323}", count: 2600)
                 let node = cluster[1]
-                async let attack: Void = withThrowingTaskGroup(of: Void.self) { group in
-                    for worker in 0..<4 {
-                        group.addTask {
-                            for number in 0..<100 {
-                                let name = "a\(marks)\(worker)-\(number)"
-                                _ = try await ask(
-                                    node, .POST, "/v1/sessions", #"{"name":"\#(name)","password":"correct horse"}"#)
-                            }
-                        }
-                    }
-                    try await group.waitForAll()
+                /// The CPU time that the node spends on a login with this name.
+                func cost(of name: String) async throws -> Duration {
+                    let before = try node.cpuTime()
+                    let answer = try await ask(
+                        node, .POST, "/v1/sessions", #"{"name":"\#(name)","password":"correct horse"}"#)
+                    #expect(answer.status == 401)
+                    return try node.cpuTime() - before
                 }
-                var longest = Duration.zero
-                for number in 0..<20 {
-                    let start = ContinuousClock.now
-                    _ = try await cluster.register("quick\(number)")
-                    longest = max(longest, start.duration(to: .now))
-                    try await Task.sleep(for: .milliseconds(50))
+                let letters = String(repeating: "\u{0436}", count: marks.unicodeScalars.count)
+                var (slow, plain) = (Duration.zero, Duration.zero)
+                for number in 0..<50 {
+                    slow += try await cost(of: "a\(marks)\(number)")
+                    plain += try await cost(of: "a\(letters)\(number)")
                 }
-                try await attack
-                #expect(longest < .seconds(3), "an honest request took \(longest)")
+                // Putting the marks in order takes millions of steps for each comparison.
+                #expect(slow < plain * 5, "\(slow) for names with marks, \(plain) for others of their length")
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `refused frames and requests leave no data, and forged receipts are dropped`() async throws {
+        @Test func `refused frames and requests leave no data, and forged receipts are dropped`() async throws {
             try await TestCluster.run(1) { cluster in
                 let alice = try await cluster.user("alice")
                 let mallory = try await cluster.register("mallory")
@@ -129,7 +123,10 @@ extension ClusterProcessTests {
                         #"{"name":"mine"}"#, by: mallory)
                     #expect([404, 429].contains(answer.status), "\(answer.status)")
                 }
-                try await Task.sleep(for: .milliseconds(500))
+                // This message follows all that the node has written or passed on before.
+                await alice.say("the end", to: try #require(Address(victim.user)))
+                try await alice.all(.sent)
+                try await watching.see("the last message") { if case .message = $0 { true } else { false } }
                 let grown = try logBytes(cluster[1]) - before
                 #expect(grown < 16 << 10, "\(grown) bytes of log for refused requests")
                 let reported = await watching.frames.filter { if case .receipt = $0 { true } else { false } }
@@ -139,8 +136,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `clients cannot use the streams that are reserved for copies`() async throws {
+        @Test func `clients cannot use the streams that are reserved for copies`() async throws {
             try await TestCluster.run(1) { cluster in
                 let bob = try await cluster.user("bob")
                 let mallory = try await RawClient.live(as: try await cluster.register("mallory"), at: cluster[1])
@@ -154,8 +150,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a new token for a device ends the connection that the old one opened`() async throws {
+        @Test func `a new token for a device ends the connection that the old one opened`() async throws {
             try await TestCluster.run(3) { cluster in
                 let alice = try await cluster.register("alice")
                 let thief = try await RawClient.live(as: alice, at: cluster[1])
@@ -166,8 +161,7 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `if two users register one name at once, one gets it and the other an error`() async throws {
+        @Test func `if two users register one name at once, one gets it and the other an error`() async throws {
             try await TestCluster.run(3) { cluster in
                 for round in 0..<15 {
                     let body = #"{"name":"twin-\#(round)","password":"correct horse"}"#
@@ -179,31 +173,34 @@ extension ClusterProcessTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `many clients that never read need little memory`() async throws {
+        @Test func `many clients that never read need little memory`() async throws {
             try await TestCluster.run(1) { cluster in
                 let body = String(repeating: "z", count: 60_000)
                 var users: [Credentials] = []
-                for number in 0..<8 {
+                for number in 0..<9 {
                     users.append(try await cluster.register("sleeper\(number)"))
                     let writer = try await cluster.user("writer\(number)")
                     try await writer.connect(to: cluster[1])
                     let to = try #require(Address(users[number].user))
                     for _ in 0..<120 { await writer.say(body, to: to) }
-                    try await writer.all(.sent, seconds: 30)
+                    try await writer.all(.sent)
                     await writer.disconnect()
                 }
-                let before = try await cluster[1].residentBytes()
+                let before = try cluster[1].residentBytes()
                 var sleepers: [RawClient] = []
-                for user in users {
+                for user in users.dropLast() {
                     let sleeper = try await RawClient.connect(to: cluster[1])
                     await sleeper.stopReading()
                     // The client reads nothing, not even `welcome`.
                     await sleeper.send(.hello(.init(token: user.token, window: 256)))
                     sleepers.append(sleeper)
                 }
-                try await Task.sleep(for: .seconds(2))
-                let grown = max(0, try await cluster[1].residentBytes() - before)
+                try await wait(for: "the sessions") { try await cluster.status().first?.sessions == sleepers.count }
+                // A node that has sent a later client its whole backlog has had the time for the others.
+                let reader = cluster.client(users[8])
+                try await reader.connect()
+                try await reader.hear(120)
+                let grown = max(0, try cluster[1].residentBytes() - before)
                 #expect(grown < 16 << 20, "\(grown >> 20) MiB for 8 clients that do not read")
                 for sleeper in sleepers { await sleeper.abort() }
             }

@@ -1,32 +1,30 @@
 import Foundation
+import RoostNemesis
 import Testing
 
 extension ClusterProcessTests {
     /// A real node reports to a datagram socket, as it does under systemd.
     @Suite(.serialized) struct Supervised {
-        @Test(.timeLimit(.minutes(2)), arguments: [false, true])
+        @Test(arguments: [false, true])
         func `a node reports its start, its heartbeats and its stop`(isAbstract: Bool) async throws {
-            let cluster = try TestCluster(1)
-            let name = isAbstract ? "@roost-\(UUID().uuidString)" : cluster.directory.appending(path: "notify").path
-            let supervisor = try SupervisorSocket(name)
-            let process = try RoostProcess(
-                cluster[1].arguments, output: cluster[1].log,
-                prefix: ["/usr/bin/env", "NOTIFY_SOCKET=\(name)", "WATCHDOG_USEC=400000"])
-            do {
-                try await wait(for: "READY") { supervisor.lines().contains("READY=1") }
+            try await TestCluster.prepare(1) { cluster in
+                let name = isAbstract ? "@roost-\(UUID().uuidString)" : cluster.directory.appending(path: "notify").path
+                let supervisor = try SupervisorSocket(name)
+                func hears(_ line: String) async throws {
+                    try await wait(for: "\(line) after \(supervisor.lines())") { supervisor.lines().contains(line) }
+                }
+                try await cluster[1].launch(prefix: ["env", "NOTIFY_SOCKET=\(name)", "WATCHDOG_USEC=400000"])
+                try await hears("READY=1")
                 #expect(supervisor.lines().first == "EXTEND_TIMEOUT_USEC=120000000")
-                _ = try await cluster[1].operate(["init"])
-                try await wait(for: "STATUS") { supervisor.lines().contains("STATUS=serving") }
+                // The socket holds few datagrams, so it is read meanwhile.
+                async let formed: Void = cluster.form()
+                try await hears("STATUS=serving")
+                try await formed
                 try await wait(for: "heartbeats") { supervisor.lines().suffix(4).allSatisfy { $0 == "WATCHDOG=1" } }
-                await process.signal(SIGTERM)
-                try await wait(for: "STOPPING") { supervisor.lines().contains("STOPPING=1") }
-                #expect(try await process.exitCode() == 0)
-            } catch {
-                cluster.printLogs()
-                Issue.record(error, "\(supervisor.lines())")
+                cluster[1].signal(SIGTERM)
+                try await hears("STOPPING=1")
+                #expect(try await cluster[1].ended() == 0)
             }
-            await process.signal(SIGKILL)
-            await cluster.end()
         }
     }
 }

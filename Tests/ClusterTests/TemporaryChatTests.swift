@@ -3,6 +3,8 @@ import NIOHTTP1
 import RoostConnection
 import RoostCore
 import RoostDevice
+import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
@@ -21,32 +23,33 @@ extension ClusterProcessTests {
             let dead: Amount
         }
 
-        private func inspect(_ node: TestNode, in cluster: TestCluster, between users: [TestClient]) async throws
+        private func inspect(_ node: ClusterNode, between users: [TestClient]) async throws
             -> Inspected
         {
-            let output = cluster.directory.appending(path: "\(UUID().uuidString).json")
-            let process = try RoostProcess(
-                ["log", "inspect", node.dataDirectory.path, "--between"] + users.map(\.name.text) + ["--json"],
-                output: output)
-            let code = try await process.exitCode(seconds: 30)
-            let printed = try await process.printed()
-            try #require(code == 0, "\(printed)")
-            return try JSONDecoder().decode(Inspected.self, from: Data(printed.utf8))
+            let outcome = try await runRoost(
+                ["log", "inspect", node.dataDirectory.path, "--between"] + users.map(\.name.text) + ["--json"])
+            try #require(outcome.code == 0, "\(outcome.printed)")
+            return try JSONDecoder().decode(Inspected.self, from: Data(outcome.printed.utf8))
+        }
+
+        /// The output of `roost queue show`.
+        private struct Queue: Decodable {
+            let bytes: Int
         }
 
         private struct Unread: Decodable {
             let total: Int
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `disappearing chat: the reader never gets expired messages, and the sender is told`()
+        @Test func `disappearing chat: the reader never gets expired messages, and the sender is told`()
             async throws
         {
             try await TestCluster.run(3) { cluster in
                 let (alice, bob) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 try await alice.connect(to: cluster[1])
                 await alice.say("stays", to: bob)
-                for number in 1...5 { await alice.say("burns \(number)", to: bob.name, lifetimeSeconds: 4) }
+                let burning = String(repeating: "x", count: 1000)
+                for _ in 1...5 { await alice.say(burning, to: bob.name, lifetimeSeconds: 3) }
                 await alice.say("stays too", to: bob)
                 try await alice.all(.sent)
                 // Both are offline, and the nodes restart while messages expire.
@@ -54,8 +57,13 @@ extension ClusterProcessTests {
                 try await cluster.start()
                 try await cluster.ready(cluster.nodes)
                 try await alice.some(5, .expired)
-                // The first owner has reported the expiry; the others check once a second.
-                try await Task.sleep(for: .seconds(3))
+                // One owner has reported the expiry; each of the others finds it by itself.
+                for node in cluster.nodes {
+                    try await wait(for: "\(node.name) to drop the bodies") {
+                        let queue = try await node.operate(["queue", "show", bob.name.text, "--json"])
+                        return try JSONDecoder().decode(Queue.self, from: Data(queue.utf8)).bytes < burning.count
+                    }
+                }
                 try await bob.connect(to: cluster[2])
                 try await bob.hear(7)
                 let heard = await bob.heard(from: alice)
@@ -63,15 +71,14 @@ extension ClusterProcessTests {
                 try await alice.all(.delivered)
                 try #require(await alice.count(.expired) == 5)
                 // A reader who is online in time gets the message.
-                await alice.say("in time", to: bob.name, lifetimeSeconds: 60)
+                await alice.say("in time", to: bob.name, lifetimeSeconds: 3600)
                 try await bob.hear(8)
                 try #require(await bob.received.last == "in time")
                 try await cluster.empty()
             }
         }
 
-        @Test(.timeLimit(.minutes(1)))
-        func `a temporary chat is erased on both sides, and only erasure marks stay in the log`() async throws {
+        @Test func `a temporary chat is erased on both sides, and only erasure marks stay in the log`() async throws {
             try await TestCluster.run(3) { cluster in
                 let (alice, bob) = (try await cluster.user("alice"), try await cluster.user("bob"))
                 let carol = try await cluster.user("carol")
@@ -87,8 +94,11 @@ extension ClusterProcessTests {
                 for number in 6...10 { await alice.say("secret \(number)", to: bob) }
                 await alice.say("for carol", to: carol)
                 try await alice.all(.sent)
-                let before = try await inspect(cluster.nodes[0], in: cluster, between: [alice, bob])
-                try #require(before.messages.records >= 5 && before.receipts.records > 0, "\(before)")
+                // An answer to a client needs only two of the three owners.
+                try await wait(for: "n1 to have messages and receipts") {
+                    let before = try await inspect(cluster[1], between: [alice, bob])
+                    return before.messages.records >= 5 && before.receipts.records > 0
+                }
 
                 let http = NodeResources(cluster[3].address)
                 let erased = try await http.request(
@@ -98,11 +108,13 @@ extension ClusterProcessTests {
                 let total = try JSONDecoder().decode(Unread.self, from: Data(unread.body)).total
                 try #require(total == 0, "\(String(decoding: unread.body, as: UTF8.self))")
                 for node in cluster.nodes {
-                    let after = try await inspect(node, in: cluster, between: [alice, bob])
-                    try #require(after.messages.records == 0 && after.receipts.records == 0, "\(node.name): \(after)")
-                    try #require(after.marks.records > 0, "without marks a late message would come back")
+                    // Without marks a late message would come back.
+                    try await wait(for: "\(node.name) to have only marks") {
+                        let after = try await inspect(node, between: [alice, bob])
+                        return after.messages.records == 0 && after.receipts.records == 0 && after.marks.records > 0
+                    }
                 }
-                let others = try await inspect(cluster.nodes[0], in: cluster, between: [alice, carol])
+                let others = try await inspect(cluster[1], between: [alice, carol])
                 try #require(others.messages.records == 1, "other conversations must stay: \(others)")
 
                 // New messages continue normally.

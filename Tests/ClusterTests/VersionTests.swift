@@ -1,6 +1,8 @@
 import Foundation
 import NIOHTTP1
 import RoostConnection
+import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
@@ -10,18 +12,18 @@ extension ClusterProcessTests {
         private static let newer = ["--pretend-versions", "6,7,unknown-feature"]
         private static let finalize = ["upgrade", "finalize", "--yes", "--json"]
 
-        @Test(.timeLimit(.minutes(3)))
-        func `neighbouring versions serve together, and the cluster's version keeps the others out`() async throws {
-            try await withNodes { cluster in
+        @Test func `neighbouring versions serve together, and the cluster's version keeps the others out`() async throws
+        {
+            try await TestCluster.prepare(2) { cluster in
                 try await cluster[1].start(adding: Self.older)
                 try await cluster[2].start()
-                try await cluster.join()
+                try await cluster.form()
                 try await serves(cluster, linkVersion: 5)
                 let early = try await cluster.roost(Self.finalize)
                 #expect(early.code == 1 && early.printed.contains("new release on n1"), "\(early.printed)")
 
                 _ = try await cluster[1].stop()
-                try await refuses(cluster[1], Self.newer, saying: "too new")
+                try await refuses(cluster, cluster[1], Self.newer, saying: "too new")
                 try await cluster[1].start()
                 try await canFinalize(cluster)
 
@@ -41,54 +43,38 @@ extension ClusterProcessTests {
                 }
 
                 _ = try await cluster[1].stop()
-                try await refuses(cluster[1], Self.older, saying: "too old")
+                try await refuses(cluster, cluster[1], Self.older, saying: "too old")
                 try Data().write(to: cluster[1].log)
                 try await cluster[1].start(adding: Self.newer)
                 try await serves(cluster, linkVersion: 6)
             }
         }
 
-        @Test(.timeLimit(.minutes(2)))
-        func `a new node of an unsupported version cannot join`() async throws {
-            try await withNodes { cluster in
+        @Test func `a new node of an unsupported version cannot join`() async throws {
+            try await TestCluster.prepare(2) { cluster in
                 try await cluster[1].start()
                 _ = try await cluster[1].operate(["init"])
                 try await cluster[2].start(adding: ["--pretend-versions", "7,8"])
                 for node in cluster.nodes {
-                    try await wait(for: "a refusal") { try log(of: node).contains("without a common version") }
+                    try await wait(for: "a refusal") { try node.logText().contains("without a common version") }
                     let metrics = String(decoding: try await node.operators().get("/metrics"), as: UTF8.self)
                     #expect(metrics.contains(/roost_peer_version_refusals_total [1-9]/))
-                    #expect(try !log(of: node).contains("link up"))
+                    #expect(try !node.logText().contains("link up"))
                 }
                 let add = try await cluster.roost(["add", "n2", "--yes", "--detach"])
                 #expect(add.code == 1 && add.printed.contains("does not support version 6"), "\(add.printed)")
 
                 _ = try await cluster[2].stop()
-                try await refuses(cluster[2], Self.older, saying: "too old")
+                try await refuses(cluster, cluster[2], Self.older, saying: "too old")
                 #expect(await cluster[1].isReady())
             }
         }
 
         @Test func `safe-to-stop asks only the node of the given directory`() async throws {
-            try await withNodes { cluster in
+            try await TestCluster.prepare(2) { cluster in
                 let answer = try await cluster.roost(["node", "safe-to-stop", "n1"])
                 #expect(answer.code == 1 && answer.printed.contains(cluster[1].dataDirectory.path), "\(answer.printed)")
             }
-        }
-
-        private func withNodes(_ body: (TestCluster) async throws -> Void) async throws {
-            let cluster = try TestCluster(2)
-            do {
-                try await body(cluster)
-            } catch {
-                cluster.printLogs()
-                Issue.record(error)
-            }
-            await cluster.end()
-        }
-
-        private func log(of node: TestNode) throws -> String {
-            String(decoding: try Data(contentsOf: node.log), as: UTF8.self)
         }
 
         /// A new account needs both nodes, so it proves that their links work.
@@ -96,7 +82,7 @@ extension ClusterProcessTests {
             try await cluster.ready(cluster.nodes)
             try await cluster.empty()
             _ = try await cluster.register("user\(linkVersion)")
-            let links = try log(of: cluster[1]).split(separator: "\n").filter { $0.contains("link up") }
+            let links = try cluster[1].logText().split(separator: "\n").filter { $0.contains("link up") }
             #expect(links.last?.contains("version=\(linkVersion)") == true, "\(links)")
         }
 
@@ -106,12 +92,12 @@ extension ClusterProcessTests {
             }
         }
 
-        private func refuses(_ node: TestNode, _ release: [String], saying text: String) async throws {
-            let process = try RoostProcess(node.arguments + release, output: node.log)
-            let code = try? await process.exitCode(seconds: 20)
-            await process.signal(SIGKILL)
-            try #require(code == 3)
-            #expect(try log(of: node).contains("Error: this program is \(text)"))
+        private func refuses(_ cluster: TestCluster, _ node: ClusterNode, _ release: [String], saying text: String)
+            async throws
+        {
+            let refusal = try await cluster.refusal(of: node, adding: release)
+            try #require(
+                refusal.code == 3 && refusal.printed.contains("Error: this program is \(text)"), "\(refusal.printed)")
         }
     }
 }

@@ -29,12 +29,3 @@ package enum NemesisError: Error, Equatable, CustomStringConvertible {
         }
     }
 }
-
-/// Checks the condition repeatedly until it is true. Throws if that takes too long.
-func wait(for what: @autoclosure () -> String, seconds: Double, until condition: () async throws -> Bool) async throws {
-    let end = ContinuousClock.now + .seconds(seconds)
-    while try await !condition() {
-        guard ContinuousClock.now < end else { throw NemesisError.timedOut(what: what(), seconds: seconds) }
-        try await Task.sleep(for: .milliseconds(20))
-    }
-}

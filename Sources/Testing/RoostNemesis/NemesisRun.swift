@@ -14,10 +14,6 @@ package struct NemesisRun {
 
     /// The longest time after a heal until all senders make progress.
     static let resumeSecondsMax = 10.0
-    /// The time after which a sender without progress counts as stuck.
-    private static let giveUpSeconds = 60.0
-    /// The longest time after the last strike until all messages have arrived.
-    private static let drainSecondsMax = 90.0
 
     /// Prepares a run. `progress` gets a line for each event. After a stop request the run ends with a report of the
     /// results so far.
@@ -33,12 +29,16 @@ package struct NemesisRun {
 
     /// Runs everything. Throws if no cluster could be created; later errors are in the report.
     package mutating func run() async throws -> NemesisReport {
-        let cluster = try await Cluster.open(
+        let facilities: Facilities = try await Facilities(
             roost: options.roost, isolated: options.isIsolated, hosts: HostPlan(seed: options.seed))
-        report.leftOut = cluster.limitations
+        let cluster: Cluster = try await Cluster(facilities.plan, nodes: options.nodes)
+        let schedule: Schedule = Schedule(options, cluster: cluster, canChange: facilities.canChange)
+        report.leftOut = facilities.limitations + schedule.leftOut
         do {
             progress("forming a cluster of \(options.nodes)")
-            try await cluster.form(options.nodes)
+            try await cluster.start()
+            try await cluster.form()
+            try await cluster.ready()
             report.hosts = try await cluster.status().map {
                 .init(address: $0.address, clockAheadSeconds: $0.clockAheadMs / 1000)
             }
@@ -49,7 +49,7 @@ package struct NemesisRun {
                 options.workload, nodes: cluster.addresses, users: users, seed: options.seed)
             let files = try FileWorkload(user: users[0], nodes: cluster.addresses, seed: options.seed)
             await files.start()
-            await runNemeses(cluster, workload, users, files)
+            await runNemeses(schedule, cluster, workload, users, files)
             await files.setNodes(cluster.addresses)
             let fileTotals = try await files.finish()
             report.filesStored = fileTotals.stored
@@ -101,10 +101,10 @@ package struct NemesisRun {
 
     /// Runs the nemeses. Every sent message must arrive, however this ends.
     private mutating func runNemeses(
-        _ cluster: Cluster, _ workload: Workload, _ users: [Credentials], _ files: FileWorkload
+        _ schedule: Schedule, _ cluster: Cluster, _ workload: Workload, _ users: [Credentials], _ files: FileWorkload
     ) async {
         do {
-            try await strikeAll(cluster, workload, users, files)
+            try await strikeAll(schedule, cluster, workload, users, files)
         } catch NemesisError.interrupted {
             report.leftOut.append("all further strikes: the run was interrupted")
             await recover(cluster, workload)
@@ -130,16 +130,15 @@ package struct NemesisRun {
     }
 
     private mutating func strikeAll(
-        _ cluster: Cluster, _ workload: Workload, _ users: [Credentials], _ files: FileWorkload
+        _ schedule: Schedule, _ cluster: Cluster, _ workload: Workload, _ users: [Credentials], _ files: FileWorkload
     ) async throws {
         let context = NemesisContext(
             cluster: cluster, workload: workload, users: users, random: SeededRandom(seed: options.seed),
             isBrief: options.form == .short, stopRequest: stopRequest)
         try await workload.start()
-        try await wait(for: "all clients to be online", seconds: 30) { try await workload.onlineCount() == users.count }
+        try await wait(for: "all clients to be online") { try await workload.onlineCount() == users.count }
         defer { report.violations += context.violations }
-        var schedule = Schedule(options, cluster: cluster)
-        report.leftOut += schedule.leftOut
+        var schedule: Schedule = schedule
         guard !schedule.isEmpty else { throw NemesisError.invalidOption("no nemesis of this name can run here") }
         while true {
             let totals = try await workload.totals()
@@ -154,7 +153,7 @@ package struct NemesisRun {
         let workload = context.workload
         let count = context.users.count
         try await workload.returnToFirstNode()
-        try await wait(for: "all clients to be online", seconds: 30) { try await workload.onlineCount() == count }
+        try await wait(for: "all clients to be online") { try await workload.onlineCount() == count }
         try await workload.beginPeriod()
         try await context.sleep(seconds: context.isBrief ? 0.7 : 2)
         let before = try await workload.reading()
@@ -166,7 +165,7 @@ package struct NemesisRun {
         let healed = ContinuousClock.now
         try await nemesis.heal(context)
         var isMoving = false
-        while !isMoving, healed.duration(to: .now) < .seconds(NemesisRun.giveUpSeconds) {
+        while !isMoving, healed.duration(to: .now) < .seconds(hangSeconds) {
             try await Task.sleep(for: .milliseconds(20))
             isMoving = try await workload.reading().pairsNotMoving == 0
         }
@@ -179,7 +178,9 @@ package struct NemesisRun {
             nemesis: nemesis.name, detail: detail, atSeconds: at, before: before, during: during, after: after,
             resumedAfterSeconds: resumed)
         report.strikes.append(record)
-        evaluate(record, stallMax: nemesis.stallSecondsMax.map { $0 * options.slack + nemesis.excusedSeconds })
+        if options.limitsStalls {
+            evaluate(record, stallMax: nemesis.stallSecondsMax.map { $0 * options.slack + nemesis.excusedSeconds })
+        }
         let seconds = { (value: Double) in String(format: "%.2f s", value) }
         let totals = try await workload.totals()
         progress(
@@ -209,7 +210,7 @@ package struct NemesisRun {
     /// Waits until the cluster is complete, so that the next strike is measured separately.
     private mutating func waitUntilComplete(_ cluster: Cluster) async throws {
         do {
-            try await wait(for: "every node to serve, to see all others and to repair its slots", seconds: 60) {
+            try await wait(for: "every node to serve, to see all others and to repair its slots") {
                 try await cluster.isComplete()
             }
         } catch {
@@ -222,10 +223,10 @@ package struct NemesisRun {
         progress("\(Int(elapsed)) s: waiting for all messages to arrive")
         try await workload.stopComposing()
         do {
-            try await wait(for: "all messages to arrive", seconds: NemesisRun.drainSecondsMax) {
+            try await wait(for: "all messages to arrive") {
                 try await workload.isDrained()
             }
-            try await wait(for: "the queues to be empty", seconds: 30) {
+            try await wait(for: "the queues to be empty") {
                 try await cluster.status().allSatisfy { $0.pendingMessages == 0 }
             }
             report.queuesAreEmpty = true

@@ -1,6 +1,7 @@
 import Foundation
 import RoostConnection
 import RoostFiles
+import RoostNemesis
 import Testing
 
 /// A `roost chat`, `send` or `listen` that reads lines from the test. Each device has a directory of its own.
@@ -12,19 +13,19 @@ struct ChatProcess {
     static let password = "correct horse"
 
     /// Starts a command on a device.
-    init(_ arguments: [String], on device: String, of cluster: TestCluster) throws {
+    init(_ arguments: [String], on device: String, of cluster: TestCluster) async throws {
         name = device
         let state = cluster.directory.appending(path: "state-\(device)")
-        process = try RoostProcess(
-            arguments, output: cluster.directory.appending(path: "\(device)-\(UUID().uuidString).txt"),
-            prefix: ["/usr/bin/env", "XDG_STATE_HOME=\(state.path)", "ROOST_PASSWORD=\(ChatProcess.password)"],
+        process = try await RoostProcess(
+            ["env", "XDG_STATE_HOME=\(state.path)", "ROOST_PASSWORD=\(ChatProcess.password)", try RoostBinary.path()]
+                + arguments, output: cluster.directory.appending(path: "\(device)-\(UUID().uuidString).txt"),
             input: input)
     }
 
     /// Starts the chat of a user, who talks to `other`. The first device creates the account; others have a name.
     init(_ name: String, to other: String, on device: String? = nil, of cluster: TestCluster) async throws {
         let arguments = ["chat", name, "--to", other, "--node", cluster.urls] + (device == nil ? ["--register"] : [])
-        try self.init(arguments, on: device ?? name, of: cluster)
+        try await self.init(arguments, on: device ?? name, of: cluster)
         try await prints("* connected to")
     }
 
@@ -36,23 +37,23 @@ struct ChatProcess {
     /// Waits until the chat has printed this text.
     func prints(_ text: String) async throws {
         do {
-            try await wait(for: "\(name) to print “\(text)”", seconds: 30) {
-                try await process.printed().contains(text)
+            try await wait(for: "\(name) to print “\(text)”") {
+                try process.printed().contains(text)
             }
         } catch {
-            throw Silent(name: name, missing: text, printed: try await process.printed())
+            throw Silent(name: name, missing: text, printed: try process.printed())
         }
     }
 
     /// Whether it has printed this text so far.
-    func hasPrinted(_ text: String) async throws -> Bool {
-        try await process.printed().contains(text)
+    func hasPrinted(_ text: String) throws -> Bool {
+        try process.printed().contains(text)
     }
 
     /// Waits for a line with this text, and returns the rest of the last such line.
     func text(after start: String) async throws -> String {
         try await prints(start)
-        return String(try await process.printed().components(separatedBy: start).last?.prefix { $0 != "\n" } ?? "")
+        return String(try process.printed().components(separatedBy: start).last?.prefix { $0 != "\n" } ?? "")
     }
 
     /// Enters a line and waits for an answer.
@@ -70,8 +71,8 @@ struct ChatProcess {
     @discardableResult
     func exits(_ expected: Int32) async throws -> String {
         try input.fileHandleForWriting.close()
-        let code = try await process.exitCode(seconds: 40)
-        let printed = try await process.printed()
+        let code = try await process.exitCode()
+        let printed = try process.printed()
         try #require(code == expected, "\(name): \(printed)")
         return printed
     }
@@ -81,9 +82,4 @@ struct ChatProcess {
         let missing: String
         let printed: String
     }
-}
-
-extension TestCluster {
-    /// The value of `--node`.
-    var urls: String { nodes.map(\.address.description).joined(separator: ",") }
 }

@@ -8,12 +8,6 @@ struct ProxyProcess {
         case haproxy
         case nginx
 
-        /// The path of the program in Debian's package; `nil` if it is not installed.
-        var program: String? {
-            let path = "/usr/sbin/\(rawValue)"
-            return FileManager.default.isExecutableFile(atPath: path) ? path : nil
-        }
-
         fileprivate var configuration: (file: String, listen: String, arguments: (String, String) -> [String]) {
             switch self {
             case .haproxy: ("haproxy.cfg", "bind :8443", { file, _ in ["-db", "-f", file] })
@@ -33,10 +27,10 @@ struct ProxyProcess {
     }
 
     let address: NodeAddress
-    private let process: Process
+    private let process: RoostProcess
 
     /// Starts a proxy in front of a cluster.
-    init(_ kind: Kind, before cluster: TestCluster) throws {
+    init(_ kind: Kind, before cluster: TestCluster) async throws {
         let port = FreePorts.take(1)[0]
         address = NodeAddress(host: "127.0.0.1", port: port)
         let (name, listen, arguments) = kind.configuration
@@ -56,13 +50,11 @@ struct ProxyProcess {
         let file = cluster.directory.appending(path: name)
         try Data(text.utf8).write(to: file)
         let log = cluster.directory.appending(path: "\(kind.rawValue).log")
-        let command = [kind.program ?? kind.rawValue] + arguments(file.path, cluster.directory.path)
-        process = try Program.start(command, output: log)
+        let command = [kind.rawValue] + arguments(file.path, cluster.directory.path)
+        process = try await RoostProcess(command, output: log)
     }
 
     func end() async throws {
-        process.terminate()
-        let process = process
-        try await wait(for: "the end of the proxy") { !process.isRunning }
+        try await process.end(by: SIGTERM)
     }
 }

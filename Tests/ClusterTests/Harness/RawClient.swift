@@ -3,6 +3,7 @@ import RoostConnection
 import RoostCore
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
 
 /// A client that sends whatever a test wants, right or wrong, and records every received frame.
 actor RawClient {
@@ -13,7 +14,7 @@ actor RawClient {
 
     /// Connects without sending anything.
     static func connect(
-        to node: TestNode, header token: String? = nil, encoding: ClientEncoding = .json
+        to node: ClusterNode, header token: String? = nil, encoding: ClientEncoding = .json
     ) async throws -> RawClient {
         let client = RawClient(
             try await ClientConnection.connect(.init(address: node.address, token: token, encoding: encoding)))
@@ -23,7 +24,7 @@ actor RawClient {
 
     /// Connects, logs in and waits until the backlog is complete.
     static func live(
-        as user: Credentials, at node: TestNode, encoding: ClientEncoding = .json, window: Int = 0
+        as user: Credentials, at node: ClusterNode, encoding: ClientEncoding = .json, window: Int = 0
     ) async throws -> RawClient {
         let client = try await connect(to: node, encoding: encoding)
         await client.send(.hello(.init(token: user.token, window: window)))
@@ -57,16 +58,10 @@ actor RawClient {
     func abort() { connection.abort() }
 
     /// Waits for a frame, which may have arrived already.
-    @discardableResult func see(
-        _ what: String, seconds: Double = 10, where condition: (ServerFrame) -> Bool
-    ) async throws -> ServerFrame {
-        var found: ServerFrame?
-        try await wait(for: "\(what); got \(frames.suffix(5)), end \(String(describing: end))", seconds: seconds) {
-            found = frames.first(where: condition)
-            return found != nil
+    func see(_ what: String, where condition: (ServerFrame) -> Bool) async throws {
+        try await wait(for: "\(what); got \(frames.suffix(5)), end \(String(describing: end))") {
+            frames.contains(where: condition)
         }
-        guard let found else { throw TimedOut(what: what, seconds: seconds) }
-        return found
     }
 
     /// Sends a frame, and waits for the error that follows.
@@ -81,7 +76,7 @@ actor RawClient {
     private func nextError(of what: some StringProtocol, _ act: () -> Void) async throws -> ErrorFrame {
         let before = errors.count
         act()
-        try await wait(for: "a refusal of \(what); got \(frames.suffix(3))", seconds: 10) {
+        try await wait(for: "a refusal of \(what); got \(frames.suffix(3))") {
             errors.count > before
         }
         return errors[before]
@@ -95,8 +90,8 @@ actor RawClient {
         frames.compactMap { if case .message(let message) = $0 { message } else { nil } }
     }
 
-    func closeCode(seconds: Double = 10) async throws -> CloseCode? {
-        try await wait(for: "the end; got \(frames.suffix(5))", seconds: seconds) { end != nil }
+    func closeCode() async throws -> CloseCode? {
+        try await wait(for: "the end; got \(frames.suffix(5))") { end != nil }
         return end?.code
     }
 

@@ -1,50 +1,45 @@
 import Foundation
 import RoostNemesis
+import RoostPrograms
 
-/// One run of the `roost` program, with its output in a file.
-actor RoostProcess {
-    private let process: Process
+/// A program that runs during a part of a test, with its output in a file.
+final class RoostProcess: Sendable {
+    private let program: Program
+    private let name: String
     private let output: URL
 
-    /// Starts the program. Both output streams are appended to `output`. `prefix` is a command that runs it on another
-    /// host. The program reads `input`, or nothing.
-    init(_ arguments: [String], output: URL, prefix: [String] = [], input: Pipe? = nil) throws {
-        try self.init(command: prefix + [try RoostBinary.path()] + arguments, output: output, input: input)
-    }
-
-    /// Starts another program in the same way.
-    init(command: [String], output: URL, input: Pipe? = nil) throws {
+    /// Starts a program. It reads `input`, or nothing.
+    init(_ command: [String], output: URL, input: Pipe? = nil) async throws {
         self.output = output
-        process = try Program.start(command, output: output, input: input)
+        name = command.joined(separator: " ")
+        program = try await Command.start(command, output: .file(output), input: input)
     }
 
     /// A test that fails must leave no process behind.
     deinit {
-        if process.isRunning { kill(process.processIdentifier, SIGKILL) }
+        program.signal(SIGKILL)
     }
 
-    var isRunning: Bool { process.isRunning }
-    var id: Int32 { process.processIdentifier }
+    var isRunning: Bool { program.isRunning }
 
-    func signal(_ number: Int32) {
-        if process.isRunning { kill(process.processIdentifier, number) }
+    /// Sends a signal and waits for the end.
+    func end(by signal: Int32 = SIGKILL) async throws {
+        program.signal(signal)
+        _ = try await exitCode()
     }
 
     /// Waits for the end. Returns the exit code, negative for a signal.
-    func exitCode(seconds: Double = 10) async throws -> Int32 {
-        try await wait(for: "the end of \(process.arguments ?? [])", seconds: seconds) { !process.isRunning }
-        return process.exitCode
+    func exitCode() async throws -> Int32 {
+        try await program.exitCode(of: name)
     }
 
-    /// All output so far, including that of earlier runs in the same file.
+    /// All output so far.
     func printed() throws -> String {
         String(decoding: try Data(contentsOf: output), as: UTF8.self)
     }
+}
 
-    /// Its resident memory in bytes, from `/proc`.
-    func residentBytes() throws -> Int {
-        let status = try String(contentsOfFile: "/proc/\(process.processIdentifier)/status", encoding: .utf8)
-        let line = status.split(separator: "\n").first { $0.hasPrefix("VmRSS:") }
-        return (line?.split(separator: " ").dropFirst().first.flatMap { Int($0) } ?? 0) * 1024
-    }
+/// Runs `roost` to its end.
+func runRoost(_ arguments: [String]) async throws -> Program.Outcome {
+    try await Command.finish([try RoostBinary.path()] + arguments)
 }

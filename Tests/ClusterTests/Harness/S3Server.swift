@@ -1,5 +1,6 @@
 import Foundation
 import RoostNemesis
+import RoostPrograms
 
 /// A real S3 server on this machine, SeaweedFS, with one bucket. Its second client is curl, which signs requests by
 /// itself.
@@ -9,12 +10,9 @@ struct S3Server {
     }
 
     /// The server's program, from the PATH or from the folder where `Tests/run` installs it; `nil` if it is missing.
-    static let program: String? = {
-        let installed = URL(filePath: #filePath).appending(path: "../../../../.build/seaweedfs/bin").standardizedFileURL
-        let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
-        return ([installed.path] + path.split(separator: ":").map(String.init)).map { $0 + "/weed" }
-            .first { FileManager.default.isExecutableFile(atPath: $0) }
-    }()
+    static let program = Need.path(
+        of: "weed", in: [URL(filePath: #filePath).appending(path: "../../../../.build/seaweedfs/bin").standardized.path]
+    )
 
     private static let keys = (id: "roost", secret: "secret/with+signs")
     private static let bucket = "media"
@@ -69,15 +67,15 @@ struct S3Server {
         let flags = zip(names + ["filer.port.grpc"], ports).map { name, port in
             "-\(name)\(name.contains(".") ? "" : ".port")=\(port)"
         }
-        let process = try RoostProcess(
-            command: [
+        let process = try await RoostProcess(
+            [
                 S3Server.program ?? "weed", "server", "-s3", "-ip=127.0.0.1", "-ip.bind=127.0.0.1",
                 "-dir=\(directory.path)/data", "-s3.config=\(directory.path)/access.json", "-s3.port.iceberg=0",
                 "-master.volumeSizeLimitMB=64", "-master.telemetry=false", "-volume.max=20",
             ] + flags, output: directory.appending(path: "log"))
         self.process = process
-        try await wait(for: "the S3 server to list objects", seconds: 60) {
-            guard await process.isRunning else { throw Failed(printed: try await process.printed()) }
+        try await wait(for: "the S3 server to list objects") {
+            guard process.isRunning else { throw Failed(printed: try process.printed()) }
             do {
                 _ = try await keys()
                 return true
@@ -90,8 +88,7 @@ struct S3Server {
 
     /// Ends the server as a crash does. The objects stay on disk.
     mutating func kill() async throws {
-        await process?.signal(SIGKILL)
-        _ = try await process?.exitCode()
+        try await process?.end()
         process = nil
     }
 
@@ -114,13 +111,12 @@ struct S3Server {
     private func ask(_ method: String, _ path: String) async throws -> Data {
         let answer = directory.appending(path: UUID().uuidString)
         let (id, secret) = S3Server.keys
-        let curl = try RoostProcess(
-            command: [
-                "/usr/bin/curl", "--silent", "--show-error", "--fail", "--max-time", "10", "--request", method,
-                "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", "\(id):\(secret)", "--output", answer.path,
-                "\(endpoint)/\(S3Server.bucket)\(path)",
-            ], output: directory.appending(path: answer.lastPathComponent + ".log"))
-        guard try await curl.exitCode(seconds: 15) == 0 else { throw Failed(printed: try await curl.printed()) }
+        let curl = try await Command.finish([
+            "curl", "--silent", "--show-error", "--fail", "--max-time", "\(hangSeconds)", "--request", method,
+            "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", "\(id):\(secret)", "--output", answer.path,
+            "\(endpoint)/\(S3Server.bucket)\(path)",
+        ])
+        guard curl.code == 0 else { throw Failed(printed: curl.printed) }
         return FileManager.default.fileExists(atPath: answer.path) ? try Data(contentsOf: answer) : Data()
     }
 }

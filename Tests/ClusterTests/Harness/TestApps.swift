@@ -2,6 +2,9 @@ import Foundation
 import GRDB
 import RoostClient
 import RoostConnection
+import RoostNemesis
+import RoostPrograms
+import Testing
 
 /// Clients of the library on a cluster. They are closed at the end of the test in any case.
 final class TestApps {
@@ -35,7 +38,7 @@ final class TestApps {
 
     /// An offline client gets an address at which nothing listens.
     func open(_ device: String, isOffline: Bool = false) async throws -> RoostClient {
-        let node = isOffline ? "http://127.0.0.1:1" : cluster[1].address.description
+        let node = isOffline ? "http://127.0.0.1:\(FreePorts.take(1)[0])" : cluster[1].address.description
         let client = try await RoostClient.open(directory: directory(device), node: node)
         clients.append(client)
         return client
@@ -60,25 +63,19 @@ final class TestApps {
         return new
     }
 
-    /// Replaces a directory by a copy of another, as a backup program does.
-    func copy(_ source: URL, over target: URL) throws {
-        if FileManager.default.fileExists(atPath: target.path) { try FileManager.default.removeItem(at: target) }
-        try FileManager.default.copyItem(at: source, to: target)
-    }
-
     /// Changes the database of a running client.
-    func execute(_ sql: String, on device: String) throws {
-        var configuration = Configuration()
-        configuration.busyMode = .timeout(10)
-        let database = try DatabaseQueue(path: "\(directory(device).path)/roost.sqlite", configuration: configuration)
-        try database.write { try $0.execute(sql: sql) }
+    func execute(_ sql: String, on device: String) async throws {
+        let path = "\(directory(device).path)/roost.sqlite"
+        try await blocking {
+            var configuration = Configuration()
+            configuration.busyMode = .timeout(hangSeconds)
+            try DatabaseQueue(path: path, configuration: configuration).write { try $0.execute(sql: sql) }
+        }
     }
 
-    func files(at url: URL, contain text: String) throws -> Bool {
+    func files(at url: URL, contain text: String) async throws -> Bool {
         // In another process: closing a file here would release SQLite's locks.
-        let grep = try Process.run(URL(filePath: "/bin/grep"), arguments: ["-rqF", text, url.path])
-        grep.waitUntilExit()
-        return grep.terminationStatus == 0
+        try await Command.finish(["grep", "-rqF", text, url.path]).code == 0
     }
 }
 
@@ -88,22 +85,23 @@ extension RoostClient {
     func has(_ text: String, line: Int = #line, where condition: @Sendable (Message) -> Bool = { _ in true })
         async throws -> Message
     {
-        let end = ContinuousClock.now + .seconds(40)
-        while true {
-            let all = try messages(in: nil, limit: 100)
-            if let message = all.first(where: { $0.text == text && condition($0) }) { return message }
-            guard ContinuousClock.now < end else {
-                let seen = "\(all.map { ($0.text, $0.status) }), \(try notices()), \(decryptionFailures)"
-                throw TimedOut(what: "“\(text)” in line \(line), with \(seen)", seconds: 40)
-            }
-            try await Task.sleep(for: .milliseconds(30))
+        var all: [Message] = []
+        func fits(_ message: Message) -> Bool { message.text == text && condition(message) }
+        func seen() -> String {
+            "\(all.map { ($0.text, $0.status) }), \((try? notices()) ?? []), \(decryptionFailures)"
         }
+        try await RoostNemesis.wait(for: "“\(text)” in line \(line), with \(seen())") {
+            all = try messages(in: nil, limit: 100)
+            return all.contains(where: fits)
+        }
+        let found = all.first(where: fits)
+        return try #require(found)
     }
 
     /// Reads events up to the first one that fits. The test's time limit ends the wait.
     func reports(line: Int = #line, _ condition: @Sendable (Event) -> Bool) async throws {
         for await event in events where condition(event) { return }
-        throw TimedOut(what: "the event in line \(line)", seconds: 0)
+        throw NemesisError.unreadable(what: "the event in line \(line)")
     }
 
     func texts(in conversation: String) throws -> [String] {

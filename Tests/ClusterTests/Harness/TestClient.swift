@@ -4,6 +4,7 @@ import RoostCore
 import RoostDevice
 import RoostFrameCodec
 import RoostFrames
+import RoostNemesis
 
 /// A correct client: it has an outbox and watermarks, sends retries, reconnects to the next node, and records its
 /// events.
@@ -15,6 +16,7 @@ actor TestClient {
     private var session: ClientSession
     private var connection: ClientConnection?
     private var connectionTask: Task<Void, Never>?
+    private var counting: Task<[String], Never>?
     private let began = ContinuousClock.now
 
     /// The bodies of all messages that it showed, in order. The watermark removes duplicates.
@@ -23,8 +25,6 @@ actor TestClient {
     private(set) var deliveries = 0
     /// The latest receipt of each of its own messages.
     private(set) var ticks: [ClientSession.MessageID: ClientSession.Tick] = [:]
-    /// The times at which messages became `sent`.
-    private(set) var sentTimes: [ContinuousClock.Instant] = []
     /// All errors from nodes.
     private(set) var errors: [ErrorFrame] = []
     /// The number of frames that it sent as retries.
@@ -48,20 +48,20 @@ actor TestClient {
     private(set) var requests: [Address] = []
     private var reconnectWait: TimeSpan?
 
-    init(_ credentials: Credentials, nodes: [NodeAddress], encoding: ClientEncoding, window: Int) {
+    init(_ credentials: Credentials, nodes: [NodeAddress], encoding: ClientEncoding) {
         guard let name = Address(credentials.user) else { preconditionFailure("\(credentials.user) is not a name") }
         self.name = name
         self.credentials = credentials
         self.nodes = nodes
         self.encoding = encoding
         session = ClientSession(
-            state: .init(), seed: UInt64.random(in: 0...UInt64.max), window: window, client: "roost-test")
+            state: .init(), seed: UInt64.random(in: 0...UInt64.max), window: 0, client: "roost-test")
     }
 
     // MARK: Actions of a test
 
     /// Connects to this node. Later reconnects use all nodes in turn.
-    func connect(to target: TestNode) async throws {
+    func connect(to target: ClusterNode) async throws {
         guard let first = nodes.firstIndex(of: target.address) else { return }
         await disconnect()
         hasDrained = false
@@ -70,11 +70,11 @@ actor TestClient {
     }
 
     /// Connects through its first address, such as that of a proxy, to any node behind it.
-    func connect(seconds: Double = 15) async throws {
+    func connect() async throws {
         await disconnect()
         hasDrained = false
         connectionTask = Task { await self.live(from: 0) }
-        try await wait(for: "\(name) to log in at any node", seconds: seconds) { node != nil }
+        try await wait(for: "\(name) to log in at any node") { node != nil }
     }
 
     /// Disconnects without a close frame.
@@ -103,6 +103,30 @@ actor TestClient {
         return id
     }
 
+    /// Sends 1, 2, 3 and so on to each of the others, until ``stopCounting()``. It slows down when the nodes do.
+    func startCounting(to others: TestClient...) {
+        counting = Task {
+            var count = 0
+            repeat {
+                guard session.unsentCount < 32 else { continue }
+                count += 1
+                for other in others { say("\(count)", to: other) }
+            } while (try? await Task.sleep(for: .milliseconds(size(20, long: 5)))) != nil
+            return (0..<count).map { "\($0 + 1)" }
+        }
+    }
+
+    /// Returns what it has sent to each of the others.
+    @discardableResult func stopCounting() async -> [String] {
+        counting?.cancel()
+        return await counting?.value ?? []
+    }
+
+    /// Waits until this many more of its messages are `sent`.
+    func sends(more: Int) async throws {
+        try await some(count(.sent) + more, .sent)
+    }
+
     func watch(_ others: [TestClient]) {
         watch(others.map(\.name))
     }
@@ -128,9 +152,9 @@ actor TestClient {
     }
 
     /// Waits until it sees another user online or offline.
-    func sees(_ other: TestClient, online: Bool, seconds: Double = 5) async throws {
+    func sees(_ other: TestClient, online: Bool) async throws {
         try await wait(
-            for: "\(name) to see \(other.name) \(online ? "online" : "offline"), sees \(presences)", seconds: seconds
+            for: "\(name) to see \(other.name) \(online ? "online" : "offline"), sees \(presences)"
         ) {
             switch presences[other.name] {
             case .online: online
@@ -146,30 +170,28 @@ actor TestClient {
     }
 
     /// Waits until all of its messages have at least this receipt.
-    func all(_ tick: ClientSession.Tick, seconds: Double = 15) async throws {
+    func all(_ tick: ClientSession.Tick) async throws {
         try await wait(
             for: "\(name) to see \(tick) of everything; \(session.unsentCount) are not sent, "
-                + "\(count(tick)) of \(ticks.count) are \(tick), errors \(errors.suffix(2))",
-            seconds: seconds
+                + "\(count(tick)) of \(ticks.count) are \(tick), errors \(errors.suffix(2))"
         ) {
             session.unsentCount == 0 && count(tick) == ticks.count
         }
     }
 
     /// Waits until this many messages have arrived in total.
-    func hear(_ count: Int, seconds: Double = 20) async throws {
+    func hear(_ count: Int) async throws {
         try await wait(
-            for: "\(name) to hear \(count), heard \(received.count), errors \(errors.suffix(2)), at \(node ?? "none")",
-            seconds: seconds
+            for: "\(name) to hear \(count), heard \(received.count), errors \(errors.suffix(2)), at \(node ?? "none")"
         ) {
             received.count >= count
         }
     }
 
     /// Waits until this many of its messages have at least this receipt.
-    func some(_ count: Int, _ tick: ClientSession.Tick, seconds: Double = 20) async throws {
+    func some(_ count: Int, _ tick: ClientSession.Tick) async throws {
         try await wait(
-            for: "\(name) to see \(tick) of \(count), sees it of \(self.count(tick))", seconds: seconds
+            for: "\(name) to see \(tick) of \(count), sees it of \(self.count(tick))"
         ) { self.count(tick) >= count }
     }
 
@@ -188,8 +210,7 @@ actor TestClient {
 
     func drained() async throws {
         try await wait(
-            for: "\(name) to be drained, heard \(received.count), errors \(errors.suffix(2)), at \(node ?? "none")",
-            seconds: 20
+            for: "\(name) to be drained, heard \(received.count), errors \(errors.suffix(2)), at \(node ?? "none")"
         ) { hasDrained }
     }
 
@@ -282,7 +303,7 @@ actor TestClient {
                 if now >= session.nextDeadline { session.wake(now: now, into: &actions) }
             }
             do {
-                try await Task.sleep(for: .milliseconds(20))
+                try await Task.sleep(for: .milliseconds(50))
             } catch {
                 return
             }
@@ -321,7 +342,6 @@ actor TestClient {
                 received.append(String(decoding: message.body, as: UTF8.self))
             case .tick(let id, let tick):
                 ticks[id] = tick
-                if tick == .sent { sentTimes.append(.now) }
             case .online(let node): self.node = node
             case .drained: hasDrained = true
             case .presence(let user, let state): presences[user] = state

@@ -3,144 +3,127 @@ import RoostConnection
 import RoostCore
 import RoostFrameCodec
 import RoostNemesis
-import RoostStorage
+import RoostPrograms
+import Synchronization
 import Testing
 
-/// Real node processes on loopback or on virtual hosts, each with its own directory. They are removed at the end of the
-/// test in any case.
-struct TestCluster {
-    let nodes: [TestNode]
-    /// `nil` on loopback.
-    let hosts: TestHosts?
-    let directory: URL
-    private let suffix = String(UInt32.random(in: 0...UInt32.max), radix: 36)
+/// A `Cluster` for the time of one test, with the test's clients.
+final class TestCluster: Sendable {
+    /// A change of the ring takes dozens of steps of up to a second, even without data, unless the slots are very few.
+    static let slots = size(SlotCount.least, long: .standard).value
 
-    /// Runs `body` with a cluster of `count` nodes, created with `init`. If it throws, the logs of the nodes are
-    /// printed.
+    private let cluster: Cluster
+    private let clients = Mutex<[TestClient]>([])
+
+    private init(_ cluster: Cluster) {
+        self.cluster = cluster
+    }
+
+    /// Runs `body` with a cluster of `count` nodes that serves.
     static func run(
-        _ count: Int, seeds: String? = nil, settings: [String] = [], slots: Int? = nil,
-        isolation: isolated (any Actor)? = #isolation, _ body: (TestCluster) async throws -> Void
+        _ count: Int, slots: Int = TestCluster.slots, isolation: isolated (any Actor)? = #isolation,
+        plan change: (inout ClusterPlan) async throws -> Void = { _ in }, _ body: (TestCluster) async throws -> Void
     ) async throws {
-        try await TestCluster(count, seeds: seeds, settings: settings).run(slots: slots, body)
+        try await prepare(count, plan: change) { cluster in
+            try await cluster.start()
+            try await cluster.form(slots: slots)
+            try await body(cluster)
+        }
+    }
+
+    /// The same with further arguments for each node.
+    static func run(
+        _ count: Int, settings: [String], isolation: isolated (any Actor)? = #isolation,
+        _ body: (TestCluster) async throws -> Void
+    ) async throws {
+        try await run(count, plan: { $0.settings = settings }, body)
     }
 
     /// The same with each node on a separate virtual host. The clock of the first can be some seconds ahead.
     static func run(
-        _ count: Int, on addressing: Network.Addressing, firstClockAhead: Int = 0, slots: Int? = nil,
-        isolation: isolated (any Actor)? = #isolation,
-        _ body: (TestCluster) async throws -> Void
+        _ count: Int, on addressing: Network.Addressing, firstClockAhead: Int = 0,
+        isolation: isolated (any Actor)? = #isolation, _ body: (TestCluster) async throws -> Void
     ) async throws {
-        let hosts = try await TestHosts.open(count, addressing: addressing)
-        do {
-            try await TestCluster(count, hosts: hosts, firstClockAhead: firstClockAhead).run(slots: slots, body)
-        } catch {
-            await hosts.network.close()
-            throw error
+        func hosts(_ plan: inout ClusterPlan) async throws {
+            plan.network = try await Network.open()
+            plan.addressing = addressing
+            plan.listensEverywhere = true
+            plan.clockAhead = { $0 == 1 ? firstClockAhead : 0 }
         }
-        await hosts.network.close()
+        try await run(count, plan: hosts, body)
     }
 
-    private func run(
-        slots: Int? = nil, isolation: isolated (any Actor)? = #isolation, _ body: (TestCluster) async throws -> Void
+    /// Runs `body` with nodes that are not started yet. If it throws, the logs of the nodes are printed.
+    static func prepare(
+        _ count: Int, isolation: isolated (any Actor)? = #isolation,
+        plan change: (inout ClusterPlan) async throws -> Void = { _ in }, _ body: (TestCluster) async throws -> Void
     ) async throws {
-        let cluster = self
+        var plan = ClusterPlan(roost: try RoostBinary.path())
+        try await change(&plan)
+        let cluster = TestCluster(try await Cluster(plan, nodes: count))
         do {
-            try await cluster.start()
-            try await cluster.join(slots: slots)
             try await body(cluster)
         } catch {
-            cluster.printLogs()
+            for node in cluster.nodes {
+                print("--- \(node.name), \(node.address.authority), peers at \(node.peerAddress)")
+                print(((try? node.logText()) ?? "has no log").suffix(8000))
+            }
             await cluster.end()
             throw error
         }
         await cluster.end()
     }
 
-    init(_ count: Int, seeds: String? = nil, settings: [String] = []) throws {
-        directory = try TestCluster.makeDirectory()
-        hosts = nil
-        let ports = FreePorts.take(2 * count)
-        let addresses = ports.suffix(count).map { "127.0.0.1:\($0)" }
-        let all = ([seeds] + addresses).compactMap { $0 }.joined(separator: ",")
-        nodes = (0..<count).map { [directory] index in
-            TestNode(
-                name: "n\(index + 1)", clientPort: ports[index], peerPort: ports[count + index], seeds: all,
-                directory: directory, settings: settings)
+    private func end() async {
+        // They would go on calling the ports of the dead nodes.
+        for client in clients.withLock({ $0 }) {
+            await client.stopCounting()
+            await client.disconnect()
         }
+        await cluster.close(keeping: .nothing)
     }
 
-    private init(_ count: Int, hosts: TestHosts, firstClockAhead: Int) throws {
-        directory = try TestCluster.makeDirectory()
-        self.hosts = hosts
-        let places = (1...count).map { hosts.place($0, clockAhead: $0 == 1 ? firstClockAhead : 0) }
-        let seeds = places.map(\.peerAddress).joined(separator: ",")
-        nodes = places.enumerated().map { [directory] index, place in
-            TestNode(name: "n\(index + 1)", place: place, seeds: seeds, directory: directory)
-        }
-    }
+    // MARK: Nodes
 
-    private static func makeDirectory() throws -> URL {
-        let directory = FileManager.default.temporaryDirectory.appending(path: "roost-test-\(UUID().uuidString)")
-        try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-        var generator = SystemRandomNumberGenerator()
-        try KeyFile(keyFile(in: directory).path).create(Keyring(.random(using: &generator)))
-        return directory
-    }
+    var nodes: [ClusterNode] { cluster.nodes }
+    var directory: URL { cluster.directory }
+    var keyFile: URL { cluster.keyFile }
+    var network: Network? { cluster.network }
+    /// The value of `--node`.
+    var urls: String { nodes.map(\.address.description).joined(separator: ",") }
 
-    /// The cluster key of all nodes in a directory.
-    static func keyFile(in directory: URL) -> URL { directory.appending(path: "cluster.key") }
+    subscript(number: Int) -> ClusterNode { nodes[number - 1] }
 
-    subscript(index: Int) -> TestNode { nodes[index - 1] }
+    func start() async throws { try await cluster.start() }
 
-    func start() async throws {
-        try await forAll { try await $0.start() }
-    }
+    func killAll() async throws { try await cluster.killAll() }
+
+    func status() async throws -> [Cluster.Status] { try await cluster.status() }
 
     /// Runs `roost init`, which promises that every node is ready afterwards.
-    func join(slots: Int? = nil) async throws {
-        let slotOption = slots.map { ["--slots", "\($0)"] } ?? []
-        _ = try await nodes[0].operate(["init", "--expect", "\(nodes.count)"] + slotOption)
+    func form(slots: Int = TestCluster.slots) async throws {
+        try await cluster.form(slots: slots)
         for node in nodes { try #require(await node.isReady(), "\(node.name) is not ready after init") }
     }
 
     /// Waits until these nodes are ready.
-    func ready(_ nodes: [TestNode]) async throws {
-        for node in nodes {
-            try await wait(for: "\(node.name) to be ready") { await node.isReady() }
+    func ready(_ nodes: [ClusterNode]) async throws {
+        for node in nodes { try await node.ready() }
+    }
+
+    /// Starts one more node. Returns when the cluster knows that it waits to be added.
+    func addWaitingNode() async throws -> ClusterNode {
+        let node = try await cluster.addNode()
+        try await node.start()
+        try await wait(for: "\(node.name) to be known") {
+            try await status().contains { $0.name == node.name && $0.state == "waiting" }
         }
+        return node
     }
 
-    func killAll() async throws {
-        try await forAll { try await $0.kill() }
-    }
-
-    /// Creates a user with one device that connects to these nodes in turn.
-    func user(_ name: String, encoding: ClientEncoding = .proto, window: Int = 0) async throws -> TestClient {
-        let credentials = try await register(name)
-        return TestClient(credentials, nodes: nodes.map(\.address), encoding: encoding, window: window)
-    }
-
-    func register(_ name: String) async throws -> Credentials {
-        try await NodeResources(nodes[0].address).register("\(name)-\(suffix)", password: "correct horse \(name)")
-    }
-
-    /// The status of all nodes, as reported by each.
-    func status() async throws -> [Status] {
-        let node = try await nodes.asyncFirst { await $0.isRunning }
-        let answer =
-            node.prefix.isEmpty
-            ? try await node.operators().get("/admin/v1/status")
-            : Array(try await node.operate(["status", "--json"]).utf8)
-        return try JSONDecoder().decode([Status].self, from: Data(answer))
-    }
-
-    /// The fields of `GET /admin/v1/status` that tests need.
-    struct Status: Decodable {
-        let name: String
-        let state: String
-        let sessions: Int
-        let pendingMessages: Int
-        let clusterKeys: [String]
+    /// Prepares a node with the same name and this data directory on other ports.
+    func elsewhere(_ node: ClusterNode, data: URL) async throws -> ClusterNode {
+        try await cluster.addNode(name: node.name, data: data)
     }
 
     /// Waits until no node stores any message.
@@ -152,37 +135,45 @@ struct TestCluster {
         }
     }
 
-    private func forAll(_ body: @escaping @Sendable (TestNode) async throws -> Void) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            for node in nodes { group.addTask { try await body(node) } }
-            try await group.waitForAll()
-        }
+    /// The number of slots that each member has a copy of.
+    func shares() async throws -> [String: Int] {
+        try await cluster.ring().joined().reduce(into: [:]) { shares, node in shares[node, default: 0] += 1 }
     }
 
-    func end() async {
-        for node in nodes { await node.signal(SIGKILL) }
-        for node in nodes {
-            do {
-                try await wait(for: "the end of \(node.name)") { await !node.isRunning }
-            } catch {
-                print("\(error)")
-            }
-        }
-        do {
-            try FileManager.default.removeItem(at: directory)
-        } catch {
-            print("\(directory.path) stays: \(error)")
-        }
+    // MARK: Commands
+
+    /// Runs an operator's command on n1.
+    func roost(_ arguments: [String]) async throws -> Program.Outcome {
+        try await Command.finish(nodes[0].operation(arguments))
     }
 
-    func printLogs() {
-        for node in nodes { node.printLog() }
+    /// The output and exit code of a node that must refuse to serve.
+    func refusal(of node: ClusterNode, adding more: [String] = []) async throws -> Program.Outcome {
+        try await Command.finish(node.command + more, seconds: hangSeconds)
     }
-}
 
-extension [TestNode] {
-    fileprivate func asyncFirst(where condition: (TestNode) async -> Bool) async throws -> TestNode {
-        for node in self where await condition(node) { return node }
-        throw TimedOut(what: "a running node", seconds: 0)
+    /// Whether a node refuses to start with its data, and explains how to add it again.
+    func refuses(_ node: ClusterNode) async throws -> Bool {
+        let refusal = try await refusal(of: node)
+        return refusal.code == 3 && refusal.printed.contains("roost add \(node.name)")
+    }
+
+    // MARK: People
+
+    func register(_ name: String) async throws -> Credentials {
+        try await NodeResources(nodes[0].address).register(name, password: "correct horse \(name)")
+    }
+
+    /// Creates a user with one device that connects to the nodes in turn.
+    func user(_ name: String, encoding: ClientEncoding = .proto) async throws -> TestClient {
+        client(try await register(name), encoding: encoding)
+    }
+
+    /// A client that connects to the nodes in turn, or only to a proxy.
+    func client(_ user: Credentials, through proxy: NodeAddress? = nil, encoding: ClientEncoding = .proto) -> TestClient
+    {
+        let client = TestClient(user, nodes: proxy.map { [$0] } ?? nodes.map(\.address), encoding: encoding)
+        clients.withLock { $0.append(client) }
+        return client
     }
 }

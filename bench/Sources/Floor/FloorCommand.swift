@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import RoostConnection
 import RoostCore
+import RoostPrograms
 
 struct FloorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -17,19 +18,12 @@ struct FloorCommand: AsyncParsableCommand {
 
     func run() async throws {
         try OpenFiles.require(load.pairs * 2)
-        let relay = Process()
-        let input = Pipe()
-        let words = Pipe()
-        relay.executableURL = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
-        relay.arguments = ["relay"]
-        relay.standardInput = input
-        relay.standardOutput = words
-        try relay.run()
-        defer {
-            relay.terminate()
-            relay.waitUntilExit()
-        }
-        let line = String(decoding: words.fileHandleForReading.availableData, as: UTF8.self)
+        let input: Pipe = Pipe()
+        let (lines, words) = AsyncStream<String>.makeStream()
+        let relay: Program = try await Program([Program.ownPath, "relay"], input: input, output: .lines(words))
+        // The relay also ends when its input closes, so the pipe must live until here.
+        defer { withExtendedLifetime(input) { relay.signal(SIGTERM) } }
+        let line: String = await lines.first { _ in true } ?? ""
         guard let port = Int(line.trimmingCharacters(in: .whitespacesAndNewlines)), port > 0 else {
             throw BenchFailure("the relay did not start: \(line)")
         }
@@ -40,7 +34,7 @@ struct FloorCommand: AsyncParsableCommand {
                 sender: RelayServer.credentials(UInt64(index) * 2),
                 receiver: RelayServer.credentials(UInt64(index) * 2 + 1), senderNode: address, receiverNode: address)
         }
-        let server = ServerProcess(pid: Int(relay.processIdentifier), name: "relay")
+        let server = ServerProcess(pid: Int(relay.id), name: "relay")
         let outcome = try await LoadRun(
             options: load, target: RoostTarget(encoding: load.encoding), plans: plans, servers: [server]
         ).run()

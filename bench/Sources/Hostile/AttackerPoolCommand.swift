@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RoostHostile
+import RoostPrograms
 
 /// The attackers, in a separate process, so that it can have a lower priority than all others.
 struct AttackerPoolCommand: AsyncParsableCommand {
@@ -40,11 +41,13 @@ struct AttackerPoolCommand: AsyncParsableCommand {
     static func run(_ plan: HostilePlan) async throws -> HostileReport {
         let file = FileManager.default.temporaryDirectory.appending(path: "roost-hostile-\(UUID().uuidString).json")
         try JSONEncoder().encode(plan).write(to: file)
-        let program = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath().path
-        let (status, output) = try await Command.run(
-            ["/usr/bin/chrt", "--idle", "0", program, "attacker-pool", "--plan", file.path],
-            environment: ProcessInfo.processInfo.environment)
-        guard status == 0 else { throw BenchFailure("the attackers ended with status \(status):\n\(output)") }
+        let outcome: Program.Outcome = try await Program.finish([
+            "/usr/bin/chrt", "--idle", "0", Program.ownPath, "attacker-pool", "--plan", file.path,
+        ])
+        guard outcome.code == 0 else {
+            let status: Int32 = outcome.code < 0 ? 128 - outcome.code : outcome.code
+            throw BenchFailure("the attackers ended with status \(status):\n\(outcome.printed)")
+        }
         let report = try JSONDecoder().decode(HostileReport.self, from: Data(contentsOf: file))
         try FileManager.default.removeItem(at: file)
         return report

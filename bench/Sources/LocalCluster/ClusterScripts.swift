@@ -1,4 +1,5 @@
 import Foundation
+import RoostPrograms
 
 /// The scripts in `cluster`, for scenarios that kill, start, add and remove nodes.
 ///
@@ -18,13 +19,13 @@ struct ClusterScripts: Sendable {
     /// Runs a script to its end. If it fails, the error contains its output.
     @discardableResult
     func run(_ script: String, _ arguments: String..., environment: [String: String] = [:]) async throws -> String {
-        let (status, text) = try await Command.run(
+        let outcome: Program.Outcome = try await Program.finish(
             ["\(directory)/\(script)"] + arguments,
             environment: ProcessInfo.processInfo.environment.merging(environment) { $1 })
-        guard status == 0 else {
-            throw BenchFailure("cluster/\(script) \(arguments.joined(separator: " ")) failed:\n\(text)")
+        guard outcome.code == 0 else {
+            throw BenchFailure("cluster/\(script) \(arguments.joined(separator: " ")) failed:\n\(outcome.printed)")
         }
-        return text
+        return outcome.printed
     }
 
     /// The name of a node in the scripts.

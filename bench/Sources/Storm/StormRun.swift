@@ -22,12 +22,12 @@ struct StormRun: Sendable {
         let name = try ClusterScripts.name(of: process)
         let others = nodes.filter { $0 != victim }
         let progress = Progress()
-        let workers = try split().map { part in
-            try StormWorker(
-                StormPlan(
-                    devices: Array(part), first: victim.description,
-                    next: (others.isEmpty ? [victim] : others).map(\.description),
-                    spreadMilliseconds: options.spread))
+        var workers: [StormWorker] = []
+        for part in split() {
+            let plan: StormPlan = StormPlan(
+                devices: Array(part), first: victim.description,
+                next: (others.isEmpty ? [victim] : others).map(\.description), spreadMilliseconds: options.spread)
+            workers.append(try await StormWorker(plan))
         }
         do {
             let report = try await storm(workers, scripts, victim: name, others: others, progress)

@@ -1,54 +1,34 @@
 import Foundation
+import RoostPrograms
 
 /// A process of `storm`, and its latest status.
 actor StormWorker {
-    private let process: Process
-    private let input: FileHandle
+    private let program: Program
+    /// The process ends when this closes.
+    private let input: Pipe
     private(set) var counts = StormMessage()
     private(set) var hasEnded = false
 
     /// Starts another process of this program with some of the sockets.
-    init(_ plan: StormPlan) throws {
-        let (process, input, output) = (Process(), Pipe(), Pipe())
-        process.executableURL = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
-        process.arguments = ["storm-sockets"]
-        process.standardInput = input
-        process.standardOutput = output
-        try process.run()
-        self.process = process
-        self.input = input.fileHandleForWriting
-        try self.input.write(contentsOf: JSONEncoder().encode(plan) + Data("\n".utf8))
-        let (lines, continuation) = AsyncStream.makeStream(of: Data.self)
-        output.fileHandleForReading.readabilityHandler = { handle in
-            let data = handle.availableData
-            if data.isEmpty {
-                handle.readabilityHandler = nil
-                continuation.finish()
-            } else {
-                continuation.yield(data)
-            }
-        }
+    init(_ plan: StormPlan) async throws {
+        let input: Pipe = Pipe()
+        let (lines, output) = AsyncStream<String>.makeStream()
+        program = try await Program([Program.ownPath, "storm-sockets"], input: input, output: .lines(output))
+        self.input = input
+        try input.fileHandleForWriting.write(contentsOf: JSONEncoder().encode(plan) + Data("\n".utf8))
         Task { await listen(to: lines) }
     }
 
     func end() {
-        process.terminate()
+        program.signal(SIGTERM)
     }
 
-    private func listen(to parts: AsyncStream<Data>) async {
-        var line = Data()
-        for await part in parts {
-            for byte in part {
-                guard byte == UInt8(ascii: "\n") else {
-                    line.append(byte)
-                    continue
-                }
-                do {
-                    counts = try JSONDecoder().decode(StormMessage.self, from: line)
-                } catch {
-                    FileHandle.standardError.write(line + Data("\n".utf8))
-                }
-                line.removeAll(keepingCapacity: true)
+    private func listen(to lines: AsyncStream<String>) async {
+        for await line in lines {
+            do {
+                counts = try JSONDecoder().decode(StormMessage.self, from: Data(line.utf8))
+            } catch {
+                FileHandle.standardError.write(Data("\(line)\n".utf8))
             }
         }
         hasEnded = true

@@ -1,137 +1,123 @@
 import Foundation
 import RoostConnection
 import RoostCore
+import Synchronization
 
-/// Real nodes on this machine. Each has its own directory and, if the machine allows it, its own host.
-final class Cluster {
-    private let roost: String
-    private let directory: URL
-    /// `nil` if network namespaces cannot be created.
-    let network: Network?
-    private let hosts: HostPlan
-    private(set) var nodes: [ClusterNode] = []
-    /// The reasons why there is no network, no wrong clock or no small disk.
-    let limitations: [String]
-    private let hasSmallDisks: Bool
-    // The name of a removed node is not used again.
-    private var lastNumber = 0
-    /// Whether this `roost` has the commands that change the ring.
-    let canChange: Bool
+/// Real nodes on this machine, for the nemesis and for tests. Each has its own directory, and may have its own host.
+package final class Cluster: Sendable {
+    /// The folder of all data, logs and keys.
+    package let directory: URL
+    private let plan: ClusterPlan
+    private let state: Mutex<State> = Mutex(State())
 
-    /// The first nodes have a small disk, if one can be mounted. They are a majority of the owners of some slots.
-    static let smallDisks = 2
-    static let smallDiskMebibytes = 512
-    private static let keyName = "cluster.key"
-    private static let clientPort = 7400
-    private static let peerPort = 7401
+    private struct State {
+        var nodes: [ClusterNode] = []
+        /// The name of a removed node is not used again.
+        var lastNumber: Int = 0
+    }
 
-    /// Finds out which faults this machine allows.
-    static func open(roost: String, isolated: Bool, hosts: HostPlan) async throws -> Cluster {
-        let directory = FileManager.default.temporaryDirectory.appending(path: "roost-nemesis-\(UUID().uuidString)")
-        try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-        try await Program.run([roost, "key", "new", directory.appending(path: keyName).path])
-        let canChange = try await hasVerb("add", roost)
-        guard isolated else {
-            return Cluster(
-                roost: roost, directory: directory, network: nil, hosts: hosts, hasSmallDisks: false,
-                canChange: canChange,
-                limitations: ["signals only, as asked for: no partitions, no full disks"])
-        }
-        var limitations: [String] = []
-        var network: Network?
+    private static let hostPorts: [Int] = [7400, 7401]
+
+    /// Prepares this many nodes, without starting them. ``close(keeping:)`` must follow.
+    package init(_ plan: ClusterPlan, nodes count: Int) async throws {
+        self.plan = plan
+        directory = FileManager.default.temporaryDirectory.appending(path: "roost-cluster-\(UUID().uuidString)")
         do {
-            network = try await Network.open()
-            if !Network.hasClocks { limitations.append("no wrong clocks: they need libfaketime") }
+            try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
+            try await Command.run([plan.roost, "key", "new", keyFile.path])
+            for _ in 0..<count { try await addNode() }
         } catch {
-            limitations.append("no partitions: network namespaces cannot be made here (\(error))")
+            await close(keeping: .nothing)
+            throw error
         }
-        let probe = SmallDisk(path: directory.appending(path: "probe").path, mebibytes: 1)
-        var hasSmallDisks = true
-        do {
-            try await probe.open()
-            await probe.close()
-        } catch {
-            hasSmallDisks = false
-            limitations.append("no full disks: nothing can be mounted here (\(error))")
-        }
-        return Cluster(
-            roost: roost, directory: directory, network: network, hosts: hosts, hasSmallDisks: hasSmallDisks,
-            canChange: canChange,
-            limitations: limitations)
     }
 
-    // The program also answers `--help` for an unknown command.
-    private static func hasVerb(_ verb: String, _ roost: String) async throws -> Bool {
-        try await Program.run([roost, "--help"]).split(separator: "\n").contains { $0.hasPrefix("  \(verb) ") }
-    }
-
-    private init(
-        roost: String, directory: URL, network: Network?, hosts: HostPlan, hasSmallDisks: Bool, canChange: Bool,
-        limitations: [String]
-    ) {
-        self.roost = roost
-        self.directory = directory
-        self.network = network
-        self.hosts = hosts
-        self.hasSmallDisks = hasSmallDisks
-        self.canChange = canChange
-        self.limitations = limitations
-    }
+    /// The file with the cluster key.
+    package var keyFile: URL { directory.appending(path: "cluster.key") }
+    /// `nil` on loopback.
+    package var network: Network? { plan.network }
 
     // MARK: Nodes
 
-    /// Prepares one more node, without starting it.
-    @discardableResult func addNode() async throws -> ClusterNode {
-        lastNumber += 1
-        let number = lastNumber
-        let data = directory.appending(path: "n\(number)")
-        var disk: SmallDisk?
-        if hasSmallDisks, number <= Cluster.smallDisks {
-            disk = SmallDisk(path: data.path, mebibytes: Cluster.smallDiskMebibytes)
-            try await disk?.open()
-        }
-        try await network?.add(number)
-        let ports = network == nil ? FreePorts.take(2) : [Cluster.clientPort, Cluster.peerPort]
-        let host = hosts.addressing == .ipv6 ? network?.addressIPv6(number) : network?.address(number)
-        let clockAhead = Network.hasClocks ? hosts.clockAhead(number) : 0
-        let node = ClusterNode(
-            number: number,
-            place: .init(
-                roost: roost, host: host ?? "127.0.0.1", clientPort: ports[0],
-                peerAddress: network?.authority(number, port: ports[1], hosts.addressing) ?? "127.0.0.1:\(ports[1])",
-                prefix: network?.prefix(number, clockAhead: clockAhead) ?? [], dataDirectory: data,
-                log: directory.appending(path: "n\(number).log"), key: directory.appending(path: Cluster.keyName)),
-            disk: disk)
-        node.pretendedVersions = nodes.first?.pretendedVersions
-        nodes.append(node)
-        return node
-    }
+    /// All nodes, also those that do not run or are no members yet.
+    package var nodes: [ClusterNode] { state.withLock { $0.nodes } }
 
-    /// Removes a node that has left the cluster.
-    func removeNode(_ node: ClusterNode) {
-        nodes.removeAll { $0 === node }
-    }
+    var addresses: [NodeAddress] { nodes.filter(\.isMember).map(\.address) }
 
     func node(at address: NodeAddress) -> ClusterNode? {
         nodes.first { $0.address == address }
     }
 
-    var addresses: [NodeAddress] { nodes.filter(\.isMember).map(\.address) }
-    var seeds: String { nodes.map(\.peerAddress).joined(separator: ",") }
-
-    /// Starts the first `count` nodes and creates a cluster from them.
-    func form(_ count: Int) async throws {
-        for _ in 0..<count { try await addNode() }
-        for node in nodes { try node.start(seeds: seeds) }
-        for node in nodes { try await node.alive(seconds: 30) }
-        _ = try await nodes[0].operate(["init", "--expect", "\(count)"])
-        for node in nodes { node.isMember = true }
-        try await ready(seconds: 60)
+    /// Prepares one more node, without starting it. It can have the name and the data directory of another one.
+    @discardableResult package func addNode(name: String? = nil, data: URL? = nil) async throws -> ClusterNode {
+        let number: Int = state.withLock {
+            $0.lastNumber += 1
+            return $0.lastNumber
+        }
+        let data: URL = data ?? directory.appending(path: "n\(number)")
+        try await network?.add(number)
+        var disk: SmallDisk?
+        if number <= plan.smallDisks.count {
+            disk = try await SmallDisk(path: data.path, mebibytes: plan.smallDisks[number - 1])
+        }
+        let node: ClusterNode = ClusterNode(
+            number: number, name: name ?? "n\(number)", place: place(number), dataDirectory: data, disk: disk,
+            log: directory.appending(path: "n\(number).log"), roost: plan.roost,
+            settings: ["--cluster-key", keyFile.path] + (plan.encryptsLogs ? ["--data-key", keyFile.path] : [])
+                + plan.settings)
+        node.pretendedVersions = nodes.first?.pretendedVersions
+        changeNodes { $0.append(node) }
+        return node
     }
 
-    /// Restarts a node that was down.
-    func restart(_ node: ClusterNode) throws {
-        try node.start(seeds: seeds)
+    /// Removes a node that has left the cluster.
+    func removeNode(_ node: ClusterNode) {
+        changeNodes { $0.removeAll { $0 === node } }
+    }
+
+    private func changeNodes(_ change: (inout [ClusterNode]) -> Void) {
+        state.withLock { change(&$0.nodes) }
+        let seeds: [String] = plan.seeds + nodes.map(\.peerAddress)
+        for node in nodes { node.seeds = seeds }
+    }
+
+    private func place(_ number: Int) -> ClusterNode.Place {
+        let ports: [Int] = network == nil ? FreePorts.take(2) : Cluster.hostPorts
+        let isIPv6: Bool = plan.addressing == .ipv6
+        let host: String? = isIPv6 ? network?.addressIPv6(number) : network?.address(number)
+        let address: NodeAddress = NodeAddress(host: host ?? "127.0.0.1", port: ports[0])
+        let peers: String = network?.authority(number, port: ports[1], plan.addressing) ?? "127.0.0.1:\(ports[1])"
+        let any: String = isIPv6 ? "[::]" : "0.0.0.0"
+        return ClusterNode.Place(
+            address: address, peerAddress: peers, peerPort: ports[1],
+            listen: network != nil && plan.listensEverywhere
+                ? ["--listen", "\(any):\(ports[0])", "--peer-listen", "\(any):\(ports[1])"]
+                : ["--listen", address.authority, "--peer-listen", peers, "--admin-listen", "127.0.0.1:0"],
+            prefix: network?.prefix(number, clockAhead: plan.clockAhead(number)) ?? [])
+    }
+
+    /// Starts the nodes that do not run. Returns when all answer.
+    package func start() async throws {
+        for node in nodes { try await node.launch() }
+        for node in nodes { try await node.alive() }
+    }
+
+    /// Creates a cluster from the running nodes with `roost init`.
+    package func form(slots: Int? = nil) async throws {
+        let slotOption: [String] = slots.map { ["--slots", "\($0)"] } ?? []
+        _ = try await nodes[0].operate(["init", "--expect", "\(nodes.count)"] + slotOption)
+        for node in nodes { node.isMember = true }
+    }
+
+    /// Waits until all members are ready to serve.
+    func ready() async throws {
+        for node in nodes where node.isMember { try await node.ready() }
+    }
+
+    /// `kill -9` of all nodes at once.
+    package func killAll() async throws {
+        for node in nodes { node.signal(SIGKILL) }
+        for node in nodes { _ = try await node.ended() }
     }
 
     /// Undoes everything that an interrupted nemesis has left behind.
@@ -140,39 +126,37 @@ final class Cluster {
         for node in nodes {
             try node.disk?.free()
             node.signal(SIGCONT)
-            try restart(node)
+            try await node.launch()
         }
-        try await ready(seconds: 60)
-    }
-
-    func ready(seconds: Double) async throws {
-        for node in nodes where node.isMember { try await node.ready(seconds: seconds) }
+        try await ready()
     }
 
     // MARK: Status
 
-    /// The fields of `roost status --json` that a run needs.
-    struct Status: Decodable {
-        let name: String
-        let address: String
-        let clockAheadMs: Int
-        let state: String
-        let slots: Int
-        let slotsQuarantined: Int
-        let pendingMessages: Int
-        let epoch: Epoch
+    /// The fields of `roost status --json` that runs and tests need.
+    package struct Status: Decodable, Sendable {
+        package let name: String
+        package let address: String
+        package let clockAheadMs: Int
+        package let state: String
+        package let sessions: Int
+        package let slotsQuarantined: Int
+        package let pendingMessages: Int
+        package let clusterKeys: [String]
     }
 
-    func status() async throws -> [Status] {
-        guard let node = nodes.first(where: \.isRunning) else {
-            throw NemesisError.unreadable(what: "the state of a cluster without running nodes")
-        }
-        let text = try await node.operate(["status", "--json"])
-        do {
-            return try JSONDecoder().decode([Status].self, from: Data(text.utf8))
-        } catch {
-            throw NemesisError.unreadable(what: "the answer of roost status: \(error)")
-        }
+    private struct Ring: Decodable {
+        let slots: [[String]]
+    }
+
+    /// The status of all nodes, as the first running one reports it.
+    package func status() async throws -> [Status] {
+        try await ask("status", as: [Status].self)
+    }
+
+    /// The names of the owners of each slot.
+    package func ring() async throws -> [[String]] {
+        try await ask("ring", as: Ring.self).slots
     }
 
     /// Whether every node serves, sees all others and has repaired its damaged slots.
@@ -181,28 +165,52 @@ final class Cluster {
         return status.count == nodes.count && status.allSatisfy { $0.state == "serving" && $0.slotsQuarantined == 0 }
     }
 
+    /// The names of the owners of a user's mailbox.
+    func owners(of user: String) async throws -> [String] {
+        let ring: [[String]] = try await ring()
+        return SlotCount(ring.count).map { ring[Int($0.slot(of: user).index)] } ?? []
+    }
+
+    /// The admin port of a node on a host is reachable only there, by a command.
+    private func ask<Answer: Decodable>(_ subject: String, as: Answer.Type) async throws -> Answer {
+        guard let node = nodes.first(where: \.isRunning) else {
+            throw NemesisError.unreadable(what: "the \(subject) of a cluster without running nodes")
+        }
+        let answer: [UInt8] =
+            network == nil
+            ? try await node.operators().get("/admin/v1/\(subject)")
+            : Array(try await node.operate([subject, "--json"]).utf8)
+        do {
+            return try JSONDecoder().decode(Answer.self, from: Data(answer))
+        } catch {
+            throw NemesisError.unreadable(what: "the answer of roost \(subject): \(error)")
+        }
+    }
+
     // MARK: The end
 
     /// The files that stay after a run.
-    enum KeptFiles {
+    package enum KeptFiles: Sendable {
         case nothing
         case logs
         case logsAndData
     }
 
     /// Kills all processes, and deletes the files that are not kept.
-    func close(keeping kept: KeptFiles) async {
-        for node in nodes { node.signal(SIGKILL) }
-        for node in nodes {
-            do {
-                _ = try await node.ended()
-            } catch {
-                print("left behind: \(error)")
-            }
+    package func close(keeping kept: KeptFiles) async {
+        // In a cancelled task the waits would end at once, and leave hosts and disks behind.
+        await Task.detached { await self.remove(keeping: kept) }.value
+    }
+
+    private func remove(keeping kept: KeptFiles) async {
+        do {
+            try await killAll()
+        } catch {
+            print("left behind: \(error)")
         }
         await network?.close()
         if kept == .logsAndData {
-            let disks = nodes.filter { $0.disk != nil }.map { "umount \($0.place.dataDirectory.path)" }
+            let disks = nodes.compactMap(\.disk).map { "umount \($0.path)" }
             print((["logs and data are in \(directory.path)"] + disks).joined(separator: "\n"))
             return
         }
@@ -214,25 +222,6 @@ final class Cluster {
             print("the logs of the nodes are in \(directory.path)")
         } catch {
             print("\(directory.path) stays: \(error.localizedDescription)")
-        }
-    }
-}
-
-extension Cluster {
-    private struct Ring: Decodable {
-        let slots: [[String]]
-    }
-
-    /// The names of the owners of a user's mailbox.
-    func owners(of user: String) async throws -> [String] {
-        guard let node = nodes.first(where: \.isRunning) else { return [] }
-        let text = try await node.operate(["ring", "--json"])
-        do {
-            let ring = try JSONDecoder().decode(Ring.self, from: Data(text.utf8))
-            guard let count = SlotCount(ring.slots.count) else { return [] }
-            return ring.slots[Int(count.slot(of: user).index)]
-        } catch {
-            throw NemesisError.unreadable(what: "the answer of roost ring: \(error)")
         }
     }
 }

@@ -28,8 +28,8 @@ package struct Network: Sendable {
     /// With a subnet such as `10.0.0`, the hosts get its addresses, and this machine cannot reach them.
     package static func open(subnet: String? = nil) async throws -> Network {
         let name = "r" + String(UInt32.random(in: 0...UInt32.max), radix: 36)
-        try await Program.run([script, "open", name] + (subnet.map { [$0] } ?? []))
-        let address = try await Program.run([script, "address", name, "1"]).prefix { !$0.isWhitespace }
+        try await Command.run([script, "open", name] + (subnet.map { [$0] } ?? []))
+        let address = try await Command.run([script, "address", name, "1"]).prefix { !$0.isWhitespace }
         return Network(name: name, subnet: address.split(separator: ".").dropLast().joined(separator: "."))
     }
 
@@ -80,6 +80,6 @@ package struct Network: Sendable {
     }
 
     private func call(_ command: String, _ arguments: [String] = []) async throws {
-        try await Program.run([Network.script, command, name] + arguments)
+        try await Command.run([Network.script, command, name] + arguments)
     }
 }

@@ -1,22 +1,14 @@
 import Foundation
 
 /// A disk in memory with a known size for a node's data directory. It can be filled to the last byte.
-package final class SmallDisk {
-    package let path: String
-    private let mebibytes: Int
-    private var isMounted = false
+package struct SmallDisk: Sendable {
+    let path: String
 
-    /// Describes a disk; ``open()`` mounts it.
-    package init(path: String, mebibytes: Int) {
+    /// Mounts a disk. Throws if this machine does not allow it.
+    init(path: String, mebibytes: Int) async throws {
         self.path = path
-        self.mebibytes = mebibytes
-    }
-
-    /// Mounts the disk. Throws if this machine does not allow it.
-    package func open() async throws {
         try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
-        try await Program.run(["mount", "-t", "tmpfs", "-o", "size=\(mebibytes)m,mode=700", "roost-nemesis", path])
-        isMounted = true
+        try await Command.run(["mount", "-t", "tmpfs", "-o", "size=\(mebibytes)m,mode=700", "roost-nemesis", path])
     }
 
     /// Fills the disk except for `spare` bytes.
@@ -24,7 +16,7 @@ package final class SmallDisk {
         let free = try freeBytes()
         guard free > spare else { return }
         // `fallocate` reports a failure after it has taken all available space, which is fine here.
-        _ = try await Program.finish(["fallocate", "-l", "\(free - spare)", ballast])
+        _ = try await Command.finish(["fallocate", "-l", "\(free - spare)", ballast])
     }
 
     /// Frees the space again.
@@ -33,10 +25,9 @@ package final class SmallDisk {
     }
 
     /// Unmounts the disk.
-    package func close() async {
-        guard isMounted else { return }
+    func close() async {
         do {
-            try await Program.run(["umount", path])
+            try await Command.run(["umount", path])
         } catch {
             print("left behind: \(error)")
         }

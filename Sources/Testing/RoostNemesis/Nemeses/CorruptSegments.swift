@@ -34,8 +34,8 @@ struct CorruptSegments: Nemesis {
 
     mutating func heal(_ context: NemesisContext) async throws {
         guard let victim else { return }
-        try context.cluster.restart(victim)
-        try await victim.ready(seconds: 60)
+        try await victim.launch()
+        try await victim.ready()
         try await context.workload.release(held)
     }
 

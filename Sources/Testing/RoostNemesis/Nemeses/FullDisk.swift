@@ -25,7 +25,7 @@ struct FullDisk: Nemesis {
             try node.disk?.free()
             if !node.isRunning {
                 context.violated("\(node.name) ended because its disk was full")
-                try context.cluster.restart(node)
+                try await node.launch()
             }
         }
     }

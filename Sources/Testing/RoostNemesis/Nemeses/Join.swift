@@ -11,19 +11,15 @@ struct Join: Nemesis {
 
     var name: String { killsAnother ? "join, and kill -9 of another" : "join of a node" }
 
-    func obstacle(in cluster: Cluster) -> String? {
-        cluster.canChange ? nil : "this roost has no `add`"
-    }
-
     mutating func inject(_ context: NemesisContext) async throws -> String {
         let cluster = context.cluster
         let asked = cluster.nodes[0]
         let node = try await cluster.addNode()
-        try cluster.restart(node)
-        try await node.alive(seconds: 30)
+        try await node.launch()
+        try await node.alive()
         let command = asked.operation(["add", node.name, "--yes"])
         var detail = node.name
-        let adding = Task { try await Program.run(command) }
+        let adding = Task { try await Command.run(command) }
         if killsAnother {
             try await context.last(0.2...2)
             let others = cluster.nodes.filter { $0 !== asked && $0 !== node }
@@ -32,12 +28,12 @@ struct Join: Nemesis {
             victim = other
             detail += ", kill -9 of \(other.name)"
             try await context.last(1...4)
-            try cluster.restart(other)
-            try await other.ready(seconds: 60)
+            try await other.launch()
+            try await other.ready()
         }
         _ = try await adding.value
         node.isMember = true
-        try await node.ready(seconds: 60)
+        try await node.ready()
         try await context.workload.setNodes(cluster.addresses)
         return detail
     }

@@ -43,8 +43,8 @@ struct KillNode: Nemesis {
     }
 
     mutating func heal(_ context: NemesisContext) async throws {
-        for node in victims { try context.cluster.restart(node) }
-        for node in victims { try await node.ready(seconds: 60) }
+        for node in victims { try await node.launch() }
+        for node in victims { try await node.ready() }
     }
 
     private func owner(_ context: NemesisContext) async throws -> ClusterNode {

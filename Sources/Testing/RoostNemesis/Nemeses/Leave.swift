@@ -4,21 +4,15 @@ import RoostCore
 struct Leave: Nemesis {
     let name = "leave of a node"
 
-    // The longest time for moving all data of the node.
-    private static let endSecondsMax = 120.0
     private static let pauseSeconds = 10.0
-
-    func obstacle(in cluster: Cluster) -> String? {
-        cluster.canChange ? nil : "this roost has no `remove`"
-    }
 
     mutating func inject(_ context: NemesisContext) async throws -> String {
         let cluster = context.cluster
         // Nodes with a small disk stay, because the nemesis of full disks needs them.
-        let movable = cluster.nodes.dropFirst(Cluster.smallDisks)
+        let movable = cluster.nodes.dropFirst(Facilities.smallDisks.count)
         let node = movable[movable.startIndex + context.random.below(movable.count)]
         try await remove(node, context)
-        let code = try await node.ended(seconds: Leave.endSecondsMax)
+        let code = try await node.ended()
         if code != 0 { context.violated("\(node.name) ended with \(code) after it was removed") }
         cluster.removeNode(node)
         try await context.workload.setNodes(cluster.addresses)

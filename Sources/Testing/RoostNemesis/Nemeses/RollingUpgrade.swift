@@ -1,4 +1,5 @@
 import Foundation
+import RoostPrograms
 
 /// Restarts one node after another as the next release, then as the old one, then as the next one again, and raises
 /// the cluster's version. The next release is the same program, which claims one more version.
@@ -25,12 +26,12 @@ struct RollingUpgrade: Nemesis {
                 }
             }
         }
-        try await wait(for: "all nodes to offer the new version", seconds: 30) {
+        try await wait(for: "all nodes to offer the new version") {
             try await status(at: first).canFinalizeTo != nil
         }
         _ = try await first.operate(["upgrade", "finalize", "--yes"])
         for node in context.cluster.nodes {
-            try await wait(for: "\(node.name) to adopt the new version", seconds: 30) {
+            try await wait(for: "\(node.name) to adopt the new version") {
                 try await status(at: node).clusterVersion == version + 1
             }
         }
@@ -42,14 +43,14 @@ struct RollingUpgrade: Nemesis {
 
     /// Follows the steps that the operations page gives.
     private func restart(_ node: ClusterNode, as release: String?, _ context: NemesisContext) async throws {
-        try await wait(for: "\(node.name) to be safe to stop", seconds: 60) {
-            try await Program.finish(node.operation(["node", "safe-to-stop", node.name])).status == 0
+        try await wait(for: "\(node.name) to be safe to stop") {
+            try await Command.finish(node.operation(["node", "safe-to-stop", node.name])).code == 0
         }
         let code = try await node.stop()
         if code != 0 { context.violated("\(node.name) ended with \(code) after SIGTERM:\n\(try node.logTail())") }
         node.pretendedVersions = release
-        try context.cluster.restart(node)
-        try await node.ready(seconds: 60)
+        try await node.launch()
+        try await node.ready()
         try await context.last(0.3...0.6)
     }
 

@@ -10,7 +10,7 @@ struct Schedule {
     /// Nemeses that this machine does not allow, with the reasons.
     let leftOut: [String]
 
-    init(_ options: NemesisOptions, cluster: Cluster) {
+    init(_ options: NemesisOptions, cluster: Cluster, canChange: Bool) {
         self.options = options
         var possible: [any Nemesis] = []
         var leftOut: [String] = []
@@ -24,8 +24,8 @@ struct Schedule {
         nemeses = possible
         let isWanted = options.only.map { "join".contains($0) || "leave".contains($0) } ?? true
         if options.joinCycles > 0, isWanted {
-            if let obstacle = Join().obstacle(in: cluster) {
-                leftOut.append("join and leave: \(obstacle)")
+            if !canChange {
+                leftOut.append("join and leave: this roost has no `add`")
                 joinsPerRound = 0
             } else {
                 joinsPerRound = (options.joinCycles + options.rounds - 1) / options.rounds
