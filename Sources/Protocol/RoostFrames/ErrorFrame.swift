@@ -110,14 +110,14 @@ public struct ErrorFrame: Equatable, Sendable {
     }
 
     /// The error for a message that was encrypted for older device chains than these.
-    static func staleKeys(_ current: SeenKeys) -> ErrorFrame {
+    package static func staleKeys(_ current: SeenKeys) -> ErrorFrame {
         ErrorFrame(
             .staleKeys, "the devices have changed: fetch the keys, encrypt again, and send under the same number",
             seen: current)
     }
 
     /// The error for a message behind another refused one.
-    static func givenUp(
+    package static func givenUp(
         because cause: StreamNumber, id: UInt64 = 0, to: String, stream: StreamID, number: StreamNumber
     ) -> ErrorFrame {
         ErrorFrame(
@@ -126,7 +126,7 @@ public struct ErrorFrame: Equatable, Sendable {
     }
 
     /// The error for a newly received message behind another refused one.
-    static func givenUp(because cause: StreamNumber, _ send: ClientFrame.Send) -> ErrorFrame {
+    package static func givenUp(because cause: StreamNumber, _ send: ClientFrame.Send) -> ErrorFrame {
         givenUp(because: cause, id: send.id, to: send.to, stream: send.stream, number: send.number)
     }
 }

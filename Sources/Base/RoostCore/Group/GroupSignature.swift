@@ -21,7 +21,7 @@ public struct GroupSignature: Equatable, Sendable {
         self.bytes = bytes
     }
 
-    static func encode(_ signature: GroupSignature?, to writer: inout ByteWriter) {
+    package static func encode(_ signature: GroupSignature?, to writer: inout ByteWriter) {
         writer.write(signature != nil)
         guard let signature else { return }
         writer.writeRaw(signature.bytes)
@@ -30,7 +30,7 @@ public struct GroupSignature: Equatable, Sendable {
         writer.write(signature.isInvitation)
     }
 
-    static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> GroupSignature? {
+    package static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> GroupSignature? {
         guard try reader.readBool() else { return nil }
         return GroupSignature(
             try reader.readRaw(byteCount), device: try reader.readID(), version: try reader.readUInt32(),

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Messages that all known devices have stored are *fully acked*: nobody waits for them, and they no longer count as
 /// pending. They are still kept, because this replica may have missed a new device. The caller asks the other owners

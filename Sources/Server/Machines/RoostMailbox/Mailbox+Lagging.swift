@@ -1,5 +1,6 @@
 import DequeModule
 import RoostCore
+import RoostServerCore
 
 /// Devices that are far behind, such as an old phone in a drawer. Messages that other devices of the person have stored
 /// are kept for them up to a limit. Beyond it the oldest are dropped, and the device learns which ones it missed.

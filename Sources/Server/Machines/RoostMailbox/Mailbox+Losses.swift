@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// Numbers that are lost for good. Like watermarks they only grow: two replicas' views are merged by union.
 extension Mailbox {

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// How much of the mailbox each sender may use. Only messages that no device of the person has stored count. Messages
 /// that just an old, unused device lacks do not.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// The reasons for a notification: unread messages that a device has not stored.
 extension Mailbox {

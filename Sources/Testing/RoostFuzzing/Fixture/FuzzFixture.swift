@@ -5,6 +5,7 @@ import RoostMembership
 import RoostNode
 import RoostPeerCodec
 import RoostRing
+import RoostServerCore
 import RoostSimulator
 
 /// Machines in the middle of their work, captured from a simulated cluster. Each input runs on copies of them.

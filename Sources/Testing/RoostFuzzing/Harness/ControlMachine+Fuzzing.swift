@@ -2,6 +2,7 @@ import RoostControl
 import RoostCore
 import RoostFrameCodec
 import RoostMembership
+import RoostPeerCodec
 import RoostRing
 
 extension ControlMachine: FuzzedMachine {

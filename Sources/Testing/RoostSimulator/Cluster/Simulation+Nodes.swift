@@ -5,6 +5,7 @@ import RoostFrames
 import RoostLog
 import RoostMembership
 import RoostNode
+import RoostPeerCodec
 import RoostRing
 
 extension Simulation {

@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 
 /// People who restrict who may write first. Messages from others wait, and arrive after the sender is accepted.
 extension Simulation {

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostRing
+import RoostServerCore
 
 /// Numbers that need not arrive, because their author is blocked or the conversation was erased, and numbers that must
 /// not arrive.

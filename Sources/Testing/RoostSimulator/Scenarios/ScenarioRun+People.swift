@@ -1,5 +1,6 @@
 import RoostCore
 import RoostNode
+import RoostServerCore
 
 /// People connect, disconnect and write.
 extension ScenarioRun {

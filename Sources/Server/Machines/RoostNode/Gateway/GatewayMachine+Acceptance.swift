@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 import RoostRegisters
 import RoostServerCore
 import RoostSession

@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostCore
 import RoostFrames
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 extension GatewayMachine {

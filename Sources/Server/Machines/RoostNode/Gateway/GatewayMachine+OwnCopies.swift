@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// Copies of sent messages for the sender's other devices. Each batch also goes to the user's own mailbox, on a

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// A session's questions about a stream. A majority of the owners answers them.

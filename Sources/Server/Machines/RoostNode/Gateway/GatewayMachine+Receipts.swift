@@ -3,6 +3,8 @@ import RoostCore
 import RoostFrames
 import RoostMailbox
 import RoostRing
+import RoostServerCore
+import RoostSession
 
 /// Receipts: reports what this node's readers have stored and seen to the senders, and forwards receipts to this node's
 /// clients.

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostFrames
+import RoostSession
 
 extension GatewayMachine {
     /// Handles what an owner says to a session, or to a read or a change of a register.

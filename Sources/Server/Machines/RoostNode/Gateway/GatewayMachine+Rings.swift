@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// How operations react to a new ring. Those on changed slots restart under the new version with new tokens, so that

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// Sending: a batch counts as `sent` when a majority of the owners of each of its mailboxes has it on disk.

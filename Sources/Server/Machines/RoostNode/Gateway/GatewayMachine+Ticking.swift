@@ -1,6 +1,8 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 extension GatewayMachine {

@@ -3,6 +3,7 @@ import RoostCore
 import RoostFrames
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// Sending to groups.

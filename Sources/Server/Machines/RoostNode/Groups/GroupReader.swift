@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// A member's progress with the messages of a group, as known to an owner of the group.
 public struct GroupReader: Equatable, Sendable {

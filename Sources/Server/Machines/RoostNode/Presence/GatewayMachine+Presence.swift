@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// Presence and typing on the gateway side.

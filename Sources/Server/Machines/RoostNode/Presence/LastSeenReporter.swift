@@ -1,6 +1,7 @@
 import DequeModule
 import RoostCore
 import RoostRing
+import RoostServerCore
 import RoostSession
 
 /// Tells owners when devices were last active: when a session begins, every minute, and when it ends.

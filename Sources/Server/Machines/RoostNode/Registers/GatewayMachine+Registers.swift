@@ -5,6 +5,7 @@ import RoostFrames
 import RoostRegisters
 import RoostRing
 import RoostServerCore
+import RoostSession
 
 extension GatewayMachine {
     typealias ProposerAction = RegisterProposer<StoredChange>.Action

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// The contents of one mailbox for operators: how much waits and since when, never what.
 public struct QueueFacts: Equatable, Sendable {

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Erasing a conversation: the messages that wait for the user, the receipts of the user's own messages, and the copies
 /// of those. A mark per stream stays behind, so that a late copy brings nothing back.

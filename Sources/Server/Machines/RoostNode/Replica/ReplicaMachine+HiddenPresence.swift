@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Delivery receipts for people who do not show their presence to everybody. A delivery receipt reveals that a device
 /// is online: a sender could probe it with a reaction every second. So the person's gateway sends no such receipts. The

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 extension ReplicaMachine {
     /// Closes the gaps in a slot's streams. This node is its only owner left, so nobody can supply the missing

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 
 /// Events and reports about what waits for devices without a session.
 extension ReplicaMachine {

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostFrames
+import RoostServerCore
 
 extension SessionMachine {
     /// The minimum time between typing notices in one conversation. It is a little shorter than the 3 s after which

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostFrames
+import RoostServerCore
 
 extension SessionMachine {
     /// Reports to the client how far a reader has got with a stream of one of the user's devices.

@@ -13,6 +13,7 @@ import RoostMembership
 import RoostNode
 import RoostPushSender
 import RoostRing
+import RoostServerCore
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle

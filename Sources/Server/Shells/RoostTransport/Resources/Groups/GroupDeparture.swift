@@ -2,6 +2,7 @@ import HTTPTypes
 import RoostCore
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 
 /// Removes an account that is being deleted from its groups.
 ///

@@ -3,6 +3,7 @@ import Hummingbird
 import RoostCore
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 
 /// `/v1/contacts` and `/v1/blocks`: the caller's contacts and block list.
 struct PeopleResources: Sendable {
