@@ -5,11 +5,13 @@ from axe_playwright_python.base import AXE_SCRIPT
 
 # The key in a slot has 32 bytes. With another one, the message cannot be read.
 WRONG_KEY = "(bytes) => bytes.length === 32 ? new Uint8Array(32) : bytes"
+# The headless shell has denied notifications from the start, so the page would not offer them.
+MAY_ASK = "Object.defineProperty(Notification, 'permission', { value: 'default' })"
 
 
 def tour(world):
     """Yields each screen's name, as in the prototype, and the tab that shows it."""
-    mira = world.visit(world.new_name("mira"), has_worker=True)
+    mira = world.visit(world.new_name("mira"), has_worker=True, script=world.is_short and MAY_ASK)
     mira.see("#name")
     yield "create", mira
     mira.log_in().see("[role=alert]", "not right")
