@@ -26,7 +26,7 @@ final class HashingThreads: Sendable {
         let hash: @Sendable () -> [UInt8]?
         let isExcused: @Sendable ([UInt8]) -> Bool
         let waiter: CheckedContinuation<Result<[UInt8], PasswordServiceError>, Never>
-        let deadline = Clock.now + HashingThreads.waitMax
+        let deadline: Instant
     }
 
     private struct State {
@@ -40,6 +40,8 @@ final class HashingThreads: Sendable {
         init(waitingMax: Int) {
             waiting = FairQueue(countMax: waitingMax)
         }
+
+        var waitingCount: Int { waiting.count }
 
         /// Whether more requests wait than one person makes, and all are from guessers.
         var isFlooded: Bool { waiting.count >= HashingThreads.floodLength && waitingNewcomers == 0 }
@@ -61,6 +63,7 @@ final class HashingThreads: Sendable {
     private let pool: NIOThreadPool
     private let count: Int
     private let priority: Priority
+    private let surroundings: HashingSurroundings
     private let overload: PasswordServiceError
     private let state: Mutex<State>
 
@@ -77,14 +80,18 @@ final class HashingThreads: Sendable {
     /// `SCHED_IDLE` in `sched.h`.
     private static let idleClass: Int32 = 5
 
-    init(_ count: Int, _ priority: Priority, waitingMax: Int) {
+    init(_ count: Int, _ priority: Priority, waitingMax: Int, _ surroundings: HashingSurroundings) {
         pool = NIOThreadPool(numberOfThreads: count)
         pool.start()
         self.count = count
         self.priority = priority
+        self.surroundings = surroundings
         overload = .overloaded(limit: count + waitingMax)
         state = Mutex(State(waitingMax: waitingMax))
     }
+
+    /// The number of requests that wait for a thread.
+    var waitingCount: Int { state.withLock { $0.waitingCount } }
 
     /// Stops the threads and refuses waiting requests.
     func stop() async throws {
@@ -99,8 +106,12 @@ final class HashingThreads: Sendable {
         _ hash: @escaping @Sendable () -> [UInt8]?
     ) async throws(PasswordServiceError) -> [UInt8] {
         let isNewcomer = state.withLock { !$0.guessers.contains(client) }
+        let deadline = surroundings.now() + HashingThreads.waitMax
         let result = await withCheckedContinuation { waiter in
-            submit(Job(client: client, isNewcomer: isNewcomer, hash: hash, isExcused: isExcused, waiter: waiter))
+            submit(
+                Job(
+                    client: client, isNewcomer: isNewcomer, hash: hash, isExcused: isExcused, waiter: waiter,
+                    deadline: deadline))
         }
         return try result.get()
     }
@@ -126,7 +137,7 @@ final class HashingThreads: Sendable {
             while let job = next {
                 var result = Result<[UInt8], PasswordServiceError>.failure(overload)
                 var pause: TimeSpan?
-                if poolState == .active, Clock.now < job.deadline {
+                if poolState == .active, surroundings.now() < job.deadline {
                     pause = restLength { result = job.hash().map { .success($0) } ?? .failure(.failed) }
                 }
                 if let pause, case .success(let hash) = result, !job.isExcused(hash) {
@@ -148,11 +159,11 @@ final class HashingThreads: Sendable {
     }
 
     private func rest(for pause: TimeSpan) {
-        let start = Clock.now
+        let start = surroundings.now()
         while let factor = state.withLock({ $0.isStopped ? nil : $0.isFlooded ? HashingThreads.floodRestFactor : 1 }),
-            Clock.now < start + pause * factor
+            surroundings.now() < start + pause * factor
         {
-            usleep(50_000)
+            surroundings.sleep(.milliseconds(50))
         }
     }
 
@@ -171,11 +182,11 @@ final class HashingThreads: Sendable {
             hash()
             return nil
         }
-        let before = (time: Clock.now, processor: ThreadClock.now, messages: messages())
+        let before = (time: surroundings.now(), processor: surroundings.processorTime(), messages: messages())
         hash()
         guard messages() != before.messages else { return nil }
-        let processorTime = ThreadClock.now.since(before.processor)
-        let waited = min(Clock.now.since(before.time + processorTime), processorTime)
+        let processorTime = surroundings.processorTime().since(before.processor)
+        let waited = min(surroundings.now().since(before.time + processorTime), processorTime)
         return min(waited * HashingThreads.restFactor, HashingThreads.restMax)
     }
 

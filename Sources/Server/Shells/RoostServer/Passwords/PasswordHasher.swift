@@ -20,6 +20,7 @@ public final class PasswordHasher: PasswordService {
     /// The right passwords for each record. Strangers cannot add to them.
     private let logins = Mutex(RateTable(Rate(burst: 2, interval: .seconds(180))))
     private let parameters: ScryptParameters
+    private let surroundings: HashingSurroundings
     /// Used in place of a record when the user does not exist.
     private let dummy: PasswordRecord
 
@@ -34,12 +35,21 @@ public final class PasswordHasher: PasswordService {
     ///   - waitingMax: The number of requests that can wait besides those.
     ///   - cost: The cost of new hashes, as a power of two.
     ///   - messages: The number of messages that the node has received, which shows whether people talk.
-    public init(
+    public convenience init(
         atOnce: Int = PasswordHasher.defaultAtOnce, waitingMax: Int = Limits.passwordQueueMax,
         cost: Int = NodeSettings.defaults.passwordCost, messages: @escaping @Sendable () -> Int = { 0 }
     ) {
-        threads = HashingThreads(atOnce, .low, waitingMax: waitingMax)
-        idleThreads = HashingThreads(1, .idle(messages: messages), waitingMax: waitingMax)
+        self.init(atOnce: atOnce, waitingMax: waitingMax, cost: cost, in: HashingSurroundings(), messages: messages)
+    }
+
+    /// Starts the threads with another hash function or other clocks.
+    package init(
+        atOnce: Int, waitingMax: Int, cost: Int, in surroundings: HashingSurroundings,
+        messages: @escaping @Sendable () -> Int
+    ) {
+        self.surroundings = surroundings
+        threads = HashingThreads(atOnce, .low, waitingMax: waitingMax, surroundings)
+        idleThreads = HashingThreads(1, .idle(messages: messages), waitingMax: waitingMax, surroundings)
         let standard = ScryptParameters.standard
         parameters = ScryptParameters(
             costLog2: UInt8(cost), blockSize: standard.blockSize, parallelism: standard.parallelism)
@@ -48,6 +58,9 @@ public final class PasswordHasher: PasswordService {
             salt: [UInt8](repeating: 0, count: ScryptParameters.saltBytes),
             hash: [UInt8](repeating: 0, count: ScryptParameters.hashBytes))
     }
+
+    /// The number of requests that wait for a thread.
+    package var waitingCount: Int { threads.waitingCount + idleThreads.waitingCount }
 
     /// Stops the threads and refuses waiting requests.
     public func stop() async throws {
@@ -75,7 +88,7 @@ public final class PasswordHasher: PasswordService {
         let isRight = constantTimeEqual(hash, expected.hash) && record != nil
         guard isRight else { return false }
         attempts.withLock { $0.giveBack(client.tableKey) }
-        _ = logins.withLock { $0.charge(PasswordHasher.key(of: expected.salt), 1, now: Clock.now) }
+        _ = logins.withLock { $0.charge(PasswordHasher.key(of: expected.salt), 1, now: surroundings.now()) }
         return true
     }
 
@@ -93,14 +106,14 @@ public final class PasswordHasher: PasswordService {
         _ password: Password, salt: [UInt8], _ parameters: ScryptParameters, expecting expected: [UInt8] = [],
         for client: LimitKey
     ) async throws(PasswordServiceError) -> [UInt8] {
-        let triesOften = attempts.withLock { $0.charge(client.tableKey, 1, now: Clock.now) != nil }
-        let logsInOften = logins.withLock { $0.wait(PasswordHasher.key(of: salt), now: Clock.now) != nil }
+        let triesOften = attempts.withLock { $0.charge(client.tableKey, 1, now: surroundings.now()) != nil }
+        let logsInOften = logins.withLock { $0.wait(PasswordHasher.key(of: salt), now: surroundings.now()) != nil }
         // Many people behind one address may log in at once.
         let isExcused: @Sendable ([UInt8]) -> Bool = { !logsInOften && constantTimeEqual($0, expected) }
         let isPrompt = !triesOften && !logsInOften && hashing.withLock { $0.insert(client.tableKey).inserted }
         defer { if isPrompt { hashing.withLock { _ = $0.remove(client.tableKey) } } }
-        return try await (isPrompt ? threads : idleThreads).run(for: client, isExcused: isExcused) {
-            parameters.hash(password.bytes, salt: salt)
+        return try await (isPrompt ? threads : idleThreads).run(for: client, isExcused: isExcused) { [surroundings] in
+            surroundings.hash(parameters, password.bytes, salt)
         }
     }
 }

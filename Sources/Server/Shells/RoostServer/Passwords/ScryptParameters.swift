@@ -2,7 +2,7 @@ import COpenSSL
 import RoostCore
 
 /// The cost of one password hash (RFC 7914): memory 128 · N · r bytes, time in proportion to N · r · p.
-struct ScryptParameters: Equatable, Sendable {
+package struct ScryptParameters: Equatable, Sendable {
     /// N is two to this power.
     let costLog2: UInt8
     let blockSize: UInt32
