@@ -44,12 +44,24 @@ import Testing
         for input in try FuzzTests.failed(target) { target.run(input, on: FuzzTests.fixture) }
     }
 
+    /// The percentage of each kept corpus that gets past the decoders. The other inputs are kept because they reach a
+    /// refusal. A change of a format lowers the share, and leaves the code behind the decoder untested.
+    private static let decodablePercent: [FuzzTarget: Int] = [
+        .peer: 57, .gossip: 60, .client: 79, .record: 53, .ring: 18, .register: 15, .segment: 27,
+    ]
+
     @Test(arguments: FuzzTarget.allCases)
     func `the kept corpus passes, and still gets past the decoders`(target: FuzzTarget) throws {
         let inputs = try FuzzTests.packed(target)
-        let (all, decodable) = (inputs.count, inputs.count { target.run($0, on: FuzzTests.fixture) })
-        // Many inputs are kept because they reach a refusal.
-        #expect(decodable > all / 20, "the corpus is out of date: run ./Tests/fuzz \(target.rawValue) --keep")
+        try #require(!inputs.isEmpty)
+        let percent = inputs.count { target.run($0, on: FuzzTests.fixture) } * 100 / inputs.count
+        let stored = FuzzTests.decodablePercent[target] ?? 0
+        #expect(
+            abs(percent - stored) <= 2,
+            """
+            \(percent) % of the corpus decodes, not \(stored) %. If a format has changed, run ./Tests/fuzz \
+            \(target.rawValue) --keep. Then write the new share into decodablePercent.
+            """)
     }
 
     /// The kept input for this fault depends on a moment of the simulation. This test does not.
