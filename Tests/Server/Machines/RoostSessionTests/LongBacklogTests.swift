@@ -1,3 +1,4 @@
+import Foundation
 import RoostCore
 import RoostFrames
 import RoostSession
@@ -5,17 +6,26 @@ import Testing
 
 /// A user with thousands of pending streams connects. This blocks the event loop, so its time must only grow linearly.
 @Suite struct LongBacklogTests {
-    /// The time to add this many streams with one message each: the shortest of several tries.
-    private func learning(_ count: Int) -> Duration {
-        let streams = (1...UInt64(count)).map { pending(StreamKey(device: DeviceID($0), stream: 1), top: 1) }
-        return (0..<3).map { _ in
-            var session = Conversation.subscribing()
-            return ContinuousClock().measure { _ = session.backlog(streams) }
-        }.min() ?? .zero
+    /// The nanoseconds for which this thread has had a processor.
+    private var processorTime: Int {
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        return time.tv_sec * 1_000_000_000 + time.tv_nsec
     }
 
-    @Test func `eight times as many streams take less than sixty times as long`() {
-        let (few, many) = (learning(2000), learning(16_000))
-        #expect(many < few * 24, "\(few) for 2,000 streams, \(many) for 16,000")
+    /// The processor time to add 16,000 streams with one message each, divided among this many sessions.
+    private func learning(sessions: UInt64) -> Int {
+        let streams = (1...16_000 / sessions).map { pending(StreamKey(device: DeviceID($0), stream: 1), top: 1) }
+        // All sessions stay alive, so that any number of them needs the same amount of new memory.
+        var all = (0..<sessions).map { _ in Conversation.subscribing() }
+        let start = processorTime
+        for index in all.indices { _ = all[index].backlog(streams) }
+        return processorTime - start
+    }
+
+    @Test func `one long backlog costs about as much as many short ones`() {
+        let (short, long) = (learning(sessions: 32), learning(sessions: 1))
+        // With quadratic time, the factor would be 32.
+        #expect(long < short * 3)
     }
 }
