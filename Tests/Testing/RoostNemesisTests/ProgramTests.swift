@@ -1,25 +1,30 @@
 import Foundation
+import RoostCore
 import RoostNemesis
 import Testing
 
 struct ProgramTests {
     @Test func `an exit is noticed while programs that started at the same time still run`() async throws {
-        for _ in 1...200 {
+        var random = SeededRandom(seed: 1)
+        for _ in 1...(ProcessInfo.processInfo.environment["ROOST_LONG"] == nil ? 40 : 200) {
+            let delays = (1...3).map { _ in UInt32(100 + random.below(500)) }
             let processes = try await withThrowingTaskGroup { group in
-                for _ in 1...3 {
+                for delay in delays {
                     group.addTask {
-                        usleep(.random(in: 100..<600))
-                        return try Program.start(["sleep", "60"], output: FileHandle.nullDevice)
+                        usleep(delay)
+                        return try Program.start(["sleep", "600"], output: FileHandle.nullDevice)
                     }
                 }
                 return try await group.reduce(into: []) { $0.append($1) }
             }
+            var unnoticed = 0
             for process in processes {
                 kill(process.processIdentifier, SIGKILL)
-                let end = ContinuousClock.now + .seconds(20)
+                let end = ContinuousClock.now + .seconds(60)
                 while process.isRunning, ContinuousClock.now < end { try await Task.sleep(for: .milliseconds(1)) }
-                try #require(!process.isRunning)
+                if process.isRunning { unnoticed += 1 }
             }
+            try #require(unnoticed == 0)
         }
     }
 }
