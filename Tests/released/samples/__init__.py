@@ -1,0 +1,1 @@
+"""Writes and checks the data that a release has stored."""

@@ -1,0 +1,53 @@
+"""Opens a copy of a sample."""
+
+import datetime
+import json
+import pathlib
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from . import archive, inventory
+from .browser import Browser
+from .expecting import expect
+from .sequel import Sequel
+from .stage import Stage
+
+CONTENTS = "contents.json"
+# How long the nodes and the clients seem to have been stopped.
+PAUSE = datetime.timedelta(hours=1)
+
+
+class Copy(Stage):
+    def __init__(self, roost: pathlib.Path, sample: pathlib.Path, contents: dict[str, Any]) -> None:
+        super().__init__(roost, datetime.datetime.fromisoformat(contents["time"]) + PAUSE)
+        self.contents = contents
+        self.tokens = contents["tokens"]
+        archive.unpack(sample, self.folder)
+
+    def inventory(self) -> Iterator[tuple[str, Any]]:
+        """Yields the parts of the list of contents. Afterwards the nodes run, and the browser is offline."""
+        group = self.contents["group"]
+        yield "logs", inventory.of_logs(self)
+        yield "terminals", inventory.of_terminals(self, group)
+        self.start_nodes()
+        yield "nodes", inventory.of_nodes(self, list(self.contents.get("nodes") or inventory.questions(self, group)))
+        self.browser = Browser(self, "mira")
+        yield "browser", inventory.of_browser(self.browser, group)
+
+
+def check(roost: pathlib.Path, sample: pathlib.Path) -> None:
+    """Raises AssertionError at the first step that fails."""
+    contents = json.loads((sample / CONTENTS).read_text("utf-8"))
+    start = time.monotonic()
+
+    def passed(step: str) -> None:
+        print(f"ok  {sample.name}: {step} ({time.monotonic() - start:.0f} s)", flush=True)
+
+    with Copy(roost, sample, contents) as copy:
+        for part, found in copy.inventory():
+            expect(found, contents[part], part)
+            passed(f"find everything in the {part}")
+        for step in Sequel(copy, copy.browser, contents).steps:
+            step()
+            passed(step.__name__.replace("_", " "))

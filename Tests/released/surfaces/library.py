@@ -1,0 +1,49 @@
+"""The public declarations of RoostClient, from its built module."""
+
+import json
+import re
+import subprocess
+from collections.abc import Iterator
+
+from harness import nodes
+
+from .build import Build
+
+MODULE = "RoostClient"
+
+
+def graphs(build: Build) -> list[dict]:
+    folder = build.scratch / "symbols"
+    folder.mkdir()
+    target = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))["target"]["triple"]
+    checkouts = build.root / ".build/checkouts"
+    maps = [
+        *build.root.glob("Sources/**/module.modulemap"), *build.directory.glob("*.build/module.modulemap"),
+        *checkouts.glob("*/Sources/*/include/module.modulemap"),
+        *checkouts.glob("*/Sources/GRDBSQLite/module.modulemap")]
+    subprocess.run(
+        ["swift", "symbolgraph-extract", "-module-name", MODULE, "-I", build.directory / "Modules", "-target", target,
+         "-output-dir", folder, "-skip-synthesized-members", "-skip-inherited-docs",
+         "-module-cache-path", nodes.ROOT / ".build/roost-tests/modules",
+         *(word for path in maps for word in ("-Xcc", f"-fmodule-map-file={path}"))], check=True)
+    return [json.loads(path.read_text("utf-8")) for path in folder.glob("*.json")]
+
+
+def signature(symbol: dict) -> str:
+    """The declaration, without the names that only the body of a function sees."""
+    parts = ("\0" if part["kind"] == "internalParam" else part["spelling"] for part in symbol["declarationFragments"])
+    return " ".join(re.sub(r"(?<=\w) \0", "", "".join(parts)).replace("\0", "_").split())
+
+
+def entries(build: Build) -> Iterator[str]:
+    for graph in graphs(build):
+        names = {symbol["identifier"]["precise"]: ".".join(symbol["pathComponents"]) for symbol in graph["symbols"]}
+        for symbol in graph["symbols"]:
+            yield f"{'.'.join(symbol['pathComponents'])}: {signature(symbol)}"
+        for relation in graph["relationships"]:
+            if relation["kind"] == "conformsTo" and relation["source"] in names:
+                # The module is left out, and so are the protocols that only some compilers add.
+                protocol = (names.get(relation["target"]) or relation["targetFallback"]).split(".")[-1]
+                if protocol not in ("Copyable", "Escapable", "SendableMetatype", "BitwiseCopyable"):
+                    yield f"{names[relation['source']]}: conforms to {protocol}"
+    yield from re.findall(r"@_exported import \w+", build.source(f"{MODULE}/**/*.swift"))

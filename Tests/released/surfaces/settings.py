@@ -1,0 +1,50 @@
+"""The settings that a node reads from the environment and from its file, found by giving it wrong values."""
+
+import json
+import re
+from collections.abc import Iterable, Iterator
+
+from .build import PORT, Build
+
+WRONG = "%" * 300
+LOOPBACK = f"http://127.0.0.1:{PORT + 90}"
+# No node can start with this directory.
+BASE = {"data": "/dev/null/data", "listen": f"127.0.0.1:{PORT + 50}", "peer-listen": f"127.0.0.1:{PORT + 51}"}
+# Some settings are only looked at together with others.
+COMPANIONS = {
+    "s3-": {"media-store": "s3://bucket", "s3-endpoint": LOOPBACK},
+    "apns-url": {"apns-key": "none", "apns-key-id": "A", "apns-team": "A", "apns-topic": "A"},
+    "fcm-url": {"fcm-credentials": "none"},
+    "webhook-private": {"webhook-url": LOOPBACK, "webhook-secrets": "none"}}
+# No wrong value of these stops a node before its directory does.
+UNCHECKED = ["admin-hosts", "cluster-key", "media-data", "s3-credentials"]
+
+
+def variable(key: str) -> str:
+    return "ROOST_" + key.upper().replace("-", "_")
+
+
+def complaint(build: Build, settings: dict[str, str], is_file: bool) -> list[str]:
+    """The last line of a node that cannot start."""
+    if is_file:
+        (build.scratch / "settings.json").write_text(json.dumps(settings))
+        result = build.run("node", "--config", "settings.json")
+    else:
+        result = build.run("node", **{variable(key): value for key, value in settings.items()})
+    return result.stderr.splitlines()[-1:]
+
+
+def entries(build: Build, commands: Iterable[str]) -> Iterator[str]:
+    """A setting counts if a wrong value changes the node's complaint."""
+    keys = [found[1] for line in commands if (found := re.match(r"roost node \[--([a-z0-9-]+)", line))]
+    reader = build.source("RoostServer/Configuration/*.swift")
+    for key in UNCHECKED:
+        if f'text("{key}"' in reader:
+            yield from (f"file {key}", f"environment {variable(key)}")
+    for is_file in False, True:
+        usual = complaint(build, BASE, is_file)
+        for key in keys:
+            companions = next((others for start, others in COMPANIONS.items() if key.startswith(start)), {})
+            without = complaint(build, BASE | companions, is_file) if companions else usual
+            if complaint(build, BASE | companions | {key: WRONG}, is_file) != without:
+                yield f"file {key}" if is_file else f"environment {variable(key)}"
