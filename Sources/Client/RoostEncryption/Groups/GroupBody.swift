@@ -6,7 +6,6 @@ public struct GroupBody: Equatable, Sendable {
     public static let format: UInt8 = 2
     /// The whole body of the message that says "my devices have changed".
     static let devicesChanged: [UInt8] = [3]
-    private static let startBytes = 13
     private static let signatureBytes = 64
 
     /// The sender key that opens the message.

@@ -92,10 +92,6 @@ public struct ShardMachine: Sendable {
     /// ago.
     public var reachesMajority: Bool { reach.isEnough }
 
-    /// How many milliseconds this node's clock is ahead of the median of the members' clocks; negative when it is
-    /// behind. 0 for less than a second; `nil` until the clocks of a majority are known.
-    public var clockLead: Int64? { wallClocks.lead }
-
     /// Handles everything that is due.
     /// - Parameters:
     ///   - now: the time.

@@ -96,15 +96,6 @@ struct GroupOutbox: Sendable {
     /// How often the answer was that the person is not a member.
     var refusals = 0
 
-    /// The message of this number was refused for good, or the number belongs to another message: begins a new stream.
-    mutating func beginStream() {
-        stream = StreamID(stream.rawValue + 1)
-        produced = 0
-        sentUpTo = 0
-        next = 1
-        written = 0
-    }
-
     /// The person is not a member: drops the messages that are not `sent`, and uses their numbers for the next ones.
     mutating func giveUp() {
         produced = sentUpTo

@@ -70,13 +70,6 @@ public struct WallClocks: Sendable {
         own.map { WallClocks.time(origin: $0, now: now) } ?? 0
     }
 
-    /// How many milliseconds this node's clock is ahead of the median; negative when it is behind. 0 within the
-    /// tolerance; `nil` while too few clocks are known.
-    public var lead: Int64? {
-        guard isCertain, let own else { return nil }
-        return own - min(max(own, low), high)
-    }
-
     /// The time of day when this node's own clock shows `clock`.
     public mutating func time(_ clock: WallTime, now: Instant) -> WallTime {
         guard clock > 0 else { return 0 }

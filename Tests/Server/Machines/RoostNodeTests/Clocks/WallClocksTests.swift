@@ -67,13 +67,4 @@ import Testing
         #expect(clocks.time(WallTime(unchecked: .max), now: Instant(nanoseconds: .max)) > 0)
         #expect(time(clocks, own: 0) == 0)
     }
-
-    @Test func `operators see how far a clock is off`() {
-        var clocks = clocks(members: 3, [0, 0])
-        #expect(clocks.lead == nil, "it was not read yet")
-        _ = clocks.time(Self.wall + .milliseconds(900), now: now)
-        #expect(clocks.lead == 0)
-        _ = clocks.time(Self.wall + .seconds(7200), now: now)
-        #expect(clocks.lead == 7_199_000)
-    }
 }
