@@ -77,7 +77,6 @@ class Browser(world.Tab):
         self.page.evaluate("(text) => sampleStorage.restore(text)", self.file.read_text("utf-8"))
 
     def to(self, chat: str) -> None:
-        assert self.find(".app").count(), f"the browser is not logged in: {self.page.inner_text('body')}"
         self.go(f"chat/{chat}")
         self.until(f"document.querySelector('roost-room')?.name === '{chat}'")
         self.see(".log li")

@@ -87,6 +87,7 @@ def digest(content: bytes) -> str:
 def of_browser(browser: Browser, group: str) -> dict[str, Any]:
     browser.restore()
     browser.open(is_online=False)
+    assert browser.find(".app").count(), f"the browser is not logged in:\n{browser.page.inner_text('body')}"
     # The list comes first, because opening a chat changes its row.
     found: dict[str, Any] = {"chats": browser.chats()}
     found |= {chat: browser.history(chat) for chat in ["alice", group, "bob"]}

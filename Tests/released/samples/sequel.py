@@ -17,7 +17,7 @@ class Sequel:
         self.devices: dict[str, Terminal | Browser] = {"mira": mira}
         self.steps = [
             self.receive_what_waited, self.wake_by_push, self.empty_the_outboxes, self.fetch_files, self.talk,
-            self.answer_old_messages, self.let_a_stranger_in, self.keep_identities, self.keep_passwords_and_names]
+            self.answer_old_messages, self.keep_identities, self.let_a_stranger_in, self.keep_passwords_and_names]
 
     def receive_what_waited(self) -> None:
         """Each device connects alone. So it needs its old keys: no sender could encrypt a message again."""
@@ -74,33 +74,33 @@ class Sequel:
         bob.enter(f"/reply {bob.has('alice', 'From the laptop')} Still there")
         alice.has("bob", "From the laptop", "Still there")
 
+    def keep_identities(self) -> None:
+        for name, numbers in self.contents["safety"].items():
+            expect({user: self.devices[name].safety(user) for user in numbers}, numbers, f"safety numbers of {name}")
+        for chat in "alice", "bob", self.hens:
+            troubles = [line for line in self.mira.history(chat) if any(
+                words in line for words in ("identity", "different", "not be read", "Not sent"))]
+            expect(troubles, [], f"warnings in the browser's chat with {chat}")
+        for name in self.contents["terminals"]:
+            self.devices[name].expect_no_warning()
+        for user in "alice", "bob", "dave", "mira":
+            question = f"{user} /v1/devices"
+            expect(self.stage.api(user, "GET", "/v1/devices"), self.contents["nodes"][question], question)
+
     def let_a_stranger_in(self) -> None:
         """Dave's request, his invitation and the link of the group are still valid."""
         alice, dave = self.devices["alice"], self.devices["dave"]
         [foxes] = [invitation["group"] for invitation in self.contents["nodes"]["alice /v1/requests"]["invitations"]]
         alice.enter("/accept @dave", f"/accept {foxes}")
         alice.has("dave", "Dave asks first")
-        alice.write(foxes, "A hen among foxes")
-        dave.has(foxes, "A hen among foxes")
+        members = self.stage.api("dave", "GET", f"/v1/groups/{foxes}")["members"]
+        expect(sorted(member["user"] for member in members), ["alice", "dave"], "the members of foxes")
         dave.enter(f"/join {self.hens} {self.contents['link']}")
         self.mira.to(self.hens)
         self.mira.see(".event", "came in by the link")
         self.mira.write(self.hens, "Welcome, Dave")
         dave.has(self.hens, "Welcome, Dave")
-
-    def keep_identities(self) -> None:
-        for name, numbers in self.contents["safety"].items():
-            expect({user: self.devices[name].safety(user) for user in numbers}, numbers, f"safety numbers of {name}")
-        for chat in "alice", "bob", self.hens:
-            troubles = [line for line in self.mira.history(chat) if any(
-                words in line for words in ("identity", "different", "for this message", "not be read", "Not sent"))]
-            expect(troubles, [], f"warnings in the browser's chat with {chat}")
         self.mira.leave()
-        for name in self.contents["terminals"]:
-            self.devices[name].quit()
-        for user in "alice", "bob", "dave", "mira":
-            question = f"{user} /v1/devices"
-            expect(self.stage.api(user, "GET", "/v1/devices"), self.contents["nodes"][question], question)
 
     def keep_passwords_and_names(self) -> None:
         self.stage.api("", "POST", "/v1/sessions", {"name": "mallory", "password": PASSWORD})

@@ -88,10 +88,13 @@ class Terminal:
         digits = re.search(r"[0-9]{5}( [0-9]{5}){11}", answer)
         return {"number": digits and digits[0], "isVerified": ", verified" in answer}
 
-    def quit(self) -> None:
-        """Ends the chat. It must not have warned."""
+    def expect_no_warning(self) -> None:
         self.enter("/status")
+        warnings = [line for line in self.printed().splitlines() if WARNINGS.search(line)]
+        assert not warnings, f"the chat of {self.device} has warned: {warnings}"
+
+    def quit(self) -> None:
+        self.expect_no_warning()
         self.process.stdin.write(b"/quit\n")
         code = self.process.wait(timeout=PATIENCE)
-        warnings = [line for line in self.printed().splitlines() if WARNINGS.search(line)]
-        assert (code, warnings) == (0, []), f"the chat of {self.device} has exited with {code}, and warned: {warnings}"
+        assert code == 0, f"the chat of {self.device} has exited with {code}"
