@@ -1,90 +1,90 @@
-/// The English of one file: the comments of Swift code or a script, or a page without its code blocks.
+/// The words of a Markdown page, without its code blocks and without the tables that `roost-bench table` writes.
 struct Prose {
-    /// Lines that belong together. Phrases run on over line ends, so they are searched in whole paragraphs.
-    struct Paragraph {
-        /// The number of its first line, counted from 1.
-        let firstLine: Int
-        fileprivate(set) var text: String
+    /// A run of ASCII letters, digits and hyphens.
+    struct Word {
+        let text: String
+        /// Counted from 1.
+        let line: Int
+        /// The same for all words of one paragraph or table.
+        let block: Int
     }
 
-    private(set) var paragraphs: [Paragraph] = []
-    private var lastLine = -1
+    /// A sign that a page tells the project's history instead of describing the product.
+    enum Sign: CaseIterable {
+        case date, commit, decision
 
-    /// The comments of a Swift file.
-    init(_ code: SourceCode) {
-        for (line, text) in code.comments { add(text, line: line) }
-    }
-
-    /// The comments of a shell script.
-    init(script: String) {
-        for (index, line) in script.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
-            let line = line.drop { $0 == " " }
-            if line.hasPrefix("# ") { add(String(line.dropFirst(2)), line: index + 1) }
+        var advice: String {
+            switch self {
+            case .date: "remove the date, and keep only the current run"
+            case .commit: "remove the commit id, unless its paragraph or table names a stored format with it"
+            case .decision: "give the reason itself, or link to the page that has it"
+            }
         }
     }
 
-    /// A Markdown page.
+    /// The lines that hold prose, counted from 1.
+    let lines: [(number: Int, text: Substring)]
+    private let words: [Word]
+
     init(page: String) {
-        var isCode = false
-        for (index, line) in page.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
-            if line.contains(/^\s*```/) {
-                isCode.toggle()
-            } else if !isCode {
-                add(String(line), line: index + 1)
+        var (isCode, isGenerated) = (false, false)
+        lines = Prose.lines(of: page).enumerated().compactMap { index, line in
+            let isFence = line.utf8.drop { $0 == UInt8(ascii: " ") }.starts(with: "```".utf8)
+            if isFence { isCode.toggle() }
+            if line == "<!-- results -->" { isGenerated = true }
+            if line == "<!-- /results -->" { isGenerated = false }
+            return isFence || isCode || isGenerated ? nil : (index + 1, line)
+        }
+        var (block, found) = (0, [Word]())
+        for (number, text) in lines {
+            if text.isEmpty { block += 1 }
+            for bytes in text.utf8.split(whereSeparator: { !Prose.isInWord($0) }) {
+                found.append(Word(text: String(decoding: bytes, as: UTF8.self), line: number, block: block))
             }
         }
+        words = found
     }
 
-    /// The lines that hold the phrase, counted from 1. Quotations and code between backticks do not count.
-    func lines(with phrase: Regex<AnyRegexOutput>) -> [Int] {
-        paragraphs.flatMap { paragraph in
-            paragraph.text.matches(of: phrase).map { match in
-                paragraph.firstLine + paragraph.text[..<match.range.lowerBound].count { $0 == "\n" }
+    /// Splits by bytes, which is many times faster than by characters in a debug build.
+    static func lines(of text: String) -> [Substring] {
+        text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Substring.init)
+    }
+
+    /// The words that show the sign.
+    func words(with sign: Sign) -> [Word] {
+        words.indices.filter { index in
+            let word = words[index]
+            let isBeforeNumber = index + 1 < words.count && Prose.isDigit(words[index + 1].text.utf8.first)
+            return switch sign {
+            case .date: Prose.isDate(word.text) || isBeforeNumber && Prose.months.contains(word.text)
+            case .commit: Prose.isCommit(word.text) && !words.contains { $0.block == word.block && $0.text == "format" }
+            case .decision: isBeforeNumber && ["decision", "decisions"].contains(word.text.lowercased())
             }
-        }
+        }.map { words[$0] }
     }
 
-    private mutating func add(_ line: String, line number: Int) {
-        let line = line.drop { $0 == " " }
-        let text = String(line.drop { " -*|#0123456789.".contains($0) })
-        if text.isEmpty { return }
-        let startsParagraph = number != lastLine + 1 || "-*|#0123456789".contains(line.first ?? " ")
-        lastLine = number
-        if startsParagraph { paragraphs.append(Paragraph(firstLine: number, text: "")) }
-        let hasQuotation = text.utf8.contains { $0 == UInt8(ascii: "`") || $0 == UInt8(ascii: "\"") }
-        let plain = hasQuotation ? text.replacing(/`+[^`]*`+|"[^"]*"/, with: "`") : text
-        paragraphs[paragraphs.count - 1].text += startsParagraph ? plain : "\n" + plain
-    }
-}
-
-extension Rule {
-    /// Phrases that are hard to read, each with a better one. A space in a phrase also matches a line break.
-    static let ofProse: [Rule] = [
-        phrase("whoever", "name the subject: the caller, the sender, the node that …"),
-        phrase("the word that", "write: the notice that …"),
-        Rule("Of one that", "name the thing at the beginning of the sentence", #"(?:^|[.!]\s)Of\sone\sthat\b"#),
-        phrase("go(es|ing)? by", "write: uses"),
-        phrase("as a rule", "write: usually"),
-        phrase("anew", "write: again, or for a link: reconnected"),
-        phrase("of before", "write: previous"),
-        phrase("of one mind", "write: in agreement"),
-        phrase("for nothing", "write: in vain, or: unnecessarily"),
-        phrase("(come|comes|came) up", "write: appears, happens or starts"),
-        phrase("(is|are|was|were|be) put down", "write: is recorded, or: is scheduled"),
-        phrase("at the most(?! (recent|common|important))", "write: at most"),
-        phrase("so many", "write the number, or: that many"),
-        phrase("nobody else's", "name the owner"),
-        opening("What", "begin with the subject: \"The time of …\", not \"What is …\""),
-        opening("Who", "begin with the subject: \"Members that …\", not \"Who is …\""),
+    private static let months: Set = [
+        "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
+        "December",
     ]
 
-    private static func phrase(_ words: String, _ reason: String) -> Rule {
-        Rule(words, reason, #"(?i)\b"# + words.replacing(" ", with: #"\s"#) + #"\b"#)
+    private static func isDate(_ word: String) -> Bool {
+        word.utf8.count == 10 && word.wholeMatch(of: /\d{4}-\d\d-\d\d/) != nil
     }
 
-    /// A statement that opens with a question word. Questions may.
-    private static func opening(_ word: String, _ reason: String) -> Rule {
-        let verb = #"(?:\s\w+)?\s(?:is|are|was|were|has|have|had)\b"#
-        return Rule("\(word) is …", reason, #"(?:^|[.!]\s)"# + word + verb + #"(?![^.]*\?)"#)
+    /// Short and full ids. Group addresses and hashes have other lengths.
+    private static func isCommit(_ word: String) -> Bool {
+        let id = word.utf8.prefix { $0 != UInt8(ascii: "-") }
+        return ((7...12).contains(id.count) || id.count == 40) && id.allSatisfy("0123456789abcdef".utf8.contains)
+            && id.contains(where: isDigit) && !id.allSatisfy(isDigit) && word != "ed25519"
+    }
+
+    private static func isDigit(_ byte: UInt8?) -> Bool {
+        byte.map { $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") } ?? false
+    }
+
+    private static func isInWord(_ byte: UInt8) -> Bool {
+        let lower = byte | 0x20
+        return lower >= UInt8(ascii: "a") && lower <= UInt8(ascii: "z") || isDigit(byte) || byte == UInt8(ascii: "-")
     }
 }
