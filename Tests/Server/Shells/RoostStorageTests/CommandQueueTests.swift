@@ -3,34 +3,40 @@ import RoostCore
 import RoostStorage
 import Testing
 
-@Suite struct CommandQueueTests {
-    /// Pushes commands while the taker sleeps. Returns whether it woke before its own deadline.
-    private func wakes(_ urgencies: [CommandQueue<Int>.Urgency], before span: TimeSpan) -> Bool {
-        let queue = CommandQueue<Int>(deferralMax: .milliseconds(1), bytesMax: 0)
+@Suite(Blocking()) struct CommandQueueTests {
+    private typealias Urgency = CommandQueue<Int>.Urgency
+
+    /// Pushes commands while the taker sleeps until a near or distant deadline. Returns whether each one woke it.
+    private func wakes(_ urgencies: [Urgency], isDeadlineNear: Bool) throws -> [Bool] {
+        // Without a delay, a taker that wakes does not sleep again.
+        let queue = CommandQueue<Int>(deferralMax: .seconds(0), nearMax: .seconds(10_000), bytesMax: 0)
+        let returned = DispatchSemaphore(value: 0)
         Thread.detachNewThread {
-            for urgency in urgencies {
-                usleep(10_000)
-                queue.push(0, urgency)
-            }
+            var commands: [Int] = []
+            _ = queue.take(into: &commands, until: MonotonicClock.now + .seconds(isDeadlineNear ? 9000 : 20_000))
+            returned.signal()
         }
-        let deadline = MonotonicClock.now + span
-        var commands: [Int] = []
-        #expect(queue.take(into: &commands, until: deadline))
-        return MonotonicClock.now < deadline
+        try #require(eventually { queue.isThreadAsleep })
+        let wakes = urgencies.map { urgency in
+            queue.push(0, urgency)
+            return !queue.isThreadAsleep
+        }
+        if wakes.last == false { queue.push(0, .urgent) }
+        #expect(returned.wait(timeout: .now() + patience) == .success)
+        return wakes
     }
 
-    @Test func `a background command waits for a near deadline`() {
-        #expect(!wakes([.background], before: .milliseconds(300)))
+    @Test func `a background command waits for a near deadline`() throws {
+        #expect(try wakes([.background, .background], isDeadlineNear: true) == [false, false])
     }
 
-    @Test func `no command waits for a distant deadline`() {
-        for urgency in [CommandQueue<Int>.Urgency.background, .deferred, .urgent] {
-            #expect(wakes([urgency], before: .seconds(30)))
+    @Test func `no command waits for a distant deadline`() throws {
+        for urgency in [Urgency.background, .deferred, .urgent] {
+            #expect(try wakes([urgency], isDeadlineNear: false) == [true], "\(urgency)")
         }
     }
 
-    @Test func `a deferred command behind a background one does not wait for a near deadline`() {
-        // A busy machine may stall one attempt for a second.
-        #expect((0..<3).contains { _ in wakes([.background, .deferred], before: .seconds(1)) })
+    @Test func `a deferred command behind a background one does not wait for a near deadline`() throws {
+        #expect(try wakes([.background, .deferred], isDeadlineNear: true) == [false, true])
     }
 }

@@ -4,7 +4,7 @@ import RoostStorage
 import Testing
 
 /// The time by which a node decides that its disk hangs.
-@Suite struct DiskWaitTests {
+@Suite(Blocking()) struct DiskWaitTests {
     private let files = WatchedFiles()
 
     @Test func `a sync that does not return counts, and an idle log does not`() throws {
@@ -32,13 +32,5 @@ import Testing
         files.setOutOfSpace(false)
         #expect(eventually { !log.service.isDiskFull })
         log.close()
-    }
-
-    private func eventually(_ condition: () -> Bool) -> Bool {
-        for _ in 0..<500 {
-            if condition() { return true }
-            usleep(10_000)
-        }
-        return false
     }
 }

@@ -5,7 +5,7 @@ import RoostServerCore
 import RoostStorage
 import Testing
 
-@Suite struct EncryptedLogTests {
+@Suite(Blocking()) struct EncryptedLogTests {
     private let scratch: ScratchDirectory
     private let old: MasterKey
     private let new: MasterKey
@@ -130,7 +130,7 @@ import Testing
 
     /// Answers the cleaner like a shard whose records are all live, until only the new key is in use.
     private func rewrite(_ log: OpenLog) throws {
-        let deadline = ContinuousClock.now + .seconds(30)
+        let deadline = ContinuousClock.now + .seconds(patience)
         while log.service.keysInUse != [new.id] {
             try #require(ContinuousClock.now < deadline, "the log still uses \(log.service.keysInUse)")
             guard case .clean(let segment, let stored) = log.inbox.next(within: 0.01)?.completion else { continue }

@@ -6,7 +6,7 @@ import RoostStorage
 import Synchronization
 import Testing
 
-@Suite struct GroupCommitTests {
+@Suite(Blocking()) struct GroupCommitTests {
     @Test func `appended records can be read at once and after a restart`() throws {
         let scratch = try ScratchDirectory()
         let records = (0..<500).map { LogRecord.numbered($0, bodyBytes: $0 * 7 % 3000) }
@@ -94,30 +94,37 @@ import Testing
         }
     }
 
-    @Test func `lazy records are answered after the write and synced soon after`() throws {
+    @Test func `lazy records share a write, and are answered without a sync`() throws {
         let scratch = try ScratchDirectory()
         let files = WatchedFiles()
-        let log = try OpenLog(scratch.data, files: files) { $0.lazySyncDelay = .seconds(1) }
-        let before = files.events.count
-        let start = ContinuousClock.now
+        let log = try OpenLog(scratch.data, files: files) { $0.lazySyncDelay = .seconds(1000) }
+        files.holdSyncs()
+        #expect(log.service.append([.numbered(0)], durability: .durable, shard: 0, token: 0))
+        files.waitForHeldSync()
         #expect(log.service.append([.numbered(1)], durability: .lazy, shard: 0, token: 1))
         #expect(log.service.append([.numbered(2)], durability: .lazy, shard: 0, token: 2))
-        #expect(try log.inbox.appended(1).count == 1)
-        #expect(try log.inbox.appended(2).count == 1)
-        #expect(files.events.count == before + 1, "one write for both, no sync yet")
-        while files.events.count == before + 1, start.duration(to: .now) < .seconds(10) { usleep(5_000) }
-        guard case .synced = files.events.last else {
-            Issue.record("\(files.events) does not end with a sync")
-            return
-        }
-        #expect(start.duration(to: .now) >= .milliseconds(900))
+        let before = files.events.count
+        files.letSyncsGo()
+        for token in 0...2 as ClosedRange<UInt64> { #expect(try log.inbox.appended(token).count == 1) }
+        #expect(files.events[before...].map(\.kind) == ["synced", "wrote"])
+        log.close()
+    }
+
+    @Test func `a lazy record is synced after its delay`() throws {
+        let scratch = try ScratchDirectory()
+        let files = WatchedFiles()
+        let log = try OpenLog(scratch.data, files: files) { $0.lazySyncDelay = .milliseconds(200) }
+        let (before, start) = (files.events.count, ContinuousClock.now)
+        #expect(log.service.append([.numbered(1)], durability: .lazy, shard: 0, token: 1))
+        #expect(eventually { files.events[before...].map(\.kind) == ["wrote", "synced"] })
+        #expect(start.duration(to: .now) >= .milliseconds(200))
         log.close()
     }
 
     @Test func `a lazy record is written together with the next durable one`() throws {
         let scratch = try ScratchDirectory()
         let files = WatchedFiles()
-        let log = try OpenLog(scratch.data, files: files) { $0.lazyWriteDelay = .seconds(100) }
+        let log = try OpenLog(scratch.data, files: files) { $0.lazyWriteDelay = .seconds(1000) }
         #expect(log.service.append([.numbered(1)], durability: .lazy, shard: 0, token: 1))
         #expect(log.inbox.next(within: 0.05) == nil)
         #expect(log.service.append([.numbered(2)], durability: .durable, shard: 0, token: 2))
@@ -131,9 +138,9 @@ import Testing
         let scratch = try ScratchDirectory()
         let shards = 4
         let log = try OpenLog(scratch.data, shards: shards, segmentBytesMax: 60_000)
-        let threads = (0..<shards).map { shard in
+        for shard in 0..<shards {
             let service = log.service
-            let thread = Thread {
+            Thread.detachNewThread {
                 for number in 0..<300 {
                     let durability: LogDurability = number % 3 == 0 ? .lazy : .durable
                     _ = service.append(
@@ -141,8 +148,6 @@ import Testing
                         token: UInt64(number))
                 }
             }
-            thread.start()
-            return thread
         }
         var next = Array(repeating: UInt64(0), count: shards)
         for _ in 0..<shards * 300 {
@@ -151,7 +156,6 @@ import Testing
             #expect(token == next[shard])
             next[shard] += 1
         }
-        #expect(threads.count == shards)
         log.close()
         let again = try OpenLog(scratch.data, shards: shards)
         for shard in 0..<shards {
@@ -175,12 +179,7 @@ import Testing
         files.letSyncsGo()
         for token in 0..<taken { _ = try log.inbox.appended(UInt64(token)) }
         // The queue's bytes are returned only after the results are delivered.
-        var isTakenAgain = false
-        for _ in 0..<100 where !isTakenAgain {
-            isTakenAgain = log.service.append(batch, durability: .durable, shard: 0, token: 999)
-            if !isTakenAgain { usleep(10_000) }
-        }
-        #expect(isTakenAgain)
+        #expect(eventually { log.service.append(batch, durability: .durable, shard: 0, token: 999) })
         log.close()
     }
 
@@ -202,7 +201,7 @@ import Testing
         let error = StorageError.system(call: "fdatasync", path: "x", code: EIO)
         files.failSyncs(error)
         #expect(log.service.append([.numbered(1)], durability: .durable, shard: 0, token: 1))
-        #expect(failed.wait(timeout: .now() + 10) == .success)
+        #expect(failed.wait(timeout: .now() + patience) == .success)
         #expect(!log.service.append([.numbered(2)], durability: .durable, shard: 0, token: 2))
         log.close()
         #expect(log.inbox.nextNow() == nil, "nothing is answered")

@@ -28,7 +28,7 @@ final class Inbox: @unchecked Sendable {
     }
 
     /// Returns the next message; `nil` when none arrives within `seconds`.
-    func next(within seconds: Double = 10) -> (shard: Int, completion: LogCompletion)? {
+    func next(within seconds: Double = patience) -> (shard: Int, completion: LogCompletion)? {
         condition.lock()
         defer { condition.unlock() }
         let deadline = Date(timeIntervalSinceNow: seconds)

@@ -5,7 +5,7 @@ import RoostServerCore
 import RoostStorage
 import Testing
 
-@Suite struct LogInspectionTests {
+@Suite(Blocking()) struct LogInspectionTests {
     @Test func `the log of a running node can be inspected`() throws {
         let scratch = try ScratchDirectory()
         let log = try OpenLog(scratch.data, segmentBytesMax: 10_000)

@@ -5,7 +5,7 @@ import RoostStorage
 import Testing
 
 /// A segment file is missing. The other segments do not show this.
-@Suite struct LostSegmentTests {
+@Suite(Blocking()) struct LostSegmentTests {
     private func numbers(_ log: OpenLog) -> [UInt32] { log.service.report.corruptions.map(\.segment) }
 
     @Test func `a start reports a missing segment file until its data has been copied again`() throws {

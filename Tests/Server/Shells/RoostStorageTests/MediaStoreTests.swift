@@ -43,10 +43,7 @@ import Testing
     }
 
     /// Three MiB and a bit, so that the file has several parts.
-    private static let bytes = {
-        var random = SeededRandom(seed: 1)
-        return (0..<3 * FileID.partBytes + 777).map { _ in UInt8(truncatingIfNeeded: random.next()) }
-    }()
+    private static let bytes = randomBytes(3 * FileID.partBytes + 777, seed: 1)
 
     private static func id(_ bytes: [UInt8]) -> FileID {
         var hasher = FileHasher()

@@ -53,11 +53,25 @@ struct OpenLog {
     }
 }
 
+/// Takes eight bytes at a time: tests are not optimized, and some need megabytes.
+func randomBytes(_ count: Int, seed: UInt64) -> [UInt8] {
+    var random = SeededRandom(seed: seed)
+    var bytes = [UInt8](repeating: 0, count: count + 7)
+    bytes.withUnsafeMutableBytes { buffer in
+        var offset = 0
+        while offset < count {
+            buffer.storeBytes(of: random.next(), toByteOffset: offset, as: UInt64.self)
+            offset += 8
+        }
+    }
+    bytes.removeLast(7)
+    return bytes
+}
+
 extension LogRecord {
     /// A record that contains its number.
     static func numbered(_ number: Int, bodyBytes: Int = 240) -> LogRecord {
-        var random = SeededRandom(seed: UInt64(number))
-        let body = (0..<bodyBytes).map { _ in UInt8(truncatingIfNeeded: random.next()) }
+        let body = randomBytes(bodyBytes, seed: UInt64(number))
         return LogRecord(slot: Slot(number % 1024), kind: 1, head: Array("\(number)".utf8), body: body)
     }
 

@@ -3,7 +3,7 @@ import RoostServerCore
 import RoostStorage
 import Testing
 
-@Suite struct ReadingTests {
+@Suite(Blocking()) struct ReadingTests {
     /// Devices that reconnect at the same time read the same blocks, a few messages at a time, each at a slightly
     /// different position. The log is larger than the cache.
     @Test func `parallel readers of the same part of the log read each block about once`() throws {

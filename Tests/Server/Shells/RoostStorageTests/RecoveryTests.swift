@@ -5,7 +5,7 @@ import RoostServerCore
 import RoostStorage
 import Testing
 
-@Suite struct RecoveryTests {
+@Suite(Blocking()) struct RecoveryTests {
 
     /// Random appends and crashes, compared with a list of the acknowledged records. A crash leaves every durable
     /// record, in order, and nothing that was never written.

@@ -5,7 +5,7 @@ import RoostServerCore
 import RoostStorage
 import Testing
 
-@Suite struct SpaceTests {
+@Suite(Blocking()) struct SpaceTests {
     private func space(_ free: Int) -> DiskSpace { DiskSpace(freeBytes: free, totalBytes: 1_000_000) }
 
     @Test func `shards are notified when disk space runs short and when it is back`() throws {
@@ -54,8 +54,8 @@ import Testing
         files.setOutOfSpace(false)
         let location = try #require(try log.inbox.appended(1).first)
         log.service.read([location], shard: 0, token: 2)
-        while let next = log.inbox.next() {
-            guard case .read(2, let bodies) = next.completion else { continue }
+        while true {
+            guard case .read(2, let bodies) = try #require(log.inbox.next()).completion else { continue }
             #expect(bodies == [LogRecord.numbered(1).body])
             break
         }
@@ -98,11 +98,10 @@ import Testing
         #expect(FileManager.default.fileExists(atPath: reserve))
         files.setOutOfSpace(true)
         #expect(full.service.append([.numbered(1)], durability: .durable, shard: 0, token: 1))
-        for _ in 0..<200 where FileManager.default.fileExists(atPath: reserve) { usleep(10_000) }
-        #expect(!FileManager.default.fileExists(atPath: reserve))
+        #expect(eventually { !FileManager.default.fileExists(atPath: reserve) })
         files.setOutOfSpace(false)
-        while let next = full.inbox.next() {
-            if case .appended(1, _) = next.completion { break }
+        while true {
+            if case .appended(1, _) = try #require(full.inbox.next()).completion { break }
         }
         full.close()
     }

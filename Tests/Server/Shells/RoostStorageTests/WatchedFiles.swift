@@ -1,5 +1,6 @@
 import Foundation
 import RoostStorage
+import Testing
 
 /// The real file system with instrumentation. It knows what is on stable storage, and can delay calls or let them fail.
 final class WatchedFiles: FileSystem, @unchecked Sendable {
@@ -10,6 +11,15 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
         case synced(String)
         case syncedDirectory
         case deleted(String)
+
+        var kind: String {
+            switch self {
+            case .wrote: "wrote"
+            case .synced: "synced"
+            case .deleted: "deleted"
+            case .syncedDirectory: "synced directory"
+            }
+        }
     }
 
     private let system = SystemFiles()
@@ -51,7 +61,7 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
 
     /// Waits until a sync is blocked.
     func waitForHeldSync() {
-        locked { while waitingSyncs == 0 { condition.wait() } }
+        #expect(eventually { locked { waitingSyncs > 0 } }, "no sync began")
     }
 
     func failSyncs(_ error: StorageError) { locked { failingSync = error } }
@@ -124,7 +134,6 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
         try changing { () throws(StorageError) in
             let length = lengths[file.path] ?? 0
             waitingSyncs += 1
-            condition.broadcast()
             while isHoldingSyncs { condition.wait() }
             waitingSyncs -= 1
             if let failingSync { throw failingSync }

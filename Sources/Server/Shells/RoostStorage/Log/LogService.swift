@@ -119,7 +119,7 @@ public final class LogService: Sendable {
         }
         guard !status.hasFailed.load(ordering: .relaxed) else { return false }
         // Live records of a segment that is being cleaned must be accepted: otherwise the segment stays.
-        let extra = status.isCleaning.load(ordering: .relaxed) ? Limits.logQueueBytesMax / 4 : 0
+        let extra = isCleaning ? Limits.logQueueBytesMax / 4 : 0
         return writing.push(
             .append(records, durability, shard: shard, token: token, bytes: bytes),
             durability == .durable ? .urgent : .deferred, isLast: isLast, bytes: bytes, extraBytesMax: extra)
@@ -133,6 +133,9 @@ public final class LogService: Sendable {
     /// How long the current group of writes and its sync have taken so far; zero if the log is idle. Waiting for free
     /// space does not count.
     public var diskWait: TimeSpan { MonotonicClock.now.since(status.busySince) }
+
+    /// Whether a segment is being cleaned.
+    package var isCleaning: Bool { status.isCleaning.load(ordering: .relaxed) }
 
     /// The approximate memory use of a record, besides its bytes.
     private static let recordBytesExtra = 96

@@ -13,7 +13,7 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
         case urgent
         /// Within the queue's delay.
         case deferred
-        /// At the thread's own deadline, if that is at most a second away. Otherwise like `deferred`.
+        /// At the thread's own deadline, if that is near. Otherwise like `deferred`.
         case background
     }
 
@@ -22,6 +22,8 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
 
     private let monitor = Monitor()
     private let deferralMax: TimeSpan
+    /// A deadline is near when it is at most this far away.
+    private let nearMax: TimeSpan
     private let bytesMax: Int
     private var commands: [Command] = []
     private var bytes = 0
@@ -37,8 +39,9 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
     private var isAsleep = false
     private var deferredDeadline = Instant.distantFuture
 
-    package init(deferralMax: TimeSpan, bytesMax: Int) {
+    package init(deferralMax: TimeSpan, nearMax: TimeSpan = .seconds(1), bytesMax: Int) {
         self.deferralMax = deferralMax
+        self.nearMax = nearMax
         self.bytesMax = bytesMax
     }
 
@@ -105,7 +108,7 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
         }
         while !isUrgent, !isClosed {
             let now = MonotonicClock.now
-            isDeadlineNear = deadline <= now + .seconds(1)
+            isDeadlineNear = deadline <= now + nearMax
             if needsDeferredDeadline { deferredDeadline = now + deferralMax }
             let wake = min(deadline, deferredDeadline)
             if now >= wake { break }
@@ -134,6 +137,13 @@ package final class CommandQueue<Command: Sendable>: @unchecked Sendable {
         isClosed = true
         monitor.signal()
         monitor.unlock()
+    }
+
+    /// Whether the thread sleeps, and no command has woken it.
+    package var isThreadAsleep: Bool {
+        monitor.lock()
+        defer { monitor.unlock() }
+        return isAsleep
     }
 
     /// Whether ``close()`` was called.
