@@ -12,8 +12,8 @@ import Testing
 
     @Test(arguments: Rule.ofPureCode)
     func `pure code follows the rule`(rule: Rule) throws {
-        for layer in Layering.layers where layer.level <= Layering.pureLevelMax {
-            for file in Repository.sources where file.path.hasPrefix(layer.directory + "/") {
+        for target in Manifest.ofRepository.targets where Layering.isPure(target) {
+            for file in Repository.sources where file.path.hasPrefix(target.directory + "/") {
                 try expect(rule, in: file)
             }
         }
@@ -35,7 +35,9 @@ import Testing
             #"writeVarint\("#)
         #expect(try rule.offences(SourceCode("writer.writeVarint(version)")) == [1])
         // Clients' frames follow protobuf, and fuzzing needs numbers out of range.
-        let free = ["Sources/Base/RoostCore/Bytes/", "Sources/Protocol/RoostFrameCodec/", "Sources/Testing/RoostFuzzing/"]
+        let free = [
+            "Sources/Base/RoostCore/Bytes/", "Sources/Protocol/RoostFrameCodec/", "Sources/Testing/RoostFuzzing/",
+        ]
         for file in Repository.sources where !free.contains(where: file.path.hasPrefix) {
             try expect(rule, in: file)
         }
@@ -61,7 +63,9 @@ import Testing
             "stored property", "call a named method of the \(name)",
             #"\b\#(name)\.(\#(properties.joined(separator: "|")))\b(?!\()"#)
         #expect(try rule.offences(SourceCode("\(name).ring = nil")) == [1])
-        for file in Repository.sources where file.path.hasPrefix("Sources/Server/Machines/RoostNode/") { try expect(rule, in: file) }
+        for file in Repository.sources where file.path.hasPrefix("Sources/Server/Machines/RoostNode/") {
+            try expect(rule, in: file)
+        }
     }
 
     private func expect(_ rule: Rule, in file: Repository.SwiftFile) throws {
@@ -70,12 +74,11 @@ import Testing
         }
     }
 
-    @Test func `the code contains no open tasks`() {
+    @Test func `the code contains no open tasks`() throws {
+        let marks = try LinePattern(#"\b(TODO|FIXME|XXX|HACK)\b"#)
+        #expect(marks.lines(in: "done\n// FIXME\n") == [2])
         for file in Repository.sources {
-            for (index, line) in file.text.split(separator: "\n", omittingEmptySubsequences: false).enumerated()
-            where line.contains(/\b(TODO|FIXME|XXX|HACK)\b/) {
-                Issue.record("\(file.path):\(index + 1): do it or open an issue")
-            }
+            for line in marks.lines(in: file.text) { Issue.record("\(file.path):\(line): do it or open an issue") }
         }
     }
 

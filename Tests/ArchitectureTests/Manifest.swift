@@ -1,60 +1,63 @@
 /// The targets in `Package.swift`, parsed from its text: asking SwiftPM would start a second SwiftPM during the tests.
 struct Manifest {
     struct Target: Equatable {
-        var targets: Set<String> = []
+        enum Kind { case swift, c, tests }
+
+        let kind: Kind
+        /// The path from the root. Its last part is the name, unless the manifest gives a `path:`.
+        let directory: String
+        let name: String
+        /// Targets of this package, including the system libraries.
+        var needs: Set<String> = []
+        /// Products of other packages.
         var products: Set<String> = []
     }
 
-    private(set) var layers: [String: Target] = [:]
-    private(set) var testTargets: [String: Target] = [:]
+    static let ofRepository: Manifest = {
+        do {
+            return Manifest(try Repository.text("Package.swift"))
+        } catch {
+            preconditionFailure("Package.swift cannot be read: \(error)")
+        }
+    }()
+
+    private(set) var targets: [Target] = []
 
     init(_ text: String) {
-        var products: [String: String] = [:]
-        for match in text.matches(of: /let (\w+): Target\.Dependency = \.product\(name: "([^"]+)"/) {
-            products[String(match.output.1)] = String(match.output.2)
+        var products: [Substring: String] = [:]
+        for match in text.matches(of: /let (\w+): Target\.Dependency = \.product\(\s*name: "([^"]+)"/) {
+            products[match.output.1] = String(match.output.2)
         }
-        let body = text.firstRange(of: "targets: [\n").map { text[$0.lowerBound...] } ?? text[...]
-        let declaration = /(?:(layer|tests)\(\s*|\.(executableTarget|testTarget)\(\s*name: )"([^"]+)"/
-        for match in body.matches(of: declaration) {
-            let (_, function, method, name) = match.output
-            let rest = body[match.range.upperBound...]
-            let list = Manifest.dependencyList(rest)
-            let target = Manifest.target(list, products)
-            if function == "tests" || method == "testTarget" {
-                testTargets[String(name)] = target
-            } else {
-                layers[String(name)] = target
+        // Each declaration begins a line, with the indentation of the list of targets.
+        let declarations = text.matches(of: /\n {8}(library|program|tests|system|\.target)\(\s*(?:name: )?"([^"]+)"/)
+        for match in declarations {
+            let (_, function, folder) = match.output
+            let arguments = Manifest.enclosed(text[match.range.upperBound...])
+            let path = arguments.firstMatch(of: /path: "([^"]+)"/).map { String($0.output.1) }
+            var target = Target(
+                kind: function == "tests" ? .tests : function == "system" || function == ".target" ? .c : .swift,
+                directory: path ?? "\(function == "tests" ? "Tests" : "Sources")/\(folder)",
+                name: String(folder.split(separator: "/").last ?? ""))
+            let list = arguments.prefixMatch(of: /,\s*\[/).map { Manifest.enclosed(arguments[$0.range.upperBound...]) }
+            for item in (list ?? "").matches(of: /\.target\(name: "([^"]+)"[^)]*\)\)|"([^"]+)"|(\w+)/) {
+                if let name = item.output.1 ?? item.output.2 { target.needs.insert(String(name)) }
+                if let variable = item.output.3 { target.products.insert(products[variable] ?? "?\(variable)") }
             }
+            targets.append(target)
         }
     }
 
-    /// The text between the first brackets of a declaration; empty if there are none.
-    private static func dependencyList(_ rest: Substring) -> Substring {
-        guard let open = rest.firstIndex(where: { $0 == "[" || $0 == ")" }), rest[open] == "[" else { return "" }
-        var depth = 0
-        for index in rest[open...].indices {
-            if rest[index] == "[" { depth += 1 }
-            if rest[index] == "]" {
-                depth -= 1
-                if depth == 0 { return rest[rest.index(after: open)..<index] }
-            }
-        }
-        return ""
+    subscript(name: String) -> Target? {
+        targets.first { $0.name == name }
     }
 
-    private static func target(_ list: Substring, _ products: [String: String]) -> Target {
-        var target = Target()
-        var rest = list
-        while let match = rest.firstMatch(of: /\.product\(name: "([^"]+)"[^)]*\)|"([^"]+)"|([A-Za-z_]\w*)/) {
-            if let product = match.output.1 {
-                target.products.insert(String(product))
-            } else if let name = match.output.2 {
-                target.targets.insert(String(name))
-            } else if let variable = match.output.3 {
-                target.products.insert(products[String(variable)] ?? "?\(variable)")
-            }
-            rest = rest[match.range.upperBound...]
+    /// The text up to the bracket that closes the one before it.
+    private static func enclosed(_ text: Substring) -> Substring {
+        var depth = 1
+        return text.prefix { character in
+            if character == "(" || character == "[" { depth += 1 }
+            if character == ")" || character == "]" { depth -= 1 }
+            return depth > 0
         }
-        return target
     }
 }

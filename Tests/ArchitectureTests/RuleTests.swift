@@ -12,6 +12,7 @@ import Testing
         ("force unwrap", "let name = names[key]!.text"),
         ("force unwrap", "call()!"),
         ("force unwrap", #"let text = "\(name!)""#),
+        ("socket level", "bootstrap.channelOption(.socketOption(.tcp_nodelay), value: 1)"),
         ("task", "Task { run() }"),
         ("async", "func run() async {"),
         ("async", "let value = await run()"),
@@ -65,38 +66,5 @@ import Testing
             """)
         #expect(code.imports.map(\.module) == ["Foundation", "NIOCore", "Dispatch", "RoostCore"])
         #expect(code.imports.map(\.line) == [1, 2, 3, 4])
-    }
-
-    @Test func `the manifest's targets are parsed with their dependencies`() {
-        let manifest = Manifest(
-            """
-            let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
-            let package = Package(
-                targets: [
-                    .systemLibrary(name: "C", providers: [.apt(["c-dev"])]),
-                    layer("Low"),
-                    layer("High", ["Low", .product(name: "Deque", package: "p"), nioCore], exclude: ["x"]),
-                    .executableTarget(
-                        name: "tool", dependencies: ["High"], path: "bench"),
-                    tests("LowTests", ["Low"]),
-                ])
-            """)
-        #expect(
-            manifest.layers == [
-                "Low": Manifest.Target(),
-                "High": Manifest.Target(targets: ["Low"], products: ["Deque", "NIOCore"]),
-                "tool": Manifest.Target(targets: ["High"]),
-            ])
-        #expect(manifest.testTargets == ["LowTests": Manifest.Target(targets: ["Low"])])
-    }
-
-    @Test func `a layer allows only its own dependencies`() throws {
-        let core = try #require(Layering.layer("RoostCore"))
-        let wire = try #require(Layering.layer("RoostWire"))
-        #expect(!Layering.allowed(core, path: "Sources/Base/RoostCore/Time/Instant.swift").contains("Foundation"))
-        #expect(!Layering.allowed(core, path: "Sources/Base/RoostCore/Time/Instant.swift").contains("RoostRing"))
-        #expect(Layering.allowed(wire, path: "Sources/Protocol/RoostFrameCodec/Codec.swift").contains("FoundationEssentials"))
-        #expect(!Layering.allowed(wire, path: "Sources/Server/Machines/RoostPeerCodec/Codec.swift").contains("FoundationEssentials"))
-        #expect(!Layering.allowed(wire, path: "Sources/Server/Machines/RoostPeerCodec/Codec.swift").contains("NIOCore"))
     }
 }

@@ -16,7 +16,7 @@ struct Rule: Sendable, CustomStringConvertible {
 
     /// The lines that break the rule, counted from 1.
     func offences(_ code: SourceCode) throws -> [Int] {
-        code.lines(with: try Regex(pattern))
+        try LinePattern(pattern).lines(in: code.text)
     }
 
     /// Rules for all files under Sources.
@@ -25,9 +25,10 @@ struct Rule: Sendable, CustomStringConvertible {
         Rule("try!", "an error would end the process", #"\btry!"#),
         Rule("force cast", "a wrong type would end the process", #"\bas!"#),
         Rule("force unwrap", "a nil would end the process", #"[\w)\]}"]!(?!=)"#),
+        Rule("socket level", "use tcpOption: this sets SO_DEBUG, which needs root", #"\.socketOption\(\.tcp_"#),
     ]
 
-    /// Rules for the pure levels. Their runs must depend only on their input, so code here does not wait, lock, or read
+    /// Rules for pure targets. Their runs must depend only on their input, so code here does not wait, lock, or read
     /// the environment.
     static let ofPureCode: [Rule] = [
         Rule("task", "the shell passes events to machines", #"\b(Task|TaskGroup|withTaskGroup|AsyncStream)\b"#),

@@ -1,6 +1,7 @@
 /// Swift text in which comments and the characters of string literals are replaced by blanks, so that rules about code
 /// ignore them. Lines and columns stay the same. Interpolated code in strings stays too.
 struct SourceCode {
+    let text: String
     let lines: [Substring]
     /// Comments that begin with two or three slashes: the line of each, counted from 1, and its text after the slashes.
     let comments: [(line: Int, text: String)]
@@ -8,8 +9,8 @@ struct SourceCode {
     init(_ text: String) {
         let bytes = Array(text.utf8)
         var blanker = Blanker(bytes)
-        lines = String(decoding: blanker.blanked(), as: UTF8.self).split(
-            separator: "\n", omittingEmptySubsequences: false)
+        self.text = String(decoding: blanker.blanked(), as: UTF8.self)
+        lines = self.text.split(separator: "\n", omittingEmptySubsequences: false)
         var line = 1
         var counted = 0
         comments = blanker.lineComments.map { range in
@@ -19,17 +20,12 @@ struct SourceCode {
         }
     }
 
-    /// The lines that match the pattern, counted from 1.
-    func lines(with pattern: some RegexComponent) -> [Int] {
-        lines.indices.filter { lines[$0].contains(pattern) }.map { $0 + 1 }
-    }
-
     /// The imported modules, each with its line.
     var imports: [(module: String, line: Int)] {
         let pattern =
             /^\s*(?:@\w+(?:\([^)]*\))?\s+|public\s+|package\s+|internal\s+|private\s+|fileprivate\s+)*import\s+(?:(?:struct|class|enum|protocol|typealias|func|let|var)\s+)?([A-Za-z_]\w*)/
-        return lines.enumerated().compactMap { index, line in
-            line.firstMatch(of: pattern).map { (String($0.output.1), index + 1) }
+        return LinePattern.imports.lines(in: text).compactMap { line in
+            lines[line - 1].firstMatch(of: pattern).map { (String($0.output.1), line) }
         }
     }
 }
@@ -53,7 +49,10 @@ private struct Blanker {
     private mutating func passCode(untilParenthesis: Bool) {
         var depth = 0
         while offset < bytes.count {
-            if starts("//") {
+            if bytes[offset] > UInt8(ascii: "/") || bytes[offset] <= UInt8(ascii: " ") {
+                // Most bytes begin nothing, and these tests run without optimization.
+                offset += 1
+            } else if starts("//") {
                 let start = offset
                 while offset < bytes.count, bytes[offset] != UInt8(ascii: "\n") { blank() }
                 lineComments.append(start..<offset)
@@ -113,13 +112,14 @@ private struct Blanker {
     }
 
     private mutating func blank(_ count: Int = 1) {
-        for _ in 0..<count where offset < bytes.count {
+        let end = min(offset + count, bytes.count)
+        while offset < end {
             if bytes[offset] != UInt8(ascii: "\n") { bytes[offset] = UInt8(ascii: " ") }
             offset += 1
         }
     }
 
     private func starts(_ text: String) -> Bool {
-        bytes[offset...].starts(with: text.utf8)
+        offset < bytes.count && bytes[offset] == text.utf8.first && bytes[offset...].starts(with: text.utf8)
     }
 }
