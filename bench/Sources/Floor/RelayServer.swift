@@ -20,7 +20,7 @@ enum RelayServer {
             .serverChannelOption(.backlog, value: 1024)
             // A comparison starts it again while its last connections are still closing.
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .childChannelOption(.socketOption(.tcp_nodelay), value: 1)
+            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelInitializer { channel in
                 let upgrader = NIOWebSocketServerUpgrader(
                     maxFrameSize: Limits.clientFrameBytesMax,

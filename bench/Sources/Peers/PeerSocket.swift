@@ -40,7 +40,7 @@ final class PeerSocket: ChannelInboundHandler {
     ) -> EventLoopFuture<Void> {
         let bound = NIOLoopBound(delegate, eventLoop: loop)
         return ClientBootstrap(group: loop)
-            .channelOption(.socketOption(.tcp_nodelay), value: 1)
+            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(
                 .recvAllocator,
                 value: AdaptiveRecvByteBufferAllocator(minimum: 512, initial: 2048, maximum: 65_536)

@@ -26,7 +26,7 @@ package final class RawSocket: Sendable {
         deadline: NIODeadline, on loop: any EventLoop
     ) async throws -> RawSocket {
         var bootstrap = ClientBootstrap(group: loop).connectTimeout(.seconds(connectSecondsMax))
-            .channelOption(.socketOption(.tcp_nodelay), value: 1)
+            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.socketOption(.so_sndbuf), value: sendBufferBytes)
         if let source { bootstrap = bootstrap.bind(to: try SocketAddress(ipAddress: source, port: 0)) }
         if let receiveBufferBytes {
