@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import RoostConnection
 import RoostCore
+import RoostOperator
 
 /// `roost user`
 struct UserCommand: AsyncParsableCommand {

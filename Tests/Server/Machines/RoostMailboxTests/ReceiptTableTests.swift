@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostServerCore
 import Testing
 
 /// Which receipts each device still has to get, and which record of a receipt is live.

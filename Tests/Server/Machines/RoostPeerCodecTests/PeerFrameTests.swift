@@ -5,6 +5,7 @@ import RoostFrames
 import RoostNode
 import RoostPeerCodec
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// Every message between nodes survives encoding and decoding, and every truncated one is refused.

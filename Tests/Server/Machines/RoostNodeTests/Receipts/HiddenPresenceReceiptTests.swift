@@ -2,6 +2,7 @@ import RoostCore
 import RoostFrames
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 import Testing
 
 /// People who hide their presence do not reveal it through receipts either.

@@ -2,6 +2,7 @@ import RoostCore
 import RoostFrames
 import RoostNode
 import RoostRegisters
+import RoostServerCore
 import Testing
 
 /// A blocked sender gets the usual answers, but nothing is delivered.

@@ -3,6 +3,7 @@ import RoostFrames
 import RoostNode
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A sender who may not write sends a message request. It waits, and the sender learns nothing until it is accepted.
