@@ -23,7 +23,8 @@ struct RegisterModelTests {
         case conflict(Int, Ballot, promised: Ballot)
     }
 
-    @Test(arguments: 1...120) func `every decided append is in all later values, in a single order`(seed: Int) {
+    @Test(arguments: 1...(isLongRun ? 120 : 30))
+    func `every decided append is in all later values, in a single order`(seed: Int) {
         var random = SeededRandom(seed: UInt64(seed))
         let nodes = (0..<(seed % 2 == 0 ? 3 : 5)).map { UniqueID(high: 9, low: UInt64($0)) }
         var acceptors = nodes.map { _ in RegisterState() }

@@ -1,19 +1,25 @@
+import Foundation
 import RoostConsensus
 import RoostCore
 import Testing
 
+/// Whether `Tests/run --long` asks for all seeds.
+let isLongRun = ProcessInfo.processInfo.environment["ROOST_LONG"] != nil
+
 @Suite struct RegisterSimulationTests {
     static let seedsEach: UInt64 = 100
+    /// The batches for each of the rarer quorums. Three acceptors get four times as many.
+    static let batches: UInt64 = isLongRun ? 4 : 1
 
-    @Test(arguments: 0..<UInt64(16)) func `registers with three acceptors are linearizable`(batch: UInt64) {
+    @Test(arguments: 0..<4 * batches) func `registers with three acceptors are linearizable`(batch: UInt64) {
         Self.expectLinearizable(batch, Quorum(current: nodes(1, 2, 3)))
     }
 
-    @Test(arguments: 0..<UInt64(4)) func `registers with five acceptors are linearizable`(batch: UInt64) {
+    @Test(arguments: 0..<batches) func `registers with five acceptors are linearizable`(batch: UInt64) {
         Self.expectLinearizable(100 + batch, Quorum(current: nodes(1, 2, 3, 4, 5)))
     }
 
-    @Test(arguments: 0..<UInt64(4)) func `registers are linearizable while their slot moves`(batch: UInt64) {
+    @Test(arguments: 0..<batches) func `registers are linearizable while their slot moves`(batch: UInt64) {
         Self.expectLinearizable(200 + batch, Quorum(current: nodes(1, 2, 3), next: nodes(1, 2, 4)))
     }
 
