@@ -57,8 +57,10 @@ public final class AcceptPause: ChannelInboundHandler, Sendable {
 final class ListenerGuard: Sendable {
     private let isPlaced = Atomic<Bool>(false)
     private let onEvent: @Sendable (ClientPortEvent) -> Void
+    private let blockDuration: TimeSpan
 
-    init(onEvent: @escaping @Sendable (ClientPortEvent) -> Void) {
+    init(blockDuration: TimeSpan, onEvent: @escaping @Sendable (ClientPortEvent) -> Void) {
+        self.blockDuration = blockDuration
         self.onEvent = onEvent
     }
 
@@ -66,8 +68,8 @@ final class ListenerGuard: Sendable {
     func place(on listener: (any Channel)?, spare: ReservedDescriptors? = nil, logger: Logger) {
         guard let listener, !isPlaced.exchange(true, ordering: .relaxed) else { return }
         let pause = AcceptPause(spare: spare, logger: logger)
-        listener.pipeline.addHandler(pause, position: .first).flatMapThrowing { [onEvent] in
-            let floods = ConnectionFloodGuard(logger: logger, onEvent: onEvent)
+        listener.pipeline.addHandler(pause, position: .first).flatMapThrowing { [blockDuration, onEvent] in
+            let floods = ConnectionFloodGuard(blockDuration: blockDuration, logger: logger, onEvent: onEvent)
             try listener.pipeline.syncOperations.addHandler(floods, position: .first)
         }.whenFailure { error in
             logger.debug("the listener closed with its first connection", metadata: ["error": "\(error)"])

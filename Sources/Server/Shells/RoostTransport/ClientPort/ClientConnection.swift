@@ -275,7 +275,7 @@ public final class ClientConnection {
         written.futureResult.assumeIsolated().whenComplete { [self] _ in
             self.context?.close(mode: clientSpokeLast ? .all : .output, promise: nil)
         }
-        context.eventLoop.assumeIsolated().scheduleTask(in: .roost(Limits.lingerDeadline)) { [self] in
+        context.eventLoop.assumeIsolated().scheduleTask(in: .roost(loop.lingerDeadline)) { [self] in
             self.context?.close(promise: nil)
         }
         write(promise: written)

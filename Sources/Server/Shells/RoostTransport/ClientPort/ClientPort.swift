@@ -33,7 +33,7 @@ public struct ClientPort: Sendable {
         self.health = health
         gate = configuration.connections.map { ConnectionGate($0) { _ in } }
         loops = [:]
-        listenerGuard = ListenerGuard { _ in }
+        listenerGuard = ListenerGuard(blockDuration: configuration.addressBlockDuration) { _ in }
     }
 
     /// Creates a port whose connections live on `group`.
@@ -52,7 +52,7 @@ public struct ClientPort: Sendable {
         self.configuration = configuration
         self.health = health
         gate = configuration.connections.map { bounds in ConnectionGate(bounds) { onEvent(.crowdedOut($0)) } }
-        listenerGuard = ListenerGuard(onEvent: onEvent)
+        listenerGuard = ListenerGuard(blockDuration: configuration.addressBlockDuration, onEvent: onEvent)
         var loops: [ObjectIdentifier: ClientPortLoop] = [:]
         for loop in group.makeIterator() {
             let pauses = configuration.pollInterval.map { LoopPauses(interval: $0, on: loop) }
@@ -60,7 +60,8 @@ public struct ClientPort: Sendable {
                 WorkScheduler(guaranteed: $0, on: loop, pauses: pauses, onEvent: onEvent)
             }
             loops[ObjectIdentifier(loop)] = ClientPortLoop(
-                eventLoop: loop, delegate: delegate(loop), scheduler: scheduler, pauses: pauses)
+                eventLoop: loop, delegate: delegate(loop), scheduler: scheduler, pauses: pauses,
+                lingerDeadline: configuration.lingerDeadline)
         }
         self.loops = loops
     }
@@ -96,7 +97,7 @@ public struct ClientPort: Sendable {
     }
 
     /// Adds the handlers of a new connection to its pipeline. Call it on the channel's loop.
-    func configure(_ channel: any Channel, logger: Logger) throws -> ClientPortConnection {
+    package func configure(_ channel: any Channel, logger: Logger) throws -> ClientPortConnection {
         listenerGuard.place(on: channel.parent, logger: logger)
         let loop = loops[ObjectIdentifier(channel.eventLoop)]
         precondition(

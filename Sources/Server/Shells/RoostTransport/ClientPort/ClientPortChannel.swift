@@ -13,8 +13,8 @@ enum ClientPortOutcome: Sendable {
 
 /// An accepted connection, as hummingbird's server passes it from ``ClientPortChannel/setup(channel:logger:)`` to
 /// ``ClientPortChannel/handle(value:logger:)``.
-struct ClientPortConnection: ServerChildChannelValue {
-    let channel: any Channel
+package struct ClientPortConnection: ServerChildChannelValue {
+    package let channel: any Channel
     /// Completes with the first request. Never fails.
     let outcome: EventLoopFuture<ClientPortOutcome>
 }

@@ -11,7 +11,7 @@ public struct ClientPortConfiguration: Sendable {
     public var answerDeadline = Limits.httpAnswerDeadline
     /// A transfer of a file ends when it moves fewer than `MediaTransfer.bytesMin` bytes in this time.
     public var stallDeadline = TimeSpan.seconds(60)
-    /// How long the port keeps reading a refused connection.
+    /// How long the port keeps reading a refused connection, or a WebSocket that it has closed.
     public var lingerDeadline = Limits.lingerDeadline
     /// How many bytes it reads from a refused connection.
     public var lingerBytesMax = Limits.lingerBytesMax
@@ -30,6 +30,8 @@ public struct ClientPortConfiguration: Sendable {
     public var work: Rate?
     /// How long a loop with many active clients lets frames gather, see ``LoopPauses``; `nil` for not at all.
     public var pollInterval: TimeSpan?
+    /// How long an address is blocked after a flood of connections.
+    package var addressBlockDuration: TimeSpan = Limits.addressBlockDuration
 
     /// Creates the default configuration.
     public init() {}

@@ -17,17 +17,23 @@ final class ClientPortLoop: @unchecked Sendable {
     let scheduler: WorkScheduler?
     /// `nil` if the loop never pauses.
     let pauses: LoopPauses?
+    /// The time that a client has to read a close frame.
+    let lingerDeadline: TimeSpan
 
     /// A spare buffer keeps its capacity up to this size; larger ones are freed.
     private static let spareBytesMax = 16 * 1024
     /// With the size above, spare buffers take at most 1 MiB per loop.
     private static let sparesMax = 64
 
-    init(eventLoop: any EventLoop, delegate: any ClientPortDelegate, scheduler: WorkScheduler?, pauses: LoopPauses?) {
+    init(
+        eventLoop: any EventLoop, delegate: any ClientPortDelegate, scheduler: WorkScheduler?, pauses: LoopPauses?,
+        lingerDeadline: TimeSpan
+    ) {
         self.eventLoop = eventLoop
         self.delegate = delegate
         self.scheduler = scheduler
         self.pauses = pauses
+        self.lingerDeadline = lingerDeadline
     }
 
     /// Writes the connection's frames once everything that is ready on the loop has been handled, so that all of them

@@ -1,4 +1,3 @@
-import Glibc
 import NIOCore
 import NIOEmbedded
 import RoostControl
@@ -35,16 +34,20 @@ import Testing
     }
 
     @Test func `a long frame that arrives in small reads is not copied for each of them`() throws {
-        func cpuSeconds() -> Int {
-            var time = timespec()
-            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-            return time.tv_sec
+        let (small, large) = (ByteBuffer(repeating: 0, count: 64), [UInt8](repeating: 1, count: 2 << 20))
+        func smallReads() throws -> UInt64 {
+            try processorTime { for _ in 0..<2000 { try channel.writeInbound(small) } }.nanoseconds
         }
         try sayHello()
         try announceFrame(bytes: Limits.peerFrameBytesMax)
-        let (read, end) = (ByteBuffer(repeating: 0, count: 64), cpuSeconds() + 4)
-        for _ in 1..<Limits.peerFrameBytesMax / 64 where cpuSeconds() < end { try channel.writeInbound(read) }
-        #expect(cpuSeconds() < end && channel.isActive)
+        let atStart = try smallReads()
+        try channel.writeInbound(ByteBuffer(bytes: large))
+        let later = try smallReads()
+        var copy = ByteBuffer()
+        let hundredCopies = processorTime {
+            for _ in 0..<100 { copy.setBytes(large, at: 0) }
+        }
+        #expect(later < 2 * atStart + 3 * hundredCopies.nanoseconds && channel.isActive)
     }
 
     @Test func `behind the hello a frame may have its full length, and no more`() throws {

@@ -37,12 +37,8 @@ import Testing
 
     /// Asks until the answer changes, because a lookup in the background takes a moment.
     private func changed(from old: [String], _ address: String) async throws -> [String] {
-        for _ in 0..<1000 {
-            let now = try await endpoints(of: address)
-            if now != old { return now }
-            try await Task.sleep(for: .milliseconds(5))
-        }
-        return old
+        _ = try await eventually { try await endpoints(of: address) != old }
+        return try await endpoints(of: address)
     }
 
     @Test func `an IP address needs no lookup`() async throws {
@@ -55,7 +51,7 @@ import Testing
     @Test func `a silent name server does not block the event loop`() async throws {
         let loopHasRun = DispatchSemaphore(value: 0)
         let endpoint = try #require(IPEndpoint("192.0.2.1:7401"))
-        let names = PeerNames { _, _ in loopHasRun.wait(timeout: .now() + 10) == .success ? [endpoint] : [] }
+        let names = PeerNames { _, _ in loopHasRun.wait(timeout: .now() + 60) == .success ? [endpoint] : [] }
         let loop = MultiThreadedEventLoopGroup.singleton.next()
         let found = loop.flatSubmit {
             loop.scheduleTask(in: .milliseconds(20)) { loopHasRun.signal() }

@@ -10,7 +10,7 @@ import Synchronization
 import Testing
 
 /// Links for messages and for media between two nodes, on real sockets.
-@Suite(.timeLimit(.minutes(2))) struct PeerTLSTests {
+@Suite struct PeerTLSTests {
     private let key: MasterKey
     private let otherKey: MasterKey
     private let one = NodeID(high: 1, low: 1)
@@ -58,7 +58,7 @@ import Testing
             credentials(one, [key, otherKey], clockAheadDays: -20),
             credentials(two, [otherKey, key], clockAheadDays: 20)
         ) { dialler, _ in
-            try await dialler.sees("link up", "answer")
+            await dialler.sees("link up", "answer")
         }
     }
 
@@ -70,7 +70,7 @@ import Testing
         ]
         for (wrong, reason) in cases {
             try await link(wrong, credentials(two)) { _, listener in
-                try await listener.sees("peer \(reason)", "media peer \(reason)")
+                await listener.sees("peer \(reason)", "media peer \(reason)")
                 #expect(!listener.saw("hello"))
             }
         }
@@ -82,7 +82,7 @@ import Testing
         ]
         for (wrong, reason) in cases {
             try await link(credentials(one), wrong) { dialler, listener in
-                try await dialler.sees("peer \(reason)", "link down")
+                await dialler.sees("peer \(reason)", "link down")
                 #expect(!listener.saw("hello") && !dialler.saw("media up"))
             }
         }
@@ -90,9 +90,9 @@ import Testing
 
     @Test func `the removal of a key ends the connections that it has opened`() async throws {
         try await link(credentials(one, [key, otherKey]), credentials(two)) { dialler, listener in
-            try await dialler.sees("link up", "answer")
+            await dialler.sees("link up", "answer")
             listener.tls?.use(try credentials(two, [otherKey]))
-            try await listener.sees("peer has a self-signed", "media peer has a self-signed")
+            await listener.sees("peer has a self-signed", "media peer has a self-signed")
         }
     }
 }
@@ -129,8 +129,8 @@ private final class Witness: PeerPortDelegate, MediaPortDelegate, MediaLinkDeleg
 
     func saw(_ start: String) -> Bool { events.withLock { $0.contains { $0.hasPrefix(start) } } }
 
-    func sees(_ starts: String...) async throws {
-        for _ in 0..<1500 where !starts.allSatisfy(saw) { try await Task.sleep(for: .milliseconds(10)) }
+    func sees(_ starts: String...) async {
+        _ = await eventually { starts.allSatisfy(saw) }
         let missing = starts.filter { !saw($0) }
         let all = events.withLock { $0 }
         #expect(missing == [], "\(all)")

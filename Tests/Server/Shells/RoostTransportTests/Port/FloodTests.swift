@@ -1,4 +1,5 @@
 import NIOCore
+import NIOEmbedded
 import NIOPosix
 import RoostCore
 import RoostTransport
@@ -7,7 +8,7 @@ import Testing
 @Suite("Floods on the client port")
 struct FloodTests {
     private static var configuration: ClientPortConfiguration {
-        var configuration = ClientPortConfiguration()
+        var configuration = ClientPortConfiguration.patient
         configuration.work = Rate(burst: 100, interval: .seconds(1))
         return configuration
     }
@@ -18,23 +19,42 @@ struct FloodTests {
         #expect(await client.waits { $0.frames.count >= 2 })
     }
 
-    @Test(arguments: ["127.0.0.1", "::1"])
-    func `an address that drops waiting connections is blocked for a while, and no other is`(host: String) async throws
-    {
-        try await TestServer.run(Self.configuration, host: "::") { server in
-            let port = server.listener.localAddress?.port ?? 0
-            let busy = try await RawClient.connect(host: host, port: port, group: server.group)
-            busy.send(RawClient.upgrade())
-            #expect(await busy.waits { $0.isUpgraded })
-            await flood(with: busy)
+    /// Opens and drops connections from `host` until the server blocks it. Returns a WebSocket from that address.
+    private func getBlocked(_ host: String, by server: TestServer) async throws -> RawClient {
+        let busy = try await server.connect(host: host)
+        busy.send(RawClient.upgrade())
+        try #require(await busy.waits { $0.isUpgraded })
+        await flood(with: busy)
+        var tries = 0
+        let isBlocked = try await eventually {
+            if server.log.seen.events.contains(.addressBlocked) { return true }
+            for _ in 0..<10 { _ = try connect(to: host, server, timeout: .milliseconds(500)) }
+            tries += 10
+            return false
+        }
+        try #require(isBlocked && tries >= 100)
+        return busy
+    }
 
-            var tries = 0
-            while tries < 3000, await connects(to: host, port, server) { tries += 1 }
-            #expect((100..<3000).contains(tries) && server.log.seen.events.contains(.addressBlocked))
-            #expect(await connects(to: "127.0.0.1", port, server, from: "127.0.0.2"))
+    @Test(arguments: ["127.0.0.1", "::1"])
+    func `an address that drops waiting connections is blocked, and no other is`(host: String) async throws {
+        var configuration = Self.configuration
+        configuration.addressBlockDuration = .seconds(600)
+        try await TestServer.run(configuration, host: "::") { server in
+            let busy = try await getBlocked(host, by: server)
+            #expect(try await !connect(to: host, server, timeout: .milliseconds(300)).get())
+            #expect(try await connect(to: "127.0.0.1", server, from: "127.0.0.2").get())
             let echoes = busy.frames.count
             #expect(await busy.waits { $0.frames.count > echoes })
-            #expect(await connects(to: host, port, server, seconds: 20))
+        }
+    }
+
+    @Test func `a block ends`() async throws {
+        var configuration = Self.configuration
+        configuration.addressBlockDuration = .milliseconds(100)
+        try await TestServer.run(configuration) { server in
+            _ = try await getBlocked("127.0.0.1", by: server)
+            #expect(try await connect(to: "127.0.0.1", server).get())
         }
     }
 
@@ -56,59 +76,59 @@ struct FloodTests {
     }
 
     @Test(arguments: [("due receipt", false), ("receipt", true)])
-    func `receipts cost work only without a message`(command: String, isDelayed: Bool) async throws {
-        try await TestServer.run(Self.configuration) { server in
-            let client = try await server.webSocket()
-            client.send((0..<20_000).flatMap { _ in ClientFrames.text(command) })
-            let log = server.log
-            #expect(await client.waits { _ in log.seen.bytes == 20_000 * command.count || !log.seen.events.isEmpty })
-            #expect(log.seen.events.contains(.delayed) == isDelayed)
-        }
+    func `receipts cost work only without a message`(command: String, isDelayed: Bool) throws {
+        let port = EmbeddedPort(Self.configuration)
+        try port.webSocket().answer(to: (0..<3000).flatMap { _ in ClientFrames.text(command) })
+        #expect(port.log.seen.events.contains(.delayed) == isDelayed)
+        #expect((port.log.seen.senders.count < 3000) == isDelayed)
     }
 
-    @Test func `the work of a login counts against the address, even if it succeeds at once`() async throws {
+    @Test func `the work of a login counts against the address, even if it succeeds at once`() throws {
         var configuration = Self.configuration
         // Enough for one login, so only a client that pays for all of them has to wait.
         configuration.work = Rate(burst: 100_000, interval: .seconds(1))
-        try await TestServer.run(configuration) { server in
-            var clients: [RawClient] = []
-            for _ in 0..<20 { clients.append(try await server.webSocket()) }
-            for client in clients { client.send(ClientFrames.text("work and log in")) }
-            let log = server.log
-            #expect(await clients[0].waits { _ in log.seen.events.contains(.delayed) })
+        let port = EmbeddedPort(configuration)
+        for client in try (0..<20).map({ _ in try port.webSocket() }) {
+            try client.answer(to: ClientFrames.text("work and log in"))
         }
+        #expect(port.log.seen.events.contains(.delayed))
     }
 
-    @Test(arguments: [(0, true), (2100, false)])
-    func `only connections that end at once cost their address extra work`(
-        milliseconds: Int, isDelayed: Bool
-    ) async throws {
+    /// Enough for forty connections without extra work.
+    private static var fortyConnections: ClientPortConfiguration {
         var configuration = Self.configuration
-        configuration.work = Rate(burst: 1000, interval: .milliseconds(50))
-        try await TestServer.run(configuration) { server in
-            let (watcher, log) = (try await server.webSocket(), server.log)
+        configuration.work = Rate(burst: 1000, interval: .seconds(1))
+        return configuration
+    }
+
+    @Test func `connections that end at once cost their address extra work`() throws {
+        let port = EmbeddedPort(Self.fortyConnections)
+        for _ in 0..<40 {
+            let client = try port.connect()
+            try client.answer(to: RawClient.upgrade().utf8)
+            client.close(promise: nil)
+        }
+        #expect(port.log.seen.events.contains(.delayed))
+    }
+
+    @Test func `connections that have lasted for two seconds cost no extra work`() async throws {
+        try await TestServer.run(Self.fortyConnections) { server in
             var clients: [RawClient] = []
             for _ in 0..<40 { clients.append(try await server.webSocket()) }
-            try await Task.sleep(for: .milliseconds(milliseconds))
+            try await Task.sleep(for: .milliseconds(2100))
             for client in clients { client.close() }
-            let wasDelayed = await watcher.waits(seconds: isDelayed ? 10 : 1) { _ in
-                log.seen.events.contains(.delayed)
-            }
-            #expect(wasDelayed == isDelayed)
+            #expect(await eventually { server.log.seen.closed.count == 40 })
+            #expect(server.log.seen.events == [])
         }
     }
 
-    /// Opens a connection and closes it at once. Returns false if the server does not accept it in time.
-    private func connects(
-        to host: String, _ port: Int, _ server: TestServer, from source: String? = nil, seconds: Int64 = 2
-    ) async -> Bool {
-        do {
-            try await ClientBootstrap(group: server.group).connectTimeout(.seconds(seconds))
-                .bind(to: SocketAddress(ipAddress: source ?? host, port: 0))
-                .connect(to: SocketAddress(ipAddress: host, port: port)).flatMap { $0.close() }.get()
-            return true
-        } catch {
-            return false
-        }
+    /// Opens a connection and closes it at once. The result is false if the server does not accept it in time.
+    private func connect(
+        to host: String, _ server: TestServer, from source: String? = nil, timeout: TimeAmount = .seconds(60)
+    ) throws -> EventLoopFuture<Bool> {
+        try ClientBootstrap(group: server.group).connectTimeout(timeout)
+            .bind(to: SocketAddress(ipAddress: source ?? host, port: 0))
+            .connect(to: SocketAddress(ipAddress: host, port: server.listener.localAddress?.port ?? 0))
+            .flatMap { $0.close() }.map { true }.recover { _ in false }
     }
 }

@@ -68,10 +68,14 @@ struct HostileFramesTests {
     @Test func `a client that keeps sending after its close frame is disconnected`() async throws {
         try await TestServer.run { server in
             let attacker = try await server.webSocket()
+            try await attacker.ignoreEnd()
             attacker.send(ClientFrames.frame(0x1, [65], mask: nil))
             let noise = [UInt8](repeating: 0, count: 64 * 1024)
-            for _ in 0..<64 { attacker.send(noise) }
-            #expect(await attacker.waits(seconds: 5) { $0.isClosed })
+            let isClosed = await attacker.waits { attacker in
+                attacker.send(noise)
+                return attacker.isClosed
+            }
+            #expect(isClosed)
         }
     }
 
@@ -81,7 +85,8 @@ struct HostileFramesTests {
             let attacker = try await server.webSocket()
             try await attacker.setReading(false)
             let pings = [[UInt8]](repeating: ClientFrames.frame(0x9, [UInt8](repeating: 1, count: 125)), count: 2000)
-            for _ in 0..<50 { attacker.send(pings.flatMap { $0 }) }
+            let bytes = pings.flatMap { $0 }
+            for _ in 0..<50 { attacker.send(bytes) }
             for turn in 0..<20 { #expect(await bystander.echoes("turn \(turn)")) }
         }
     }

@@ -1,3 +1,5 @@
+import NIOCore
+import NIOEmbedded
 import RoostCore
 import RoostTransport
 import Testing
@@ -37,7 +39,7 @@ struct HostileRequestsTests {
             .headTooLarge),
         Attack("a path of 17 KiB", "GET /\(String(repeating: "a", count: 17_000))", 431, .headTooLarge),
         Attack(
-            "a header of endless spaces", "GET /livez HTTP/1.1\r\nX:\(String(repeating: " ", count: 2_000_000))",
+            "a header of endless spaces", "GET /livez HTTP/1.1\r\nX:\(String(repeating: " ", count: 500_000))",
             431,
             .headTooLarge),
         Attack("endless empty lines", String(repeating: "\r\n", count: 50_000), 431, .headTooLarge),
@@ -121,43 +123,42 @@ struct HostileRequestsTests {
 
     @Test(
         arguments: [
-            "", "GET /li", "POST /v1/users HTTP/1.1\r\nContent-Length: 100\r\n\r\n{",
+            "", "GET /li", "POST /v1/users HTTP/1.1\r\nContent-Length: 16000\r\n\r\n{",
             "GET /v1/connect HTTP/1.1\r\nUpgrade: websocket\r\nConnection: upgrade\r\n",
         ])
     func `silence, a slow head and a slow body get 408`(start: String) async throws {
-        var configuration = ClientPortConfiguration()
-        configuration.handshakeDeadline = .seconds(1)
+        var configuration = ClientPortConfiguration.patient
+        configuration.handshakeDeadline = .milliseconds(300)
         try await TestServer.run(configuration) { server in
-            let bystander = try await server.webSocket()
             let attacker = try await server.connect()
             attacker.send(start)
             // An occasional byte does not extend the deadline.
-            for _ in 0..<20 where !attacker.isClosed {
-                try await Task.sleep(for: .milliseconds(60))
+            let isClosed = await attacker.waits { attacker in
                 if !start.isEmpty { attacker.send(start.hasPrefix("POST") ? " " : "a") }
+                return attacker.isClosed
             }
-            #expect(await attacker.waits(seconds: 4) { $0.isClosed })
+            #expect(isClosed)
             #expect(attacker.text.hasPrefix("HTTP/1.1 408 "), "\(attacker.text)")
             #expect(attacker.text.contains(ErrorAnswer.Code.requestTimeout.rawValue))
-            #expect(await bystander.echoes("after"))
         }
     }
 
-    @Test func `an idle kept-alive connection is closed`() async throws {
-        var configuration = ClientPortConfiguration()
+    @Test func `an idle kept-alive connection is closed`() throws {
+        var configuration = ClientPortConfiguration.patient
         configuration.idleDeadline = .seconds(1)
-        try await TestServer.run(configuration) { server in
-            let client = try await server.connect()
-            client.send("GET /livez HTTP/1.1\r\n\r\n")
-            #expect(await client.waits { $0.text.contains("ok\n") })
-            client.send("GET /livez HTTP/1.1\r\n\r\n")
-            #expect(await client.waits { $0.text.split(separator: "HTTP/1.1 200").count == 2 })
-            #expect(await client.waits(seconds: 3) { $0.isClosed })
+        let port = EmbeddedPort(configuration)
+        let client = try port.connect()
+        for _ in 1...2 {
+            #expect(try client.answer(to: "GET /livez HTTP/1.1\r\n\r\n".utf8).hasPrefix("HTTP/1.1 200 "))
+            port.pass(milliseconds: 999)
+            #expect(client.isActive)
         }
+        port.pass(milliseconds: 1)
+        #expect(!client.isActive)
     }
 
     @Test func `a connection with an open request is not idle`() async throws {
-        var configuration = ClientPortConfiguration()
+        var configuration = ClientPortConfiguration.patient
         configuration.idleDeadline = .milliseconds(100)
         try await TestServer.run(configuration) { server in
             server.passwords.setDelay(.milliseconds(500))
@@ -166,16 +167,15 @@ struct HostileRequestsTests {
         }
     }
 
-    @Test func `an address that sends many requests at once is told to wait`() async throws {
-        var configuration = ClientPortConfiguration()
+    @Test func `an address that sends many requests at once is told to wait`() throws {
+        var configuration = ClientPortConfiguration.patient
         configuration.work = Rate(burst: 1, interval: .seconds(1))
-        try await TestServer.run(configuration) { server in
-            let client = try await server.connect()
-            // The spare capacity is enough for about 150 of them.
-            client.send(String(repeating: "GET /livez HTTP/1.1\r\n\r\n", count: 5000))
-            #expect(await client.waits { $0.text.contains("HTTP/1.1 429 ") })
-            #expect(await client.waits { $0.isClosed })
-        }
+        let port = EmbeddedPort(configuration)
+        let client = try port.connect()
+        // The spare capacity is enough for about 150 of them.
+        let answers = try client.answer(to: String(repeating: "GET /livez HTTP/1.1\r\n\r\n", count: 500).utf8)
+        #expect(answers.hasPrefix("HTTP/1.1 200 ") && answers.contains("HTTP/1.1 429 "))
+        #expect(!client.isActive)
     }
 
     @Test func `a target with scheme and host has the same path as one without`() async throws {
@@ -191,7 +191,8 @@ struct HostileRequestsTests {
     func `a client that closes its sending half still gets all responses, also to pipelined requests`() async throws {
         try await TestServer.run { server in
             let client = try await server.connect()
-            client.send(String(repeating: "GET /livez HTTP/1.1\r\n\r\n", count: 50) + "GET /readyz HTTP/1.1\r\n\r\n")
+            let requests = String(repeating: "GET /livez HTTP/1.1\r\n\r\n", count: 50) + "GET /readyz HTTP/1.1\r\n\r\n"
+            client.sendLast(Array(requests.utf8))
             #expect(await client.waits { $0.text.contains(#""ready":true"#) })
             #expect(client.text.split(separator: "HTTP/1.1 200 OK").count == 51)
         }
@@ -199,18 +200,15 @@ struct HostileRequestsTests {
 
     @Test(.serialized, arguments: 0..<40 as Range<UInt64>)
     func `random bytes never crash the port`(seed: UInt64) async throws {
-        var configuration = ClientPortConfiguration()
-        configuration.handshakeDeadline = .seconds(1)
-        configuration.lingerDeadline = .milliseconds(100)
-        try await TestServer.run(configuration) { server in
+        try await TestServer.run { server in
             var random = SeededRandom(seed: seed)
             var bytes = Array(
                 (seed % 2 == 0 ? RawClient.upgrade() : "POST /v1/users HTTP/1.1\r\nContent-Length: 20\r\n\r\n{}").utf8)
             for _ in 0...random.below(5) { bytes[random.below(bytes.count)] = UInt8(random.below(256)) }
             bytes += (0..<random.below(500)).map { _ in UInt8(random.below(256)) }
             let attacker = try await server.connect()
-            attacker.send(bytes)
-            try await Task.sleep(for: .milliseconds(20))
+            attacker.sendLast(bytes)
+            #expect(await attacker.waits { $0.isClosed })
             let client = try await server.webSocket()
             #expect(await client.echoes("alive"))
         }

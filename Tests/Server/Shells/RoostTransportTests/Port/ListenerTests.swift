@@ -10,9 +10,12 @@ struct ListenerTests {
         try await TestServer.run { server in
             // The guard is added with the first connection.
             let early = try await server.webSocket()
-            server.listener.pipeline.fireErrorCaught(IOError(errnoCode: EMFILE, reason: "accept"))
+            let isAccepting = server.listener.eventLoop.flatSubmit {
+                server.listener.pipeline.fireErrorCaught(IOError(errnoCode: EMFILE, reason: "accept"))
+                return server.listener.getOption(.autoRead)
+            }
+            #expect(try await !isAccepting.get())
             #expect(await early.echoes("still here"))
-            #expect(try await !server.listener.getOption(.autoRead).get())
 
             // The kernel accepts the connection at once, the server only after its pause.
             let late = try await server.connect()

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostTransport
+import Synchronization
 import Testing
 
 @Suite("Pauses between polls")
@@ -41,21 +42,20 @@ struct PollPacerTests {
         #expect(pacer.nextPoll(now: now) == now && pacer.nextPoll(now: now) == now)
     }
 
-    @Test func `a port with many active clients delays an answer`() async throws {
-        var configuration = ClientPortConfiguration()
+    @Test func `the loop of a port with many active clients pauses`() async throws {
+        var configuration = ClientPortConfiguration.patient
         configuration.pollInterval = .milliseconds(100)
-        try await TestServer.run(configuration) { server in
-            var clients: [RawClient] = []
-            for _ in 0..<16 { clients.append(try await server.webSocket()) }
-            var isDelayed = false
-            for round in 0..<20 where !isDelayed {
-                for client in clients { client.send(ClientFrames.text("hello")) }
-                try await Task.sleep(for: .milliseconds(250))
-                let start = ContinuousClock.now
-                #expect(await clients[0].echoes("round \(round)"))
-                isDelayed = start.duration(to: .now) >= .milliseconds(90)
+        let pauses = Atomic(0)
+        try await ServerThread.run(pauses: LoopPauses.Hook { _ in pauses.add(1, ordering: .relaxed) }) { thread in
+            try await TestServer.run(configuration, on: thread) { server in
+                var clients: [RawClient] = []
+                for _ in 0..<16 { clients.append(try await server.webSocket()) }
+                let hasPaused = await eventually {
+                    for client in clients { client.send(ClientFrames.text("hello")) }
+                    return pauses.load(ordering: .relaxed) > 0
+                }
+                #expect(hasPaused)
             }
-            #expect(isDelayed)
         }
     }
 }

@@ -6,7 +6,7 @@ import Testing
 /// Connections through proxies. The tests connect from 127.0.0.1, which some configurations trust.
 @Suite struct ProxyTests {
     private static func trusting(_ proxy: String = "127.0.0.1") -> ClientPortConfiguration {
-        var configuration = ClientPortConfiguration()
+        var configuration = ClientPortConfiguration.patient
         configuration.proxies = TrustedProxies([AddressRange(proxy)].compactMap { $0 })
         return configuration
     }
@@ -83,7 +83,7 @@ import Testing
 
     @Test func `clients behind one proxy each have their own login attempts`() async throws {
         var rates = RequestRates()
-        rates.logins = Rate(burst: 2, interval: .seconds(60))
+        rates.logins = Rate(burst: 2, interval: .seconds(3600))
         try await TestServer.run(Self.trusting(), rates: rates) { server in
             _ = try await server.register("ada")
             func logIn(_ password: String, from address: String) async throws -> Int {

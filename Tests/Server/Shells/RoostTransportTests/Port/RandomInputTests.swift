@@ -54,7 +54,7 @@ import Testing
     @Test mutating func `any request target gets an answer`() async throws {
         let paths = ["/v1/groups/~0000000000000001/members/%2E%2e", "/v1/users/a%20b/keys?from=1", "/v1/media/%C3%A4"]
         let targets = (0..<150).map { damaged(Array(paths[$0 % paths.count].utf8), isText: true) }
-        try await TestServer.run(ClientPortConfiguration()) { server in
+        try await TestServer.run { server in
             for target in targets {
                 let client = try await server.connect()
                 client.send(Array("GET ".utf8) + target + Array(" HTTP/1.1\r\nHost: a\r\n\r\n".utf8))

@@ -55,7 +55,7 @@ final class RawClient: Sendable {
 
     static func connect(host: String = "127.0.0.1", port: Int, group: any EventLoopGroup) async throws -> RawClient {
         let collector = Collector()
-        let channel = try await ClientBootstrap(group: group)
+        let channel = try await ClientBootstrap(group: group).connectTimeout(.seconds(60))
             .channelInitializer { channel in channel.pipeline.addHandler(collector) }
             .connect(host: host, port: port).get()
         return RawClient(channel, collector)
@@ -85,6 +85,13 @@ final class RawClient: Sendable {
 
     func close() {
         channel.close(promise: nil)
+    }
+
+    /// Sends the bytes, then closes the sending half.
+    func sendLast(_ bytes: [UInt8]) {
+        channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenSuccess { [channel] in
+            channel.close(mode: .output, promise: nil)
+        }
     }
 
     func setReading(_ isReading: Bool) async throws {
@@ -132,18 +139,9 @@ final class RawClient: Sendable {
         return UInt16(frame.payload[0]) << 8 | UInt16(frame.payload[1])
     }
 
-    /// Waits until the condition is true. Returns false after `seconds`.
-    func waits(seconds: Double = 10, for condition: (RawClient) -> Bool) async -> Bool {
-        let end = ContinuousClock.now + .seconds(seconds)
-        while !condition(self) {
-            guard ContinuousClock.now < end else { return false }
-            do {
-                try await Task.sleep(for: .milliseconds(2))
-            } catch {
-                return false
-            }
-        }
-        return true
+    /// Waits until the condition is true. Returns false after a hang.
+    func waits(for condition: (RawClient) -> Bool) async -> Bool {
+        await eventually { condition(self) }
     }
 
     /// Sends a text and waits for its echo.

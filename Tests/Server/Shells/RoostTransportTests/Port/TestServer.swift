@@ -8,6 +8,19 @@ import RoostTransport
 import ServiceLifecycle
 import Synchronization
 
+extension ClientPortConfiguration {
+    /// No deadline passes during a test, however slow the machine is. A test of a deadline shortens only that one.
+    static var patient: ClientPortConfiguration {
+        var configuration = ClientPortConfiguration()
+        configuration.handshakeDeadline = .seconds(600)
+        configuration.idleDeadline = .seconds(600)
+        configuration.answerDeadline = .seconds(600)
+        configuration.stallDeadline = .seconds(600)
+        configuration.lingerDeadline = .seconds(600)
+        return configuration
+    }
+}
+
 /// A client port with its resources, on an ephemeral port of the loopback interface.
 final class TestServer: Sendable {
     let group: any EventLoopGroup
@@ -15,24 +28,25 @@ final class TestServer: Sendable {
     let log: EchoLog
     let registers: MemoryRegisters
     let mailboxes: FixedMailboxes
-    let media = MemoryMedia()
+    let media: MemoryMedia
     let passwords: QuickPasswords
     let health: SetHealth
     private let service: ServiceGroup
     private let running: Task<Void, any Error>
-    /// Its pauses must not delay other tests.
-    private static let pausingLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook())
+    private let clients = Mutex<[RawClient]>([])
 
-    /// Runs `body` with a new server, then stops it gracefully.
+    /// Runs `body` with a new server, then stops it gracefully. It can have a thread of its own, and the accounts and
+    /// files of a `sibling`.
     static func run(
-        _ configuration: ClientPortConfiguration = ClientPortConfiguration(), rates: RequestRates = .standard,
+        _ configuration: ClientPortConfiguration = .patient, rates: RequestRates = .standard,
         groupMembersMax: Int = Limits.groupMembersMax, departures: [any AccountDeparture] = [],
         allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true, host: String = "127.0.0.1",
+        on thread: ServerThread? = nil, sibling: TestServer? = nil,
         _ body: (TestServer) async throws -> Void
     ) async throws {
         let server = try await TestServer(
             configuration, rates: rates, groupMembersMax: groupMembersMax, departures: departures,
-            allowedOrigins: allowedOrigins, servesWeb: servesWeb, host: host)
+            allowedOrigins: allowedOrigins, servesWeb: servesWeb, host: host, on: thread, sibling: sibling)
         do {
             try await body(server)
         } catch {
@@ -45,14 +59,17 @@ final class TestServer: Sendable {
     init(
         _ configuration: ClientPortConfiguration, rates: RequestRates = .standard,
         groupMembersMax: Int = Limits.groupMembersMax, departures: [any AccountDeparture] = [],
-        allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true, host: String = "127.0.0.1"
+        allowedOrigins: AllowedOrigins = AllowedOrigins(), servesWeb: Bool = true, host: String = "127.0.0.1",
+        on thread: ServerThread? = nil, sibling: TestServer? = nil
     ) async throws {
         // Each loop has its own shares of work, so tests of them use one loop.
         let loops = MultiThreadedEventLoopGroup.singleton
         let shared: any EventLoopGroup = configuration.work == nil ? loops : loops.next()
-        group = configuration.pollInterval == nil ? shared : TestServer.pausingLoop
+        group = thread?.loop ?? shared
+        let media = sibling?.media ?? MemoryMedia()
+        self.media = media
         let log = EchoLog()
-        let registers = MemoryRegisters()
+        let registers = sibling?.registers ?? MemoryRegisters()
         let mailboxes = FixedMailboxes()
         let passwords = QuickPasswords()
         let health = SetHealth()
@@ -77,20 +94,28 @@ final class TestServer: Sendable {
             }, eventLoopGroupProvider: .shared(group), logger: logger)
         let service = ServiceGroup(configuration: .init(services: [application], logger: logger))
         self.service = service
-        running = Task { try await service.run() }
+        running = Task(executorPreference: thread) { try await service.run() }
         var announced = listeners.makeAsyncIterator()
         guard let listener = await announced.next() else { throw RawClientError.notListening }
         self.listener = listener
     }
 
-    /// Shuts down like a node on SIGTERM, and waits until that is done.
-    func stop() async throws {
+    /// Begins to shut down like a node on SIGTERM.
+    func beginShutdown() async {
         await service.triggerGracefulShutdown()
+    }
+
+    /// Closes all clients, and waits until the server has shut down.
+    private func stop() async throws {
+        for client in clients.withLock({ $0 }) { client.close() }
+        await beginShutdown()
         try await running.value
     }
 
-    func connect() async throws -> RawClient {
-        try await RawClient.connect(port: listener.localAddress?.port ?? 0, group: group)
+    func connect(host: String = "127.0.0.1") async throws -> RawClient {
+        let client = try await RawClient.connect(host: host, port: listener.localAddress?.port ?? 0, group: group)
+        clients.withLock { $0.append(client) }
+        return client
     }
 
     /// Connects a client and upgrades it to a WebSocket.
@@ -109,6 +134,8 @@ final class EchoLog: Sendable {
         var clients: [IPAddress] = []
         var closed: [(id: UInt64, reason: ClientCloseReason)] = []
         var bytes = 0
+        /// The connection of each message.
+        var senders: [UInt64] = []
         var events: [ClientPortEvent] = []
         var writability: [Bool] = []
     }
@@ -145,8 +172,11 @@ final class EchoDelegate: ClientPortDelegate {
     }
 
     func received(_ connection: ClientConnection, _ message: ByteBuffer) {
-        let bytes = message.readableBytes
-        log.note { $0.bytes += bytes }
+        let (bytes, sender) = (message.readableBytes, connection.label)
+        log.note {
+            $0.bytes += bytes
+            $0.senders.append(sender)
+        }
         switch String(buffer: message) {
         case "close": connection.close(code: 4001, reason: String(repeating: "é", count: 100))
         case "flood":

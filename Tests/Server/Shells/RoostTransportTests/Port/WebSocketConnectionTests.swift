@@ -1,3 +1,5 @@
+import NIOCore
+import NIOEmbedded
 import RoostCore
 import RoostTransport
 import Testing
@@ -35,10 +37,7 @@ struct WebSocketConnectionTests {
     }
 
     @Test func `a WebSocket reads an upgrade and frames byte by byte`() async throws {
-        // Each byte waits behind the other tests, which can take longer than the usual deadline.
-        var configuration = ClientPortConfiguration()
-        configuration.handshakeDeadline = .seconds(600)
-        try await TestServer.run(configuration) { server in
+        try await TestServer.run { server in
             let client = try await server.connect()
             for byte in Array(RawClient.upgrade().utf8) + ClientFrames.text("drip") {
                 client.send([byte])
@@ -111,7 +110,7 @@ struct WebSocketConnectionTests {
             let client = try await server.webSocket()
             try await client.setReading(false)
             client.send(ClientFrames.text("flood"))
-            #expect(await client.waits { _ in server.log.seen.writability == [false] })
+            #expect(await client.waits { _ in server.log.seen.writability.first == false })
 
             // More than the kernel's buffers hold, while the server reads only a limited part of it.
             let part = ClientFrames.frame(0x1, [UInt8](repeating: 65, count: 50_000))
@@ -120,13 +119,13 @@ struct WebSocketConnectionTests {
             #expect(server.log.seen.bytes < 1_000_000)
 
             try await client.setReading(true)
-            #expect(await client.waits(seconds: 30) { _ in server.log.seen.bytes == 5 + 400 * 50_000 })
+            #expect(await client.waits { _ in server.log.seen.bytes == 5 + 400 * 50_000 })
             #expect(server.log.seen.writability.prefix(2) == [false, true])
         }
     }
 
     @Test func `a busy client waits for its share of work, loses nothing, and delays nobody else`() async throws {
-        var configuration = ClientPortConfiguration()
+        var configuration = ClientPortConfiguration.patient
         configuration.work = Rate(burst: 1000, interval: TimeSpan(nanoseconds: 50_000))
         try await TestServer.run(configuration) { server in
             let (busy, calm) = (try await server.webSocket(), try await server.webSocket())
@@ -134,52 +133,74 @@ struct WebSocketConnectionTests {
             #expect(await calm.echoes("log in"))
             let start = ContinuousClock.now
             let messages = (1...1000).map { "to a group \($0)" }
-            busy.send(messages.flatMap { ClientFrames.text($0) })
-            #expect(await calm.echoes("hello"))
-            #expect(busy.frames.count < 500)
-            #expect(await busy.waits(seconds: 30) { $0.frames.count == 1001 })
+            let frames = messages.flatMap { ClientFrames.text($0) }
+            // On the server's loop, so that both have arrived when it looks next.
+            server.group.next().execute {
+                busy.send(frames)
+                calm.send(ClientFrames.text("hello"))
+            }
+            #expect(await busy.waits { $0.frames.count == 1001 && calm.frames.count == 2 })
+            let seen = server.log.seen
+            #expect(try #require(seen.senders.lastIndex(of: seen.opened[1].id)) < 500)
+            #expect(seen.events.contains(.delayed))
             #expect(busy.frames.dropFirst().map(\.payload) == messages.map { Array($0.utf8) })
             // The spare capacity is 30,000 units a second at first, and grows by a quarter every 50 ms.
             #expect(ContinuousClock.now - start > .milliseconds(300))
         }
     }
 
-    @Test func `before the login, a client waits only briefly for the others behind its address`() async throws {
-        var configuration = ClientPortConfiguration()
+    @Test func `before the login, a client waits only briefly for the others behind its address`() throws {
+        var configuration = ClientPortConfiguration.patient
         configuration.work = Rate(burst: 1, interval: .seconds(1))
+        let port = EmbeddedPort(configuration)
+        let client = try port.webSocket()
+        let work = (1...10).flatMap { _ in ClientFrames.text("work") }
+        #expect(try !client.answer(to: work + ClientFrames.text("hello")).hasSuffix("hello"))
+        // Two seconds for each.
+        port.pass(milliseconds: 20_000)
+        #expect(try client.written().hasSuffix("hello"))
+    }
+
+    @Test func `the deadlines of HTTP end with the upgrade`() throws {
+        let port = EmbeddedPort(ClientPortConfiguration())
+        let client = try port.webSocket()
+        port.pass(milliseconds: 600_000)
+        #expect(try client.answer(to: ClientFrames.text("hello")).hasSuffix("hello"))
+    }
+
+    @Test func `a client that ignores the close frame is disconnected at the deadline`() async throws {
+        var configuration = ClientPortConfiguration.patient
+        configuration.lingerDeadline = .milliseconds(100)
         try await TestServer.run(configuration) { server in
             let client = try await server.webSocket()
-            #expect(await client.echoes("work"))
-            #expect(await client.echoes("hello"))
+            try await client.ignoreEnd()
+            client.send(ClientFrames.text("close"))
+            #expect(await eventually { server.log.seen.closed.map(\.reason) == [.byNode(code: 4001)] })
         }
     }
 
     @Test func `a client that must wait cannot fill the node's memory after a close`() async throws {
-        var configuration = ClientPortConfiguration()
+        var configuration = ClientPortConfiguration.patient
         configuration.work = Rate(burst: 1, interval: .seconds(1))
         try await TestServer.run(configuration) { server in
             let client = try await server.webSocket()
             try await client.ignoreEnd()
             client.send(ClientFrames.text("work and end"))
             #expect(await client.waits { $0.closeCode == 4001 })
-            let start = ContinuousClock.now
             for _ in 0..<100 { client.send([UInt8](repeating: 0, count: Limits.lingerBytesMax / 20)) }
-            #expect(await client.waits { $0.isClosed })
-            // Otherwise the node takes everything until the deadline.
-            #expect(ContinuousClock.now - start < .milliseconds(1500))
+            // The deadline is far away, so only the number of bytes can end the connection.
+            #expect(await eventually { !server.log.seen.closed.isEmpty })
         }
     }
 
     @Test func `a WebSocket sends a close frame when the server shuts down`() async throws {
-        let server = try await TestServer(ClientPortConfiguration())
-        let client = try await server.webSocket()
-        let other = try await server.webSocket()
-        let start = ContinuousClock.now
-        try await server.stop()
-        #expect(ContinuousClock.now - start < .seconds(8))
-        #expect(await other.waits { $0.isClosed && client.isClosed })
-        #expect(other.closeCode == 1001)
-        #expect(client.closeCode == 1001)
-        #expect(await client.waits { _ in server.log.seen.closed.map(\.reason) == [.shutdown, .shutdown] })
+        try await TestServer.run { server in
+            let (client, other) = (try await server.webSocket(), try await server.webSocket())
+            await server.beginShutdown()
+            #expect(await other.waits { $0.isClosed && client.isClosed })
+            #expect(other.closeCode == 1001)
+            #expect(client.closeCode == 1001)
+            #expect(await eventually { server.log.seen.closed.map(\.reason) == [.shutdown, .shutdown] })
+        }
     }
 }

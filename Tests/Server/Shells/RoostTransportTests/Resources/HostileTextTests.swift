@@ -11,21 +11,40 @@ import Testing
         "a" + String(repeating: "\u{301}", count: count / 2) + String(repeating: "\u{323}", count: count / 2)
     }
 
+    /// The processor time of one hash of such a text.
+    private static let hashing: TimeSpan = {
+        let texts = (0..<4).map { "\(marks(7000))\($0)" }
+        var hashes: Set<Int> = []
+        let time = processorTime { hashes = Set(texts.map(\.hashValue)) }
+        return TimeSpan(nanoseconds: time.nanoseconds / UInt64(hashes.count))
+    }()
+
+    /// Compares the server's processor time for requests with such a text, and with a harmless one of the same length.
+    private func expectNoHash(in request: (TestServer, _ text: String) async throws -> Void) async throws {
+        var rates = RequestRates.standard
+        rates.logins = Rate(burst: 100, interval: .seconds(1))
+        try await ServerThread.run { thread in
+            try await TestServer.run(rates: rates, on: thread) { server in
+                let (harmless, hostile) = ("a" + String(repeating: "ж", count: 7000), Self.marks(7000))
+                var (harmlessTime, hostileTime): (UInt64, UInt64) = (0, 0)
+                try await request(server, harmless)
+                for _ in 1...10 {
+                    harmlessTime += try await thread.processorTime { try await request(server, harmless) }.nanoseconds
+                    hostileTime += try await thread.processorTime { try await request(server, hostile) }.nanoseconds
+                }
+                // Half a hash for each request.
+                #expect(hostileTime < harmlessTime + 5 * Self.hashing.nanoseconds)
+            }
+        }
+    }
+
     @Test(arguments: ["Authorization", "Upgrade", "Connection", "Expect", "Content-Type", "X-Other"])
     func `any header is compared quickly`(field: String) async throws {
-        try await TestServer.run { server in
-            let line = "\(field): \(Self.marks(7000))\r\n"
-            // Other tests can hold up the event loops, so the fastest of a few tries counts.
-            for _ in 0..<5 {
-                let client = try await server.connect()
-                let start = ContinuousClock.now
-                // One comparison takes 30 ms, so fewer requests would stay below the limit.
-                client.send(String(repeating: "GET /v1/me HTTP/1.1\r\n\(line)\r\n", count: 150))
-                client.send("GET /livez HTTP/1.1\r\nConnection: close\r\n\r\n")
-                #expect(await client.waits(seconds: 20) { $0.isClosed })
-                if .now - start < .seconds(2) { return }
-            }
-            Issue.record("150 requests always took more than 2 seconds")
+        try await expectNoHash { server, text in
+            let client = try await server.connect()
+            client.send("GET /v1/me HTTP/1.1\r\n\(field): \(text)\r\n\r\n")
+            let isAnswered = await client.waits { $0.text.hasPrefix("HTTP/1.1 401 ") }
+            try #require(isAnswered)
         }
     }
 
@@ -59,28 +78,11 @@ import Testing
         }
     }
 
-    /// Returns how long it takes to refuse a name.
-    private static func login(_ name: String, at server: TestServer) async throws -> Duration {
-        let start = ContinuousClock.now
-        let answer = try await server.ask("POST", "/v1/sessions", #"{"name":"\#(name)","password":"wrong horse"}"#)
-        #expect(answer["code"] == "WRONG_CREDENTIALS")
-        return .now - start
-    }
-
-    /// 400 such names held the lock of all rate limits for 6.7 s, a time that doubled whenever its table grew.
+    /// The hash would be computed under the lock of a rate limit.
     @Test func `impossible names cost no more time than others`() async throws {
-        try await TestServer.run { server in
-            // A busy machine only adds time, so the shortest times count.
-            var (plain, impossible, hashing) = (Duration.seconds(60), Duration.seconds(60), Duration.seconds(60))
-            var keys: Set<Int> = []
-            for number in 0..<12 {
-                let name = "\(Self.marks(7600))\(number)"
-                plain = min(plain, try await Self.login(String(repeating: "ж", count: 7600), at: server))
-                impossible = min(impossible, try await Self.login(name, at: server))
-                hashing = min(hashing, ContinuousClock().measure { keys.insert(name.hashValue) })
-            }
-            #expect(keys.count == 12)
-            #expect(impossible - plain < hashing / 2, "the node must not hash the name even once")
+        try await expectNoHash { server, name in
+            let answer = try await server.ask("POST", "/v1/sessions", #"{"name":"\#(name)","password":"wrong horse"}"#)
+            #expect(answer["code"] == "WRONG_CREDENTIALS")
         }
     }
 }

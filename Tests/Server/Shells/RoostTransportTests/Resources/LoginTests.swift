@@ -11,7 +11,7 @@ import Testing
 
     private static func threeLogins() -> RequestRates {
         var rates = RequestRates.standard
-        rates.logins = Rate(burst: 3, interval: .seconds(60))
+        rates.logins = Rate(burst: 3, interval: .seconds(3600))
         return rates
     }
 
@@ -100,13 +100,17 @@ import Testing
         }
     }
 
-    @Test func `the longest passwords of combining marks are normalised quickly`() throws {
-        let start = ContinuousClock.now
-        for count in 1...20 {
-            let marks = String(repeating: "\u{301}", count: 250) + String(repeating: "\u{323}", count: 250 - count)
-            #expect(Password("a" + marks)?.bytes.isEmpty == false)
+    @Test func `no password costs as much as normalising a whole body of combining marks`() throws {
+        func marks(bytes: Int) -> String {
+            let count = (bytes - 1) / 4
+            return "a" + String(repeating: "\u{301}", count: count) + String(repeating: "\u{323}", count: count)
         }
-        #expect(.now - start < .seconds(1))
-        #expect(Password(String(repeating: "ä", count: Limits.passwordBytesMax)) == nil)
+        let (longest, body) = (marks(bytes: Limits.passwordBytesMax), marks(bytes: Limits.httpBodyBytesMax))
+        // The first call loads Unicode's tables.
+        #expect(Password(longest)?.bytes.isEmpty == false)
+        let whole = processorTime { #expect(!body.precomposedStringWithCompatibilityMapping.isEmpty) }
+        let accepted = processorTime { #expect(Password(longest) != nil) }
+        let refused = processorTime { #expect(Password(body) == nil) }
+        #expect(accepted * 4 < whole && refused * 4 < whole)
     }
 }

@@ -156,11 +156,10 @@ import Testing
             server.media.with { $0[0].files[Self.file] = [UInt8](repeating: 7, count: 20_000_000) }
             let path = "/v1/media/\(Self.file)"
             func waitForStatus(_ status: Int, _ token: String) async throws {
-                for _ in 0..<100 {
-                    if try await server.ask("HEAD", path, token: token).status == status { return }
-                    try await Task.sleep(for: .milliseconds(100))
+                let hasStatus = try await eventually {
+                    try await server.ask("HEAD", path, token: token).status == status
                 }
-                Issue.record("the status never became \(status)")
+                #expect(hasStatus, "the status never became \(status)")
             }
             var clients: [RawClient] = []
             // Some more than the share, because the requests that ask for the status take a place for a moment.
@@ -260,43 +259,29 @@ import Testing
         #expect(closed.withLock { $0 } == 1)
     }
 
-    @Test func `a file may take long, but a transfer that stalls is ended`() async throws {
-        var configuration = ClientPortConfiguration()
-        configuration.handshakeDeadline = .milliseconds(300)
-        configuration.stallDeadline = .milliseconds(600)
-        // On a busy machine, the test's own requests may miss these deadlines.
-        for _ in 0..<10 {
-            if try await stallsInTransfer(configuration) { return }
-        }
-        Issue.record("no transfer began")
-    }
-
-    /// Sends the first bytes of an upload and then nothing. Returns false if a request timed out before those bytes.
-    private func stallsInTransfer(_ configuration: ClientPortConfiguration) async throws -> Bool {
-        var hasBegun = false
-        try await TestServer.run(configuration) { server in
+    @Test func `a transfer that stalls is ended, and the bytes that have arrived count`() async throws {
+        try await TestServer.run { server in
             let ada = try await server.register("ada")
-            let created = try await server.ask("POST", "/v1/media", token: ada, headers: Self.creation)
-            guard let upload = created.header("Location") else { return }
-            let fields = part(at: 0).map { "\($0.key): \($0.value)\r\n" }.joined()
-            let client = try await server.connect()
-            let start = ContinuousClock.now
-            client.send(
-                "PATCH \(upload) HTTP/1.1\r\nAuthorization: Bearer \(ada)\r\nContent-Length: 400\r\n\(fields)\r\n012345"
-            )
-            #expect(await client.waits { $0.isClosed })
-            let waited = start.duration(to: .now)
-            // The bytes that have arrived count.
-            hasBegun = await client.waits { _ in server.media.with { $0[0].uploads.values.first?.bytes.count } == 6 }
-            guard hasBegun else { return }
-            #expect(waited > .milliseconds(500))
-            #expect(client.text.contains("REQUEST_TIMEOUT"), "\(client.text)")
+            let upload = try await begin(server, token: ada)
+            var configuration = ClientPortConfiguration.patient
+            configuration.stallDeadline = .milliseconds(300)
+            // A second server has the short deadline, so that it applies to no other request.
+            try await TestServer.run(configuration, sibling: server) { strict in
+                let fields = part(at: 0).map { "\($0.key): \($0.value)\r\n" }.joined()
+                let (client, start) = (try await strict.connect(), ContinuousClock.now)
+                client.send(
+                    "PATCH \(upload) HTTP/1.1\r\nAuthorization: Bearer \(ada)\r\nContent-Length: 400\r\n"
+                        + "\(fields)\r\n012345")
+                #expect(await client.waits { $0.isClosed })
+                #expect(start.duration(to: .now) >= .milliseconds(300))
+                #expect(client.text.contains("REQUEST_TIMEOUT"), "\(client.text)")
+                #expect(await eventually { server.media.with { $0[0].uploads.values.first?.bytes.count } == 6 })
+            }
         }
-        return hasBegun
     }
 
     @Test func `a slow client behind a proxy gets the end of a file`() async throws {
-        var configuration = ClientPortConfiguration()
+        var configuration = ClientPortConfiguration.patient
         configuration.proxies = TrustedProxies([AddressRange("127.0.0.1")].compactMap { $0 })
         configuration.lingerDeadline = .milliseconds(50)
         try await TestServer.run(configuration) { server in

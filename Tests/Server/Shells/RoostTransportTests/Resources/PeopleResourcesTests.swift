@@ -157,7 +157,7 @@ import Testing
 
     @Test func `lookups are rate-limited for each account`() async throws {
         var rates = RequestRates.standard
-        rates.lookups = Rate(burst: 3, interval: .seconds(60))
+        rates.lookups = Rate(burst: 3, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let (ada, bob) = (try await server.register("ada"), try await server.register("bob"))
             let paths = ["/v1/users/bob", "/v1/users?email=a%40b", "/v1/users/nobody"]
@@ -168,8 +168,7 @@ import Testing
                 let answer = try await server.ask(method, path, token: ada)
                 #expect(answer.status == 429)
                 #expect(answer["code"] == "RATE_LIMITED")
-                // Some seconds can pass on a busy machine.
-                #expect((40...61).contains { answer.headers.contains("Retry-After: \($0)") })
+                #expect((1800...3601).contains(try #require(answer.header("Retry-After").flatMap { Int($0) })))
             }
             #expect(try await server.ask("GET", "/v1/users/ada", token: bob).status == 200)
         }
@@ -177,7 +176,7 @@ import Testing
 
     @Test func `login attempts are rate-limited`() async throws {
         var rates = RequestRates.standard
-        rates.logins = Rate(burst: 2, interval: .seconds(60))
+        rates.logins = Rate(burst: 2, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let ada = try await server.register("ada")
             let wrong = #"{"name":"ada","password":"wrong horse"}"#

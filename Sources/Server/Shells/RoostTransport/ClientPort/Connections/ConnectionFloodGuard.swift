@@ -17,13 +17,15 @@ final class ConnectionFloodGuard: ChannelInboundHandler {
         let address: IPAddress
     }
 
+    private let blockDuration: TimeSpan
     private let logger: Logger
     private let onEvent: @Sendable (ClientPortEvent) -> Void
     private var abandoned = RateTable(Limits.abandonedConnectionRate, rowCountLog2: Limits.workRowsLog2)
     private var blocked: Set<IPAddress> = []
     private var hasWarned = false
 
-    init(logger: Logger, onEvent: @escaping @Sendable (ClientPortEvent) -> Void) {
+    init(blockDuration: TimeSpan, logger: Logger, onEvent: @escaping @Sendable (ClientPortEvent) -> Void) {
+        self.blockDuration = blockDuration
         self.logger = logger
         self.onEvent = onEvent
     }
@@ -38,7 +40,7 @@ final class ConnectionFloodGuard: ChannelInboundHandler {
         let listener = context.channel
         updateFilter(of: listener)
         onEvent(.addressBlocked)
-        context.eventLoop.assumeIsolated().scheduleTask(in: .roost(Limits.addressBlockDuration)) { [self] in
+        context.eventLoop.assumeIsolated().scheduleTask(in: .roost(blockDuration)) { [self] in
             blocked.remove(address)
             updateFilter(of: listener)
         }

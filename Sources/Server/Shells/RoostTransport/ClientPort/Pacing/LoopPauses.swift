@@ -12,12 +12,22 @@ public final class LoopPauses: @unchecked Sendable {
     /// SwiftNIO has no other hook between a loop's last task and its next poll. A task that slept would delay the
     /// writes of the tasks behind it.
     public struct Hook: NIOEventLoopMetricsDelegate {
-        /// Creates the hook, which has no state.
-        public init() {}
+        private let sleep: @Sendable (TimeSpan) -> Void
+
+        /// Creates the hook.
+        public init() {
+            self.init { usleep(UInt32(clamping: $0.nanoseconds / 1000)) }
+        }
+
+        /// Creates a hook that calls `sleep` for each pause.
+        package init(sleep: @escaping @Sendable (TimeSpan) -> Void) {
+            self.sleep = sleep
+        }
 
         /// Pauses the calling loop if that is due.
         public func processedTick(info: NIOEventLoopTickInfo) {
-            LoopPauses.current.currentValue?.pause(now: Instant(nanoseconds: info.endTime.uptimeNanoseconds))
+            let now = Instant(nanoseconds: info.endTime.uptimeNanoseconds)
+            if let pause = LoopPauses.current.currentValue?.beginPause(now: now) { sleep(pause) }
         }
     }
 
@@ -36,10 +46,11 @@ public final class LoopPauses: @unchecked Sendable {
         pacer.noteInput(of: connection.label)
     }
 
-    private func pause(now: Instant) {
+    /// Returns the length of the pause; `nil` if none is due.
+    private func beginPause(now: Instant) -> TimeSpan? {
         let end = pacer.nextPoll(now: now)
-        guard end > now else { return }
+        guard end > now else { return nil }
         lastEnd = end
-        usleep(UInt32(clamping: end.since(now).nanoseconds / 1000))
+        return end.since(now)
     }
 }
