@@ -1,10 +1,12 @@
+import Foundation
 import RoostSimulator
 import Testing
 
 /// Typical flows of a messenger under all kinds of faults. The same flows run on real nodes in `ClusterTests`.
 @Suite("Scenarios")
 struct ScenarioTests {
-    private static let seeds: ClosedRange<UInt64> = 1...80
+    private static let seeds: ClosedRange<UInt64> =
+        ProcessInfo.processInfo.environment["ROOST_LONG"] == nil ? 1...20 : 1...80
     private static let seedsOfMutant: UInt64 = 200
 
     @Test(arguments: Scenario.all.map(\.name)) func `a scenario without faults ends as planned`(name: String) throws {
