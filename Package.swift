@@ -276,7 +276,8 @@ let package = Package(
             ]),
         tests("Client/RoostDeviceTests", ["RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice"]),
         tests("Client/RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption"]),
-        tests("Server/Machines/RoostConsensusTests", ["RoostCore", "RoostConsensus"]),
+        // These tests contain a simulation of their own, which is slow without optimization.
+        tests("Server/Machines/RoostConsensusTests", ["RoostCore", "RoostConsensus"], settings: strict),
         tests(
             "Server/Machines/RoostControlTests",
             ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostControl"]),
@@ -292,7 +293,10 @@ let package = Package(
             ]),
         tests(
             "Server/Machines/RoostPeerCodecTests",
-            ["RoostCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl", "RoostNode", "RoostPeerCodec"]),
+            [
+                "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl",
+                "RoostNode", "RoostPeerCodec",
+            ]),
         tests("Server/Machines/RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),
         tests(
             "Server/Machines/RoostRegistersTests",
@@ -320,7 +324,7 @@ let package = Package(
         tests(
             "Testing/RoostFuzzingTests",
             ["RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing"], exclude: ["Corpus"]),
-        tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"], exclude: ["ProgramTests.swift"]),
+        tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
         tests("Testing/RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
         tests(
             "ClusterTests",

@@ -136,11 +136,12 @@ build_release() {
     local label=$1 headers=$root/.build/precompiled.pch cxx=(-Xcxx -g0)
     shift
     if precompile_headers "$headers"; then cxx+=(-Xcxx -include-pch -Xcxx "$headers"); fi
+    # Line tables are enough for backtraces and profiles. Full debug information makes the build an eighth longer.
     # Builds from within the package: with --package-path, SwiftPM rebuilds files that a build from within has built,
     # and the other way round.
     with_progress "$label" "$root/.build/roost-build.log" \
-        env -C "$root" ROOST_STRICT=1 swift build --configuration release "${cxx[@]}" "$@" ||
-        fail "The build failed: see the output above"
+        env -C "$root" ROOST_STRICT=1 swift build --configuration release -Xswiftc -gline-tables-only \
+        "${cxx[@]}" "$@" || fail "The build failed: see the output above"
 }
 
 # Builds roost, unless ROOST_BIN names another one.

@@ -1,0 +1,56 @@
+# shellcheck shell=bash
+# The checks that are too short for a script of their own. Sourced by Tests/run.
+
+bin=${root:?}/.build/release
+
+lint_format() {
+    find Package.swift Sources Tests bench -name '*.swift' ! -name '*.pb.swift' ! -path '*/.build/*' -print0 |
+        xargs -0 swift format lint --strict --parallel
+}
+
+# Scripts are files without a suffix that begin with a shell's name. Files that they source are checked with them.
+lint_scripts() {
+    local scripts
+    mapfile -t scripts < <(grep -rlE --exclude='*.*' '^#!.*\b(ba)?sh$' cluster bench Tests Sources .ci)
+    printf '%s\n' "${scripts[@]}"
+    shellcheck --external-sources --check-sourced "${scripts[@]}"
+}
+
+architecture_tests() {
+    build_only ArchitectureTests && swift_tests debug
+}
+
+# Each process seeds its hash tables differently, so this finds results that depend on their order.
+same_trace_twice() {
+    local seed first second
+    for seed in 5 17 42; do
+        first=$("$bin/roost-sim" --seed "$seed" | head -n 1)
+        second=$("$bin/roost-sim" --seed "$seed" | head -n 1)
+        echo "$first"
+        [[ -n $first && $first == "$second" ]] || { echo "$second"; return 1; }
+    done
+}
+
+# Runs each benchmark for a second on a separate node, so that none of them breaks unnoticed.
+tiny_benchmarks() {
+    local directory node url=http://127.0.0.1:17400
+    directory=$(mktemp -d)
+    local accounts=(--credentials "$directory/credentials")
+    "$bin/roost" node --name tiny --data "$directory/data" --listen 127.0.0.1:17400 --peer-listen 127.0.0.1:17401 &
+    node=$!
+    # shellcheck disable=SC2064
+    trap "kill $node; wait $node; rm -rf '$directory'" RETURN
+    init_single_node 17400 || return
+    "$bin/roost-bench" floor --pairs 4 --window 2 --seconds 1 --warmup 0 &&
+        "$bin/roost-bench" floor --pairs 4 --rate 400 --seconds 1 --warmup 0 &&
+        "$bin/roost-bench" pairs --nodes "$url" --pairs 2 --window 2 --seconds 1 --warmup 0 "${accounts[@]}" &&
+        "$bin/roost-bench" idle --nodes "$url" --sockets 4 --seconds 1 "${accounts[@]}" &&
+        "$bin/roost-bench" offline --nodes "$url" --users 2 --messages 20 --writers 2 --cleaning-seconds 1 "${accounts[@]}" &&
+        "$bin/roost-bench" sweep --nodes "$url" --pairs 2 --seconds 1 --start 20 --most 20 "${accounts[@]}" &&
+        "$bin/roost-bench" mixed --nodes "$url" --people 4 --rate 20 --seconds 2 --leaving 20 \
+            --html "$directory/mixed.html" "${accounts[@]}" &&
+        "$bin/roost-bench" client --node "$url" --messages 5 --history 100 --directory "$directory" &&
+        # Two seconds are too short to compare latencies.
+        "$bin/roost-bench" hostile --nodes "$url" --people 4 --rate 20 --seconds 2 --leaving 0 --accounts 2 \
+            --strangers 4 --only "idle after,types to,slow head" --ratio-max 1000 "${accounts[@]}"
+}

@@ -1,0 +1,91 @@
+# shellcheck shell=bash
+# Which checks run, and when. Sourced by Tests/run.
+#
+# Checks that run side by side need their own ports. Those of this folder and of Tests/sample-app are 17400 to 17599;
+# Tests/harness/ports.py lists the others. The Swift tests find free ones.
+
+# size: the option that makes a script run at its full size.
+size=()
+build="Building everything and its tests (release)"
+
+build_everything() {
+    step "$build" build_release "$build" --build-tests
+}
+
+# Before the build
+
+architecture() {
+    check "Architecture tests" architecture_tests
+}
+
+linters() {
+    check "Installing linters" install_for_linters
+    check "Swift format" lint_format
+    check_with shellcheck "Shell scripts" lint_scripts
+    check_with python3-pip "Python and JavaScript" Tests/lint/run
+    check_with node-typescript "Types of the browser client" tsc -p Tests/web
+}
+
+# During the build
+
+during_build() {
+    ${quick:?} || check "Installing for real nodes" install_for_real_nodes
+    check "Installing for the other checks" install_for_other_checks
+    check_with nodejs "Modules of the browser client" node Tests/web/run.js
+    check_with "nodejs chromium" "The same modules in Chromium" node Tests/web/browser.js chromium
+}
+
+# After the build
+
+# Swift tests in one process share a few threads. Those that compute for seconds would hold up those that wait.
+shells='Roost(Transport|Connection|Client|Storage|Server|S3)'
+simulators='Roost(Device)?Simulator'
+
+# One lane runs these, because most of them use all cores.
+computing_checks() {
+    check "Tests of pure code" swift_tests release --skip "^(Cluster|Architecture|$shells|$simulators)Tests\."
+    check "Simulations and mutants" swift_tests release --filter "^${simulators}Tests\."
+    check "A seed gives the same run in two processes" same_trace_twice
+    check "One hundred simulated clusters" "${bin:?}/roost-sim" --seeds 1001..1100
+    check "Encrypting clients that are killed" "$bin/roost-sim" devices --seeds 1..1000
+    check "The same in simulated clusters" "$bin/roost-sim" devices --cluster --seeds 1..10
+    check_with valgrind "Instruction counts of the hot path" env "ROOST_COUNTS_BIN=$bin/roost-counts" bench/counts --check
+    check "The backend for Apple's systems" Tests/cryptokit
+    check "Links in the documentation" Tests/documentation --skip-build
+    check "The table of benchmark results" "$bin/roost-bench" table --check
+}
+
+# real_nodes LABEL PATTERN: the suites of ClusterTests whose names begin with a match.
+real_nodes() {
+    $quick || check "Real nodes, suites $1" swift_tests release --filter '^ClusterTests\.' --skip "^[^/]*/(?!$2)[A-Z]"
+}
+
+# Several lanes share these, so the longest come first.
+waiting_checks() {
+    check_with "chromium python3-pip" "People use the browser client" Tests/web/app/run "${size[@]}" "${roost:?}"
+    real_nodes "A to F" '[A-F]'
+    real_nodes "H to O" '[H-O]'
+    real_nodes "P to S" '[P-S]'
+    real_nodes "G and T to Z" '[^A-FH-S]'
+    check_with "python3-pip openssl" "Push notifications and webhooks" Tests/push/run "$roost"
+    check_with "tcpdump openssl curl libfaketime" "TLS and the cluster key" env "ROOST_BIN=$roost" Tests/security/run
+    check "Tests with sockets and disks" swift_tests release --filter "^${shells}Tests\."
+    check_with "chromium libfaketime python3-pip" "Data of earlier releases" Tests/released/run "$roost"
+    check "The sample app" env "ROOST_BIN=$roost" Tests/sample-app "${size[@]}"
+    check_with nodejs "Browser client with a real node" node Tests/web/with-node.js "$roost"
+    check_with python3-pip "Encryption against the Python reference" \
+        env "ROOST_BIN=$roost" Tests/encryption/run "${size[@]}"
+    check "Every benchmark for a second" tiny_benchmarks
+    check_with "firefox-esr python3-pip" "A notification in Firefox without a tab" Tests/push/firefox "$roost"
+    check_with "python3-pip curl" "Uploads by other clients while nodes are killed" \
+        Tests/media/tus-clients "${size[@]}" "$roost"
+    check_with python3-pip "Names of earlier releases" Tests/released/surface "$bin"
+    check_with node-typescript "Browser client as it is served" node Tests/web/served.js "$roost"
+    check_with strace "No message is sent before its sync" env "ROOST_BIN=$roost" Tests/synced-before-sent
+}
+
+# With --long, when all else is done. It prints the report as well, because its numbers are the purpose of the run.
+under_fire() {
+    check "Real nodes under faults" "$bin/roost-nemesis" --long --roost "$roost" --json "${logs:?}/nemesis.json"
+    sed -n '/^long form/,$p' "$logs/Real-nodes-under-faults.log"
+}
