@@ -1,6 +1,7 @@
 import Glibc
 import NIOCore
 import RoostCore
+import RoostServerCore
 import RoostTransport
 import Testing
 
