@@ -24,9 +24,12 @@ struct SocketOptions: Hashable {
     }
 
     private static func peerPort(of socket: Int32) -> Int? {
-        var (address, length) = (sockaddr(), socklen_t(MemoryLayout<sockaddr>.size))
-        guard getpeername(socket, &address, &length) == 0, address.sa_family == AF_INET else { return nil }
-        return Int(withUnsafeBytes(of: address) { $0.loadUnaligned(as: sockaddr_in.self) }.sin_port.bigEndian)
+        // A `sockaddr_in` as words: the family, then the port. Swift ascribes its fields to a private module of NIO.
+        var (words, length) = ([UInt16](repeating: 0, count: 8), socklen_t(16))
+        let status = words.withUnsafeMutableBytes {
+            getpeername(socket, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), &length)
+        }
+        return status == 0 && words[0] == AF_INET ? Int(words[1].bigEndian) : nil
     }
 
     private static func isSet(_ socket: Int32, _ level: Int32, _ name: Int32) -> Bool {
