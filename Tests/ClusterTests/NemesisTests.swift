@@ -9,6 +9,7 @@ extension ClusterProcessTests {
             options.seed = size(1, long: .random(in: 1...999_999))
             options.workload.rate = size(300, long: 2000)
             options.messagesMin = 2000
+            options.limitsStalls = false
             var run = try NemesisRun(options) { print($0) }
             let report = try await run.run()
             #expect(report.isFaultless, "\(report.text)")
@@ -37,6 +38,7 @@ extension ClusterProcessTests {
             options.only = "rolling upgrade"
             options.nodes = size(3, long: 5)
             options.isIsolated = false
+            options.limitsStalls = false
             options.workload.rate = size(100, long: 200)
             var run = try NemesisRun(options) { print($0) }
             let report = try await run.run()

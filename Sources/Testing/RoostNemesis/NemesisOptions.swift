@@ -27,7 +27,7 @@ package struct NemesisOptions: Codable, Sendable {
     /// The minimum of acknowledged messages before the run may end.
     package var messagesMin = 0
     /// Whether a long stall is a broken promise. Only a machine without other work can tell.
-    package var limitsStalls: Bool = false
+    package var limitsStalls: Bool = true
     /// A factor for the limits on stalls, for a machine that is busy with other work.
     package var slack = 1.0
     /// Only nemeses with this text in their name.
@@ -45,7 +45,6 @@ package struct NemesisOptions: Codable, Sendable {
     package static func long(roost: String) -> NemesisOptions {
         var options = NemesisOptions(roost: roost)
         options.form = .long
-        options.limitsStalls = true
         options.nodes = 5
         options.workload.pairs = 40
         // Five nodes share the machine with the load. At its maximum rate latencies would mean nothing.
