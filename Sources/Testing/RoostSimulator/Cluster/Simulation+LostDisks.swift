@@ -3,6 +3,7 @@ import RoostCore
 import RoostLog
 import RoostNode
 import RoostRing
+import RoostServerCore
 
 /// Disks that are lost or damaged, within the promises: one at a time, until all of its slots are complete elsewhere.
 extension Simulation {
