@@ -16,6 +16,12 @@ lint_scripts() {
     shellcheck --external-sources --check-sourced "${scripts[@]}"
 }
 
+# in_own_network COMMAND…: Chromium aborts its requests whenever an address of the machine changes, and root's tests
+# with simulated hosts add and remove addresses.
+in_own_network() {
+    if ((EUID == 0)); then unshare --net sh -c 'ip link set lo up && exec "$@"' sh "$@"; else "$@"; fi
+}
+
 architecture_tests() {
     build_only ArchitectureTests && swift_tests debug
 }

@@ -62,7 +62,8 @@ real_nodes() {
 
 # Several lanes share these, so the longest come first.
 waiting_checks() {
-    check_with "chromium python3-pip" "People use the browser client" Tests/web/app/run "${size[@]}" "${roost:?}"
+    check_with "chromium python3-pip" "People use the browser client" \
+        in_own_network Tests/web/app/run "${size[@]}" "${roost:?}"
     real_nodes "A to F" '[A-F]'
     real_nodes "H to O" '[H-O]'
     real_nodes "P to S" '[P-S]'
@@ -70,13 +71,14 @@ waiting_checks() {
     check_with "python3-pip openssl" "Push notifications and webhooks" Tests/push/run "$roost"
     check_with "tcpdump openssl curl libfaketime" "TLS and the cluster key" env "ROOST_BIN=$roost" Tests/security/run
     check "Tests with sockets and disks" swift_tests release --filter "^${shells}Tests\."
-    check_with "chromium libfaketime python3-pip" "Data of earlier releases" Tests/released/run "$roost"
+    check_with "chromium libfaketime python3-pip" "Data of earlier releases" in_own_network Tests/released/run "$roost"
     check "The sample app" env "ROOST_BIN=$roost" Tests/sample-app "${size[@]}"
     check_with nodejs "Browser client with a real node" node Tests/web/with-node.js "$roost"
     check_with python3-pip "Encryption against the Python reference" \
         env "ROOST_BIN=$roost" Tests/encryption/run "${size[@]}"
     check "Every benchmark for a second" tiny_benchmarks
-    check_with "firefox-esr python3-pip" "A notification in Firefox without a tab" Tests/push/firefox "$roost"
+    check_with "firefox-esr python3-pip" "A notification in Firefox without a tab" \
+        in_own_network Tests/push/firefox "$roost"
     check_with "python3-pip curl" "Uploads by other clients while nodes are killed" \
         Tests/media/tus-clients "${size[@]}" "$roost"
     check_with python3-pip "Names of earlier releases" Tests/released/surface "$bin"
