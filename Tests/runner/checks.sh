@@ -42,7 +42,9 @@ tiny_benchmarks() {
     local directory node url=http://127.0.0.1:17400
     directory=$(mktemp -d)
     local accounts=(--credentials "$directory/credentials")
-    "$bin/roost" node --name tiny --data "$directory/data" --listen 127.0.0.1:17400 --peer-listen 127.0.0.1:17401 &
+    # Parallel sign-ups are hashed only with idle processor time, so they must be cheap on a busy machine.
+    "$bin/roost" node --name tiny --data "$directory/data" --listen 127.0.0.1:17400 --peer-listen 127.0.0.1:17401 \
+        --password-cost 4 &
     node=$!
     # shellcheck disable=SC2064
     trap "kill $node; wait $node; rm -rf '$directory'" RETURN
