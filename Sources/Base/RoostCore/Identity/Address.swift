@@ -133,6 +133,15 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
         text.prefix { $0 != "/" }
     }
 
+    /// The user or group that this is a part of; any other address itself.
+    public var whole: Address {
+        var packed = packed
+        let start: String? = packed.withUTF8 { bytes in
+            bytes.firstIndex(of: UInt8(ascii: "/")).map { String(decoding: bytes[..<$0], as: UTF8.self) }
+        }
+        return start.map(Address.init(checked:)) ?? self
+    }
+
     /// The hash of ``placeText``, without making that text.
     var placeHash: UInt64 {
         withUTF8 { bytes in

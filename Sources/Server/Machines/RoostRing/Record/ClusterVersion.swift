@@ -4,11 +4,14 @@ public typealias ClusterVersion = UInt8
 
 extension EpochRecord {
     /// The versions that this program speaks on links: its own and the one before.
-    public static let supportedVersions: ClosedRange<ClusterVersion> = 5...6
+    public static let supportedVersions: ClosedRange<ClusterVersion> = 6...7
 
     /// The version of the first release. A program reads the stored data of every version from this one to its own.
     public static let oldestStoredVersion: ClusterVersion = 5
 
     /// From this version on, groups and invitations can hold signatures.
     public static let groupSignaturesVersion: ClusterVersion = 6
+
+    /// From this version on, idle accounts leave the memory, and owners compare and copy only what differs.
+    public static let scaleVersion: ClusterVersion = 7
 }

@@ -10,6 +10,8 @@ public struct RingTable: Equatable, Sendable {
     public let members: [Member]
     /// The number of slots.
     public let slotCount: SlotCount
+    /// The version of the formats that the cluster writes.
+    public let clusterVersion: ClusterVersion
     private let owned: [Owners]
     private let versions: [SlotVersion]
     private let lossVersions: [SlotVersion]
@@ -18,6 +20,7 @@ public struct RingTable: Equatable, Sendable {
     public init(_ record: EpochRecord) {
         func nodes(_ places: [UInt16]) -> [NodeID] { places.map { record.members[Int($0)].id } }
         epoch = record.number
+        clusterVersion = record.clusterVersion
         members = record.members
         slotCount = record.slotCount
         bytesPerSecondMax = record.handoff.bytesPerSecondMax
