@@ -200,11 +200,12 @@ let package = Package(
                 "CZlib", "CWebFiles", nioCore, nioPosix, nioEmbedded, nioHTTP1, nioWebSocket, nioTLS, nioSSL, logging,
                 hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes, nioHTTPTypesHTTP1, "RoostConsensus",
             ]),
-        library("Server/Shells/RoostS3", ["RoostCore", "RoostTLS", nioCore, nioPosix, nioHTTP1, nioSSL, httpClient]),
+        library("Server/Shells/RoostHTTP", ["RoostTLS", nioCore, nioSSL, httpClient]),
+        library("Server/Shells/RoostS3", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient]),
         library(
-            "Server/Shells/RoostACME", ["RoostCore", "RoostTLS", nioCore, nioHTTP1, nioSSL, httpClient, crypto, x509]),
+            "Server/Shells/RoostACME", ["RoostCore", "RoostHTTP", nioCore, nioHTTP1, nioSSL, httpClient, crypto, x509]),
         library(
-            "Server/Shells/RoostOIDC", ["RoostCore", "RoostTLS", nioCore, nioPosix, nioHTTP1, httpClient, jwt]),
+            "Server/Shells/RoostOIDC", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient, jwt]),
         library(
             "Server/Shells/RoostPushSender",
             ["RoostCore", "RoostTLS", "RoostPush", "COpenSSL", nioCore, nioPosix, nioHTTP1, nioHTTP2, crypto]),
@@ -269,6 +270,8 @@ let package = Package(
                 "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostEncryption", "RoostDevice", "RoostConnection",
                 "RoostClient", "RoostOperator", "RoostHostile", "RoostPrograms", "RoostTLS", nioCore, nioPosix,
                 nioHTTP1, nioWebSocket, arguments, histogram,
+                "RoostServerCore", "RoostRing", "RoostConsensus", "RoostRegisters", "RoostLog", "RoostNode",
+                "RoostStorage", logging,
             ], path: "bench/Sources"),
         program(
             "roost-counts",

@@ -4,7 +4,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import RoostCore
-import RoostTLS
+import RoostHTTP
 import Synchronization
 
 /// Sends requests to the provider, a limited number at once, and reads their JSON answers.
@@ -52,15 +52,10 @@ final class ProviderRequests: Sendable {
     }
 
     private static func exchange(_ request: HTTPClientRequest) async throws -> (status: UInt, body: ByteBuffer) {
-        var configuration = HTTPClient.Configuration()
-        configuration.redirectConfiguration = .disallow
-        configuration.timeout = .init(connect: timeout, read: timeout)
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.httpVersion = .http1Only
-        configuration.tlsConfiguration = ClientTLS.serviceConfiguration
-        if let url = URL(string: request.url), url.scheme == "https", let name = url.host, IPAddress(name) == nil {
-            configuration.http1_1ConnectionDebugInitializer = { $0.requireCertificate(for: name) }
-        }
+        let host: String? = URL(string: request.url).flatMap { $0.scheme == "https" ? $0.host : nil }
+        let configuration = HTTPClient.Configuration.service(
+            certifiedName: host.flatMap { IPAddress($0) == nil ? $0 : nil },
+            timeout: .init(connect: timeout, read: timeout))
         return try await HTTPClient.withHTTPClient(eventLoopGroup: loop, configuration: configuration) { client in
             let answer = try await client.execute(request, timeout: timeout)
             return (answer.status.code, try await answer.body.collect(upTo: answerBytesMax))

@@ -2,11 +2,10 @@ import AsyncHTTPClient
 import NIOCore
 import NIOHTTP1
 import NIOPosix
-import NIOSSL
-import RoostTLS
+import RoostHTTP
 import Synchronization
 
-/// Sends requests with async-http-client, on an event loop of its own. No other file knows that library.
+/// Sends requests with async-http-client, on an event loop of its own.
 public final class HTTPExchange: Sendable {
     /// Connections to S3, and so requests at once. Further ones wait for the time of a connection attempt.
     private static let connectionsMax = 16
@@ -27,19 +26,10 @@ public final class HTTPExchange: Sendable {
         pause: @escaping @Sendable (Duration) async throws -> Void = { try await Task.sleep(for: $0) }
     ) {
         self.pause = pause
-        var configuration = HTTPClient.Configuration()
-        // A redirect would need another signature.
-        configuration.redirectConfiguration = .disallow
-        configuration.timeout = .init(
+        let timeout = HTTPClient.Configuration.Timeout(
             connect: HTTPExchange.connectTimeout, read: HTTPExchange.silenceMax, write: HTTPExchange.silenceMax)
+        var configuration = HTTPClient.Configuration.service(certifiedName: bucket.certifiedName, timeout: timeout)
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = HTTPExchange.connectionsMax
-        // The caller repeats requests itself.
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.httpVersion = .http1Only
-        configuration.tlsConfiguration = ClientTLS.serviceConfiguration
-        if let name = bucket.certifiedName {
-            configuration.http1_1ConnectionDebugInitializer = { $0.requireCertificate(for: name) }
-        }
         client = HTTPClient(
             eventLoopGroup: MultiThreadedEventLoopGroup(numberOfThreads: 1), configuration: configuration)
     }

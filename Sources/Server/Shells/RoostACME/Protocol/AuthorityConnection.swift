@@ -4,7 +4,7 @@ import NIOCore
 import NIOHTTP1
 import NIOSSL
 import RoostCore
-import RoostTLS
+import RoostHTTP
 
 /// HTTPS to the host of an authority's directory, and to no other.
 public struct AuthorityConnection: ACMETransport {
@@ -21,15 +21,8 @@ public struct AuthorityConnection: ACMETransport {
         _ body: @Sendable (AuthorityConnection) async throws -> Value
     ) async throws -> Value {
         guard let host = host(of: directory) else { throw ACMEFailure("acme-directory must be an https:// URL") }
-        var configuration = HTTPClient.Configuration()
-        configuration.redirectConfiguration = .disallow
-        configuration.timeout = .init(connect: .seconds(10), read: timeout)
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.httpVersion = .http1Only
-        configuration.tlsConfiguration = ClientTLS.serviceConfiguration
-        if IPAddress(host) == nil {
-            configuration.http1_1ConnectionDebugInitializer = { $0.requireCertificate(for: host) }
-        }
+        let configuration = HTTPClient.Configuration.service(
+            certifiedName: IPAddress(host) == nil ? host : nil, timeout: .init(connect: .seconds(10), read: timeout))
         return try await HTTPClient.withHTTPClient(eventLoopGroup: group, configuration: configuration) {
             try await body(AuthorityConnection(client: $0, host: host, userAgent: userAgent))
         }
