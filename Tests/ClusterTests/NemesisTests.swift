@@ -15,6 +15,7 @@ extension ClusterProcessTests {
             #expect(report.isFaultless, "\(report.text)")
             #expect(report.totals.acknowledged >= options.messagesMin)
             #expect(Set(report.strikes.map(\.nemesis)).count == (Need.isRoot ? 8 : 6), "\(report.text)")
+            #expect(report.accountLoads > options.workload.pairs, "\(report.text)")
             #expect(report.filesStored > 0 && report.filesChecked == report.filesStored)
             // Other users get only the faults by signals.
             guard Need.isRoot else { return }

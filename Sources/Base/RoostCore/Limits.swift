@@ -96,7 +96,8 @@ public enum Limits {
     public static let passwordBytesMin = 8
     /// Maximum length of a password: scrypt hashes any length, but the node must read it.
     public static let passwordBytesMax = 1024
-    /// Parallel password hashes: each takes 32 MiB and about 0.1 s of a core.
+    /// Parallel password hashes that a node allows however little memory it has: each takes 32 MiB and
+    /// about 0.1 s of a core.
     public static let passwordHashesAtOnce = 2
     /// Waiting requests for a password hash: at most some seconds of work. If there are more, the address with the most
     /// gets HTTP 503.

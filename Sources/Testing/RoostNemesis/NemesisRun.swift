@@ -10,6 +10,8 @@ package struct NemesisRun {
     private var report: NemesisReport
     private let stopRequest: StopRequest
     private var violationsShown = 0
+    /// The latest count of each process of a node.
+    private var loads: [String: Int] = [:]
     private let began = ContinuousClock.now
 
     /// The longest time after a heal until all senders make progress.
@@ -157,6 +159,7 @@ package struct NemesisRun {
         try await workload.beginPeriod()
         try await context.sleep(seconds: context.isBrief ? 0.7 : 2)
         let before = try await workload.reading()
+        try await countLoads(context.cluster)
         let at = elapsed
         try await workload.beginPeriod()
         let detail = try await nemesis.inject(context)
@@ -189,6 +192,13 @@ package struct NemesisRun {
                 + "\(totals.violations.count) violations")
         for violation in totals.violations.dropFirst(violationsShown) { progress("  \(violation)") }
         violationsShown = totals.violations.count
+    }
+
+    private mutating func countLoads(_ cluster: Cluster) async throws {
+        for node in try await cluster.status() {
+            if let count = node.accountLoads { loads["\(node.name) \(node.boot)"] = count }
+        }
+        report.accountLoads = loads.values.reduce(0, +)
     }
 
     private mutating func evaluate(_ record: FaultRecord, stallMax: Double?) {
@@ -230,6 +240,7 @@ package struct NemesisRun {
                 try await cluster.status().allSatisfy { $0.pendingMessages == 0 }
             }
             report.queuesAreEmpty = true
+            try await countLoads(cluster)
         } catch {
             report.violations.append("\(error)")
             let held = try await cluster.status().map { "\($0.name) \($0.pendingMessages)" }

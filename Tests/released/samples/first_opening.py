@@ -8,7 +8,7 @@ from typing import Any
 from harness.waiting import wait_for
 from requesting import admin_request, request
 
-from . import archive, first_story, inventory
+from . import archive, first_story, idling, inventory
 from .expecting import expect
 from .stage import PASSWORD, Stage
 from .terminal import Terminal
@@ -108,15 +108,16 @@ class FirstCopy(Stage):
         laptop.has("bob", "to both devices")
 
     def finalize_and_start_again(self) -> None:
-        wait_for("all members to answer", lambda: "All members support" in self.operate("upgrade", "status"))
-        outcome = json.loads(self.operate("upgrade", "finalize", "--yes", "--json"))
+        outcome = idling.finalize(self)
         assert outcome["previousVersion"] == 5 < outcome["clusterVersion"], outcome
         self.bob.quit()
         self.carol.quit()
+        idling.wait_until_idle(self, online=1)
         self.restart(loops=1)
         # One record holds this message for all members, and the next start divides them among several shards.
         self.alice.write(self.group, "after the upgrade")
         self.alice.has(self.group, "after the upgrade", "✓")
+        idling.wait_until_idle(self, online=1)
         self.restart(loops=4)
         self.expect_no_damage()
         for name in ["bob", "carol"]:

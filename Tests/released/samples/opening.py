@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
-from . import archive, first_story, inventory, records_story
+from . import archive, first_story, idling, inventory, records_story
 from .browser import Browser
 from .expecting import expect
 from .first_opening import FirstCopy
@@ -39,8 +39,19 @@ class Copy(Stage):
         self.browser = Browser(self, "mira")
         yield "browser", inventory.of_browser(self.browser, group)
 
+    def finalize_and_find_everything_again(self) -> None:
+        pending = idling.pending(self)
+        idling.finalize(self)
+        idling.wait_until_idle(self)
+        self.stop_nodes()
+        self.start_nodes()
+        expect(idling.pending(self), pending, "the messages in idle accounts")
+        recorded = {asked: answer for asked, answer in self.contents["nodes"].items() if not asked.endswith("/ring")}
+        expect(inventory.of_nodes(self, list(recorded)), recorded, "nodes")
+        assert idling.metrics(self.nodes[0])["roost_account_loads_total"] > 0, "no answer came from a bundle"
 
-def check(roost: pathlib.Path, sample: pathlib.Path) -> None:
+
+def check(roost: pathlib.Path, sample: pathlib.Path, finalizes: bool = True) -> None:
     """Raises AssertionError at the first step that fails."""
     contents = json.loads((sample / CONTENTS).read_text("utf-8"))
     start = time.monotonic()
@@ -63,4 +74,6 @@ def check(roost: pathlib.Path, sample: pathlib.Path) -> None:
         for part, found in copy.inventory():
             expect(found, contents[part], part)
             passed(f"find everything in the {part}")
+        if finalizes and not idling.is_finalized(copy):
+            take([copy.finalize_and_find_everything_again])
         take(Sequel(copy, copy.browser, contents).steps)

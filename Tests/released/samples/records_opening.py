@@ -7,7 +7,7 @@ from typing import Any
 
 from requesting import data_of, request
 
-from . import archive
+from . import archive, idling
 from .expecting import expect
 from .records_story import ACME, RecordsStage
 from .stage import PASSWORD
@@ -19,7 +19,9 @@ class RecordsCopy(RecordsStage):
         super().__init__(roost, datetime.datetime.fromisoformat(contents["time"]) + datetime.timedelta(seconds=10))
         self.contents, self.codes, self.tokens = contents, contents["codes"], contents["tokens"]
         archive.unpack(sample, self.folder)
-        self.steps = [self.find_the_records, self.log_in_by_ticket_and_links, self.use_invitations, self.keep_https]
+        self.steps = [
+            self.find_the_records, self.finalize_and_find_them_again, self.log_in_by_ticket_and_links,
+            self.use_invitations, self.keep_https]
 
     def refusal(self, path: str, body: Any) -> str | None:
         return json.loads(request(self.node.url, "POST", path, body=body)[1]).get("error", {}).get("code")
@@ -28,6 +30,16 @@ class RecordsCopy(RecordsStage):
         self.restart()
         self.node.wait_until_ready()
         expect(self.answers(), self.contents["answers"], "answers")
+
+    def finalize_and_find_them_again(self) -> None:
+        idling.finalize(self)
+        idling.wait_until_idle(self)
+        self.stop_nodes()
+        self.restart()
+        self.node.wait_until_ready()
+        # Finalizing has added to the audit list.
+        recorded = {name: answer for name, answer in self.contents["answers"].items() if name != "audit"}
+        expect(self.answers(), recorded, "answers")
         # A new token joins the stored list, which must be readable for that.
         self.admin("join-tokens", {})
 

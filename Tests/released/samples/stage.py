@@ -20,6 +20,8 @@ from .push import PushService
 PORT = 18500
 PUSH_PORT = 18590
 PASSWORD = "correct horse"
+# A variable, because earlier releases would refuse the flag.
+NO_CACHE = "ROOST_CACHED_ACCOUNTS=0"
 
 
 class Stage(contextlib.ExitStack):
@@ -41,7 +43,7 @@ class Stage(contextlib.ExitStack):
             "--free-bytes-min", "1", "--media-free-percent", "0", "--sends-per-second", "0"]
         self.nodes = [nodes.Node(roost, self.folder, number, PORT, seeds, options) for number in range(3)]
         for node in self.nodes:
-            node.command[:0] = self.clock.command()
+            node.command[:0] = [*self.clock.command(), NO_CACHE]
             self.callback(node.kill)
 
     def start_nodes(self) -> None:

@@ -8,12 +8,14 @@ import json
 import os
 import pathlib
 import shutil
+import signal
 import sqlite3
 from typing import Any
 
 from harness import nodes
 from harness.waiting import wait_for
 
+from . import idling
 from .browser import Browser
 from .stage import PASSWORD, Stage
 from .terminal import Terminal
@@ -226,6 +228,9 @@ class Story:
         mira.see(".row", "Half a thought")
         mira.dump()
 
+        # This node copies the remaining messages from the others, and so stores them in other kinds of records.
+        absent = self.stage.nodes[2]
+        absent.kill(signal.SIGTERM)
         for chat, text in ("alice", "Bob waits for Alice"), ("mira", "Bob waits for Mira"), (hens, "Bob waits too"):
             bob.write(chat, text)
             bob.has(chat, text, "✓")
@@ -238,6 +243,10 @@ class Story:
             dave.has(chat, text, "✓")
         dave.enter("/group foxes alice")
         dave.quit()
+        absent.start()
+        absent.wait_until_ready()
+        wait_for("the same messages on all nodes", lambda: len(set(idling.pending(self.stage))) == 1)
+        idling.wait_until_idle(self.stage)
         self.stage.stop_nodes()
         self.stage.run("send", "alice", "From Bob's outbox", "--timeout", 2, device="bob", code=75)
         self.stage.run("send", "alice", "--file", self.file("spooled.bin", 800), "--timeout", 2, device="bob", code=75)

@@ -34,6 +34,8 @@ public struct NodeReport: Codable, Equatable, Sendable {
     public var slotsQuarantined: Int?
     /// How many milliseconds its clock is ahead of most other nodes; 0 when it is right.
     public var clockAheadMs: Int64?
+    /// Whether it has no memory for new accounts; `nil` from an older node.
+    public var memoryFull: Bool?
 
     /// Creates a report.
     public init(

@@ -24,10 +24,12 @@ public struct StatusPage: Equatable, Sendable {
     /// Whether every slot can serve its users.
     public var hasMajorities: Bool { ring.map { missedOwners($0).isEmpty } ?? false }
 
-    /// Whether every slot has all its copies, and no disk or clock needs an operator.
+    /// Whether every slot has all its copies, and no disk, memory or clock needs an operator.
     public var isHealthy: Bool {
         guard let ring, slotLines(ring).isEmpty else { return false }
-        return !nodes.contains { $0.diskFull || $0.state == "cutOff" || ($0.clockAheadMs ?? 0) != 0 }
+        return !nodes.contains {
+            $0.diskFull || $0.memoryFull == true || $0.state == "cutOff" || ($0.clockAheadMs ?? 0) != 0
+        }
     }
 
     /// The risk of this cluster's size.
@@ -179,6 +181,12 @@ public struct StatusPage: Equatable, Sendable {
                 lines.append(
                     "The clock of \(node.name) is \(abs(ahead) / 1000) s \(ahead > 0 ? "ahead of" : "behind") most other nodes. Set it, and run NTP."
                 )
+            }
+            if node.memoryFull == true {
+                lines += [
+                    "The memory of \(node.name) is nearly full, so new accounts are refused.",
+                    "  Give it more memory, raise --memory-limit or lower --cached-accounts, and restart it.",
+                ]
             }
             if node.diskFull {
                 lines.append(

@@ -18,6 +18,7 @@ enum ControlMessageCodec {
         case epochConflict = 9
         case merged = 10
         case prepareRescue = 11
+        case statusWithUsage = 12
     }
 
     /// Appends the encoded `message`.
@@ -32,9 +33,10 @@ enum ControlMessageCodec {
             writer.write(Kind.askStatus.rawValue)
             writer.writeFixed(token)
         case .status(let token, let status):
-            writer.write(Kind.status.rawValue)
+            writer.write((status.usage == nil ? Kind.status : Kind.statusWithUsage).rawValue)
             writer.writeFixed(token)
             status.write(to: &writer)
+            status.usage?.write(to: &writer)
         case .prepareEpoch(let token, let epoch, let ballot):
             writer.write(Kind.prepareEpoch.rawValue)
             writer.writeFixed(token)
@@ -90,8 +92,11 @@ enum ControlMessageCodec {
             return .ring(try reader.readBytes(limit: EpochRecord.bytesMax))
         case .askStatus:
             return .askStatus(token: try reader.readUInt64())
-        case .status:
-            return .status(token: try reader.readUInt64(), try NodeStatus(from: &reader))
+        case .status, .statusWithUsage:
+            let token: UInt64 = try reader.readUInt64()
+            var status = try NodeStatus(from: &reader)
+            if kind == .statusWithUsage { status.usage = try NodeUsage(from: &reader) }
+            return .status(token: token, status)
         case .prepareEpoch:
             return .prepareEpoch(
                 token: try reader.readUInt64(), epoch: try reader.readNumber(), ballot: try reader.readBallot())

@@ -15,14 +15,9 @@ public enum ThreadClock {
     /// The same plus half of the time in which the thread has waited for a processor, if the kernel counts that.
     /// Threads that wake each other wait as long as they run, even while a third of the machine is idle.
     static var demand: Instant {
-        let file = open("/proc/thread-self/schedstat", O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { return now }
-        defer { close(file) }
-        var bytes = [UInt8](repeating: 0, count: 64)
-        let count = max(0, read(file, &bytes, bytes.count))
         // The second number is the time on a run queue in nanoseconds (Documentation/scheduler/sched-stats.rst).
-        let waited = bytes.prefix(count).split(separator: UInt8(ascii: " ")).dropFirst().first
-        let nanoseconds = waited.flatMap { UInt64(String(decoding: $0, as: UTF8.self)) } ?? 0
+        let waited = KernelFile.text("/proc/thread-self/schedstat").split(separator: " ").dropFirst().first
+        let nanoseconds = waited.flatMap { UInt64($0) } ?? 0
         return now + TimeSpan(nanoseconds: nanoseconds / 2)
     }
 }

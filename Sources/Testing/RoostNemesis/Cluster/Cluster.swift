@@ -143,6 +143,8 @@ package final class Cluster: Sendable {
         package let slotsQuarantined: Int
         package let pendingMessages: Int
         package let clusterKeys: [String]
+        let boot: Int
+        let accountLoads: Int?
     }
 
     private struct Ring: Decodable {

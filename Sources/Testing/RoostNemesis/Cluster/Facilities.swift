@@ -16,6 +16,9 @@ struct Facilities {
         canChange = try await Command.run([roost, "--help"]).split(separator: "\n").contains { $0.hasPrefix("  add ") }
         plan = ClusterPlan(roost: roost)
         plan.encryptsLogs = true
+        if try await Command.run([roost, "node", "--help"]).contains("--cached-accounts") {
+            plan.settings = ["--cached-accounts", "0"]
+        }
         plan.addressing = hosts.addressing
         guard isolated else {
             limitations = ["signals only, as asked for: no partitions, no full disks"]

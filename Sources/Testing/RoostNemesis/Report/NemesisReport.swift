@@ -30,7 +30,9 @@ package struct NemesisReport: Codable, Sendable {
     package var filesChecked = 0
     /// Files that the nodes did not take.
     package var filesRefused = 0
-    /// Whether no node had any message at the end.
+    /// How often nodes have read an idle account from disk. The last loads of a killed process are missing.
+    package var accountLoads: Int = 0
+    /// Whether no node had any message at the end, in memory or in an idle account.
     package var queuesAreEmpty = false
     /// Broken promises, except for those about single messages.
     package var violations: [String] = []
@@ -77,6 +79,7 @@ package struct NemesisReport: Codable, Sendable {
             "connections lost \(totals.reconnects); expected refusals: "
                 + (refusals.isEmpty ? "none" : refusals.joined(separator: ", ")))
         lines.append("files stored \(filesStored), read back \(filesChecked), refused \(filesRefused)")
+        lines.append("idle accounts were loaded at least \(accountLoads) times")
         lines.append(queuesAreEmpty ? "the queues are empty" : "the queues are NOT empty")
         lines += (violations + totals.violations).map { "BROKEN: \($0)" }
         lines.append(isFaultless ? "every promise was kept" : "a promise was BROKEN")

@@ -46,7 +46,8 @@ struct Workload: Sendable {
 
     func isDrained() async throws -> Bool { try await onLoop { $0.isDrained } }
 
-    func onlineCount() async throws -> Int { try await onLoop { $0.clients.count { $0.isOnline } } }
+    /// A nap counts as online, because some client always takes one.
+    func onlineCount() async throws -> Int { try await onLoop { $0.clients.count { $0.isOnline || $0.isNapping } } }
 
     /// The node that a user is connected to.
     func node(of index: Int) async throws -> NodeAddress? { try await onLoop { $0.clients[index].node } }

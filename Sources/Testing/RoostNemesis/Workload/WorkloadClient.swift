@@ -34,6 +34,11 @@ final class WorkloadClient {
     private var lastReceivedAt = Instant.zero
     private var pingedAt: Instant?
     private var ackDue: [StreamKey: StreamNumber] = [:]
+    private var nextNap = Instant.distantFuture
+    /// True from the beginning of a nap until the next `welcome`.
+    private(set) var isNapping: Bool = false
+    /// While the reader naps, the next message waits until then, so that the mailbox becomes idle in between.
+    var quietUntil = Instant.zero
 
     var outbox: Outbox
     var checker = StreamChecker()
@@ -56,6 +61,9 @@ final class WorkloadClient {
 
     // MARK: Time
 
+    /// Whether a nap is due or has begun. The client then writes nothing, so a nap never counts as a stall.
+    func isSleepy(_ now: Instant) -> Bool { now >= nextNap }
+
     func tick(_ now: Instant) {
         switch link {
         case .offline(let until):
@@ -63,6 +71,9 @@ final class WorkloadClient {
         case .greeting(let socket):
             // Nothing may be sent before `welcome`, not even a ping.
             if now.since(lastReceivedAt) > WorkloadClient.silenceMax * 2 { socket.abort() }
+        case .online(let socket) where isSleepy(now) && outbox.isEmpty && workload.isComposing:
+            isNapping = true
+            leave(socket, until: now + workload.randomTime(milliseconds: 500...4000))
         case .online(let socket):
             guard !outbox.isEmpty, now.since(lastReceivedAt) > WorkloadClient.silenceMax else { return pump(now) }
             if let pingedAt {
@@ -106,10 +117,7 @@ final class WorkloadClient {
         nodeIndex = index
         guard node != workload.nodes[index % workload.nodes.count] else { return }
         switch link {
-        case .greeting(let socket), .online(let socket):
-            attemptNumber += 1
-            link = .offline(until: now)
-            socket.close()
+        case .greeting(let socket), .online(let socket): leave(socket, until: now)
         case .offline, .connecting, .held: break
         }
     }
@@ -146,6 +154,12 @@ final class WorkloadClient {
         .whenFailure { error in
             bound.value.failed(error)
         }
+    }
+
+    private func leave(_ socket: ClientSocket, until end: Instant) {
+        attemptNumber += 1
+        link = .offline(until: end)
+        socket.close()
     }
 
     fileprivate func opened(_ socket: ClientSocket) {
@@ -193,6 +207,9 @@ final class WorkloadClient {
         case .welcome:
             link = .online(socket)
             failures = 0
+            isNapping = false
+            // A node charges the address for a connection that ends within two seconds.
+            if workload.options.takesNaps(index) { nextNap = now + workload.randomTime(milliseconds: 2100...3000) }
             outbox.connected()
             pump(now)
         case .sent(_, let stream, let upTo, _): sent(stream, upTo: upTo, now)

@@ -22,6 +22,9 @@ package struct WorkloadOptions: Codable, Sendable {
     /// The same limit in bytes.
     static let undeliveredBytesMax = Limits.contactBytesMax / 2
 
+    /// Whether this user goes offline again and again. Only an account without a session leaves the nodes' memory.
+    func takesNaps(_ pair: Int) -> Bool { pair % 4 == 1 }
+
     func isForgetful(_ pair: Int) -> Bool {
         forgetfulEvery > 0 && pair % forgetfulEvery == forgetfulEvery - 1
     }

@@ -18,7 +18,7 @@ final class WorkloadState {
     /// Messages a second of all clients together; 0 for no limit.
     var rate: Int
     private(set) var clients: [WorkloadClient] = []
-    private var isComposing = false
+    private(set) var isComposing = false
     // Messages that the rate allows and that are not written yet.
     private var allowance = 0.0
     private var turn = 0
@@ -50,6 +50,10 @@ final class WorkloadState {
 
     // MARK: Time
 
+    func randomTime(milliseconds range: ClosedRange<UInt64>) -> TimeSpan {
+        .milliseconds(UInt64.random(in: range, using: &random))
+    }
+
     func tick() {
         let now = now
         compose(now)
@@ -72,7 +76,7 @@ final class WorkloadState {
         while idle < clients.count, rate == 0 || allowance >= 1 {
             let client = clients[turn % clients.count]
             turn += 1
-            guard mayCompose(client) else {
+            guard mayCompose(client, now) else {
                 idle += 1
                 continue
             }
@@ -80,11 +84,14 @@ final class WorkloadState {
             allowance -= 1
             totals.written += 1
             client.outbox.compose(bytes: bytes, now: now)
+            if reader(of: client.index).isNapping { client.quietUntil = now + randomTime(milliseconds: 0...300) }
         }
     }
 
-    private func mayCompose(_ client: WorkloadClient) -> Bool {
-        guard !client.isHeld, !client.outbox.isFull else { return false }
+    private func mayCompose(_ client: WorkloadClient, _ now: Instant) -> Bool {
+        guard !client.isHeld, !client.outbox.isFull, !client.isSleepy(now), now >= client.quietUntil else {
+            return false
+        }
         let arrived = reader(of: client.index).checker.highest
         let undelivered = client.outbox.composedUpTo.count(after: arrived)
         return undelivered < UInt64(min(WorkloadOptions.undeliveredMax, WorkloadOptions.undeliveredBytesMax / bytes))

@@ -78,6 +78,8 @@ public struct NodeStatus: Equatable, Sendable {
     /// How far that clock is ahead of the median, computed by the node that asked all others; 0 if it is right. Not
     /// sent.
     public var clockAheadMilliseconds: Int64 = 0
+    /// Its accounts and memory; `nil` from an older release. It has an encoding of its own.
+    public var usage: NodeUsage?
 
     /// Makes a status.
     public init(
@@ -85,7 +87,7 @@ public struct NodeStatus: Equatable, Sendable {
         epoch: Epoch = 0, slots: Int = 0, sessions: Int = 0, pendingMessages: Int = 0, logBytes: Int = 0,
         isDiskFull: Bool = false, standing: Standing = .none, slotsArriving: Int = 0, bytesPulled: Int = 0,
         slotsQuarantined: Int = 0, mediaBytes: Int = 0, clusterKeys: [MasterKey.ID] = [],
-        dataKeys: [MasterKey.ID?] = [], wallTime: WallTime = 0
+        dataKeys: [MasterKey.ID?] = [], wallTime: WallTime = 0, usage: NodeUsage? = nil
     ) {
         self.name = name
         self.id = id
@@ -108,6 +110,7 @@ public struct NodeStatus: Equatable, Sendable {
         self.bytesPulled = bytesPulled
         self.slotsQuarantined = slotsQuarantined
         self.wallTime = wallTime
+        self.usage = usage
     }
 
     /// Encodes the status.

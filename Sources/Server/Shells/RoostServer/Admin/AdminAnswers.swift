@@ -46,6 +46,18 @@ public struct NodeStatusAnswer: Codable, Equatable, Sendable {
     public var slotsQuarantined: Int
     /// How many milliseconds its clock is ahead of most other nodes; 0 when it is right.
     public var clockAheadMs: Int64
+    /// The accounts of which it has a copy. This field and the next ones are absent if the node did not send them.
+    public var accounts: Int?
+    /// The accounts that are only on its disk.
+    public var idleAccounts: Int?
+    /// How often it has read an idle account or group since it started.
+    public var accountLoads: Int?
+    /// Its memory without mapped files.
+    public var memoryBytes: Int?
+    /// The memory that it may use.
+    public var memoryLimitBytes: Int?
+    /// Whether it has no memory for new accounts.
+    public var memoryFull: Bool?
 
     init(_ status: NodeStatus) {
         name = status.name
@@ -69,6 +81,12 @@ public struct NodeStatusAnswer: Codable, Equatable, Sendable {
         bytesPulled = status.bytesPulled
         slotsQuarantined = status.slotsQuarantined
         clockAheadMs = status.clockAheadMilliseconds
+        accounts = status.usage?.accounts
+        idleAccounts = status.usage?.idleAccounts
+        accountLoads = status.usage?.loads
+        memoryBytes = status.usage?.memoryBytes
+        memoryLimitBytes = status.usage?.memoryLimitBytes
+        memoryFull = status.usage?.isMemoryFull
     }
 }
 

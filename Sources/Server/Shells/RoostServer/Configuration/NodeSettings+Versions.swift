@@ -3,7 +3,7 @@ import RoostRing
 
 extension NodeSettings {
     /// Makes the node claim the versions of another release, for tests of upgrades. Its formats stay the same.
-    /// - Parameter text: the lowest version, the highest version and any capabilities, such as `5,6,zstd`.
+    /// - Parameter text: the lowest version, the highest version and any capabilities, such as `6,7,zstd`.
     /// - Throws: ``SettingsError`` if the text has another form.
     public mutating func pretend(versions text: String) throws(SettingsError) {
         let parts = text.split(separator: ",").map { String($0) }

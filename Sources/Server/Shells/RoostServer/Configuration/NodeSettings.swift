@@ -31,7 +31,7 @@ public struct NodeSettings: Equatable, Sendable {
     public var loops = NodeSettings.defaultLoops(cores: System.coreCount)
 
     /// Half of the cores that the process may use: the others run the log, password hashing and the kernel's network
-    /// work. At most 8, because all loops share one log thread and each has its own links to all nodes.
+    /// work. At most 8, because all loops share one log thread.
     public static func defaultLoops(cores: Int) -> Int { min(max(cores / 2, 1), 8) }
     /// How long an event loop with many active clients lets frames gather; 0 for not at all.
     public var pollIntervalMilliseconds = 4
@@ -41,6 +41,10 @@ public struct NodeSettings: Equatable, Sendable {
     public var syncInterval: TimeSpan { .milliseconds(4 * UInt64(pollIntervalMilliseconds)) }
     /// The free space in bytes below which new messages are refused; 0 means 5 % of the disk, at least 1 GiB.
     public var freeBytesMin = 0
+    /// The accounts and groups that the node keeps in memory although nobody uses them.
+    public var cachedAccounts: Int = CachePolicy().accountsMax
+    /// The memory that the node may use, in bytes; 0 for what the system allows.
+    public var memoryLimit: Int = 0
     /// The minimum level of log lines.
     public var logLevel = "info"
     /// The scrypt cost of a password hash, as a power of two.
@@ -72,6 +76,16 @@ public struct NodeSettings: Equatable, Sendable {
 
     /// The default settings.
     public static let defaults = NodeSettings()
+
+    /// The cache of each shard. Without a cache, accounts leave almost at once, so that tests load them often.
+    var cachePolicy: CachePolicy {
+        CachePolicy(
+            accountsMax: (cachedAccounts + loops - 1) / loops,
+            idleTime: cachedAccounts == 0 ? .milliseconds(20) : CachePolicy().idleTime)
+    }
+
+    /// The limit of memory in force.
+    var memoryLimitBytes: Int { memoryLimit > 0 ? memoryLimit : SystemMemory.limitBytes }
 
     /// Whether the client port speaks TLS.
     public var servesHTTPS: Bool { !tls.certificate.isEmpty || !acme.domains.isEmpty }

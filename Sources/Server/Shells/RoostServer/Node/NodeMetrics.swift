@@ -5,15 +5,26 @@ import RoostCore
 import RoostNode
 import RoostRing
 import RoostStorage
+import RoostTransport
+import Synchronization
 
 /// All metrics in Prometheus text format.
-struct NodeMetrics: Sendable {
-    let control: ControlShell
-    let registry: PrometheusRegistry
+final class NodeMetrics: Sendable {
+    private let control: ControlShell
+    private let registry: PrometheusRegistry
+    /// The value of each counter that follows a total of the shards.
+    private let totals: Mutex<[String: Int]> = Mutex([:])
+
+    init(control: ControlShell, registry: PrometheusRegistry) {
+        self.control = control
+        self.registry = registry
+    }
 
     func text() async -> String {
-        let status = await withCheckedContinuation { continuation in
-            control.loop.execute { control.ownStatus { continuation.resume(returning: $0) } }
+        let (status, counts): (NodeStatus, [ShardMachine.Counts]) = await withCheckedContinuation { continuation in
+            control.loop.execute { [control] in
+                control.ownStatus { continuation.resume(returning: ($0, control.shardCounts)) }
+            }
         }
         let (version, offer) = await control.read { ($0.record?.clusterVersion, $0.versions.own) }
         Gauge(label: "roost_cluster_version").record(version ?? 0)
@@ -30,6 +41,29 @@ struct NodeMetrics: Sendable {
         Gauge(label: "roost_media_bytes").record(media.bytes)
         Gauge(label: "roost_media_uploads").record(media.uploads)
         control.keys.recordMetrics()
+        record(status.usage ?? NodeUsage(), counts)
+        let ticks = LongestTicks.ofProcess
+        Gauge(label: "roost_loop_pause_max_seconds").record(Double(ticks.sinceStart.nanoseconds) / 1e9)
+        Gauge(label: "roost_loop_pause_recent_seconds").record(Double(ticks.recent.nanoseconds) / 1e9)
         return registry.text()
+    }
+
+    private func record(_ usage: NodeUsage, _ counts: [ShardMachine.Counts]) {
+        Gauge(label: "roost_accounts").record(usage.accounts)
+        Gauge(label: "roost_idle_accounts").record(usage.idleAccounts)
+        Gauge(label: "roost_cached_accounts").record(counts.map(\.cachedAccounts).reduce(0, +))
+        raise(Counter(label: "roost_account_loads_total"), to: usage.loads)
+        raise(Counter(label: "roost_account_evictions_total"), to: counts.map(\.evictions).reduce(0, +))
+        Gauge(label: "roost_memory_bytes").record(SystemMemory.usedBytes ?? usage.memoryBytes)
+        Gauge(label: "roost_memory_limit_bytes").record(usage.memoryLimitBytes)
+        Gauge(label: "roost_memory_full").record(usage.isMemoryFull ? 1 : 0)
+    }
+
+    private func raise(_ counter: Counter, to total: Int) {
+        totals.withLock { totals in
+            let rise: Int = max(0, total - totals[counter.label, default: 0])
+            totals[counter.label, default: 0] += rise
+            counter.increment(by: rise)
+        }
     }
 }

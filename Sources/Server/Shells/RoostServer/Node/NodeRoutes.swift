@@ -1,5 +1,6 @@
 import Hummingbird
 import Logging
+import NIOCore
 import RoostCore
 import RoostRing
 import RoostTransport
@@ -9,6 +10,7 @@ struct NodeRoutes {
     let clients: Router<ResourceContext>
     let admin: Router<ResourceContext>
     private let auditing: Task<Void, any Error>
+    private let measuring: RepeatedTask
 
     init(
         _ settings: NodeSettings, registers: ShardRegisters, media: MediaGateway, push: PushShell, health: NodeHealth,
@@ -16,7 +18,9 @@ struct NodeRoutes {
     ) throws {
         let control: ControlShell = registers.control
         let mailboxes = ShardMailboxes(shards: registers.shards)
-        let passwords = PasswordHasher(cost: settings.passwordCost, messages: { counters.messagesReceived })
+        let passwords = PasswordHasher(
+            atOnce: PasswordHasher.atOnce(memoryBytes: settings.memoryLimitBytes, cost: settings.passwordCost),
+            cost: settings.passwordCost, messages: { counters.messagesReceived })
         let limits = RequestLimits(settings.rates.requests) { counters.requestLimited($0) }
         let departures: [GroupDeparture] = [GroupDeparture(registers: registers, passwords: passwords)]
         let accounts = AccountDirectory(registers: registers, mailboxes: mailboxes) {
@@ -27,6 +31,8 @@ struct NodeRoutes {
             defaultMode: SignUpMode(rawValue: settings.signUp) ?? .closed, takesPasswords: !settings.oidc.isOnlyLogin,
             publicURL: settings.publicURL, groupMembersMax: settings.conversations.groupMembers)
         admission.onCreated = accounts.noteCreation
+        admission.hasRoom = { await control.hasRoomForAccounts() }
+        measuring = control.watchMemory(limitBytes: settings.memoryLimitBytes)
 
         clients = ResourceRouter.make(
             registers: registers, mailboxes: mailboxes, passwords: passwords, health: health, limits: limits,
@@ -53,5 +59,6 @@ struct NodeRoutes {
     /// Ends the work that the resources do in the background.
     func stop() {
         auditing.cancel()
+        measuring.cancel()
     }
 }

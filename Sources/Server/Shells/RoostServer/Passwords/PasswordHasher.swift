@@ -24,13 +24,24 @@ public final class PasswordHasher: PasswordService {
     /// Used in place of a record when the user does not exist.
     private let dummy: PasswordRecord
 
-    /// Hashes leave half of a small machine's processors to the event loops.
-    public static let defaultAtOnce = max(1, min(Limits.passwordHashesAtOnce, System.coreCount / 2))
+    /// The parallel hashes on this machine.
+    public static let defaultAtOnce: Int = atOnce(memoryBytes: SystemMemory.limitBytes)
+
+    /// Hashes leave half of the processors to the event loops. Beyond the first two, they must fit into a sixteenth of
+    /// the memory: a full node has only a tenth left.
+    package static func atOnce(
+        cores: Int = System.coreCount, memoryBytes: Int, cost: Int = NodeSettings.defaults.passwordCost
+    ) -> Int {
+        // Stored passwords may have the standard cost, whatever new ones get.
+        let standard = ScryptParameters.standard
+        let hashBytes: Int = (128 * Int(standard.blockSize)) << max(cost, Int(standard.costLog2))
+        return max(1, min(cores / 2, max(Limits.passwordHashesAtOnce, memoryBytes / 16 / hashBytes)))
+    }
 
     /// Starts the threads.
     ///
     /// - Parameters:
-    ///   - atOnce: The number of parallel hashes, besides one in idle time; each takes 32 MiB, or
+    ///   - atOnce: The number of parallel hashes, besides a quarter as many in idle time; each takes 32 MiB, or
     ///     64 MiB at the highest cost.
     ///   - waitingMax: The number of requests that can wait besides those.
     ///   - cost: The cost of new hashes, as a power of two.
@@ -49,7 +60,8 @@ public final class PasswordHasher: PasswordService {
     ) {
         self.surroundings = surroundings
         threads = HashingThreads(atOnce, .low, waitingMax: waitingMax, surroundings)
-        idleThreads = HashingThreads(1, .idle(messages: messages), waitingMax: waitingMax, surroundings)
+        idleThreads = HashingThreads(
+            max(1, atOnce / 4), .idle(messages: messages), waitingMax: waitingMax, surroundings)
         let standard = ScryptParameters.standard
         parameters = ScryptParameters(
             costLog2: UInt8(cost), blockSize: standard.blockSize, parallelism: standard.parallelism)

@@ -15,7 +15,7 @@ final class PushShell: @unchecked Sendable {
     /// Changes of subscriptions at a time. Further ones come again with the next push or report.
     private static let pruningMax = 256
 
-    private let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    private let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook()).next()
     private let registers: ShardRegisters
     private let sender: PushSender
     private var machine: PushMachine

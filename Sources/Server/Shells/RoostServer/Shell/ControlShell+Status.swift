@@ -65,6 +65,13 @@ extension ControlShell {
                 if isDraining { .draining } else if record == nil { .waiting } else if isCutOff { .cutOff } else {
                     .serving
                 }
+            var usage = NodeUsage()
+            usage.accounts = sum(\.accounts)
+            usage.idleAccounts = sum(\.idleAccounts)
+            usage.loads = sum(\.loads)
+            usage.memoryBytes = memory.usedBytes
+            usage.memoryLimitBytes = memory.limitBytes
+            usage.isMemoryFull = memory.isFull
             answer(
                 NodeStatus(
                     name: local.name, id: local.id, boot: local.boot, address: local.address,
@@ -75,7 +82,19 @@ extension ControlShell {
                     standing: NodeStatus.Standing(of: local.id, in: record), slotsArriving: sum(\.slotsArriving),
                     bytesPulled: sum(\.bytesCopied), slotsQuarantined: sum(\.slotsQuarantined),
                     mediaBytes: mediaUsage.bytes, clusterKeys: keys.keyring?.keys.map(\.id) ?? [],
-                    dataKeys: log.keysInUse, wallTime: Clock.wallTime))
+                    dataKeys: log.keysInUse, wallTime: Clock.wallTime, usage: usage))
+        }
+    }
+
+    /// Sends this node's status, as far as each peer can read it.
+    func sendStatus(token: UInt64, to peers: [NodeID]) {
+        ownStatus { [self] own in
+            for peer in peers {
+                var status: NodeStatus = own
+                let agreement = machine.versions.offer(of: peer)?.agreement(with: machine.versions.own)
+                if (agreement?.version ?? 0) < EpochRecord.scaleVersion { status.usage = nil }
+                send(.status(token: token, status), to: peer)
+            }
         }
     }
 
@@ -100,6 +119,7 @@ extension ControlShell {
 
     /// Another node has sent its status.
     func received(_ status: NodeStatus, token: UInt64, from peer: NodeID) {
+        memory.reported(isFull: status.usage?.isMemoryFull == true, by: peer, in: machine.record, now: Clock.now)
         guard let collection = statusCollections[token], status.id == peer else { return }
         var status = status
         status.clockAheadMilliseconds = Int64(status.wallTime.milliseconds) - Int64(Clock.wallTime.milliseconds)

@@ -121,6 +121,8 @@ public struct ErrorAnswer: Codable, Equatable, Sendable {
         case badMediaLink = "BAD_MEDIA_LINK"
         /// 403: only operators create accounts.
         case signUpClosed = "SIGN_UP_CLOSED"
+        /// 403: a node has no memory for new accounts.
+        case serverFull = "SERVER_FULL"
         /// 403: sign-up needs an invitation.
         case invitationNeeded = "INVITATION_NEEDED"
         /// 403: the invitation is unknown, revoked, expired or used up.

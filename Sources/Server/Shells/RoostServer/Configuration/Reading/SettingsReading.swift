@@ -76,6 +76,13 @@ public struct SettingsReading: Sendable {
         if (2..<10_000).contains(settings.freeBytesMin) {
             warnings.append("--free-bytes-min \(settings.freeBytesMin) means bytes: add a unit, as in 10G or 5%")
         }
+        if settings.cachedAccounts == 0 {
+            warnings.append("--cached-accounts 0 means no cache, which is slow: use it only for tests")
+        }
+        if settings.memoryLimit > SystemMemory.limitBytes {
+            warnings.append(
+                "--memory-limit is above the \(SystemMemory.limitBytes >> 20) MiB that the system allows this process")
+        }
         if settings.media.fileMebibytes > settings.media.mebibytesPerDay {
             warnings.append("--media-file-mib is above --media-mib-per-day, so nobody can upload such a file")
         }

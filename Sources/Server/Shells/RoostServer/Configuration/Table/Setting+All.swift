@@ -23,6 +23,12 @@ extension Setting {
             "free-bytes-min", \.freeBytesMin, .diskSpace,
             "Refuse new messages below this free space, such as 10G. (default: 5% of the disk, at least 1G)"),
         Setting(
+            "memory-limit", \.memoryLimit, .memory,
+            "Refuse new accounts near this much memory, such as 2G. (default: the cgroup's limit, or all memory)"),
+        Setting(
+            "cached-accounts", \.cachedAccounts, .count(0...1_000_000_000),
+            "Accounts and groups that stay in memory while nobody uses them. The others are read from disk."),
+        Setting(
             "log-level", \.logLevel,
             .choice(
                 Logger.Level.allCases.map(\.rawValue), also: ["warn": "warning", "err": "error", "fatal": "critical"]),

@@ -40,6 +40,21 @@ extension SettingForm where Value == Int {
         }
     }
 
+    /// Bytes, or a share of the memory that the system allows. A small number lacks its unit, and would close sign-up.
+    static var memory: Self {
+        let size: Self = number(0...Int.max, "a size of at least 1M, such as 2G, or a share such as 50%") {
+            quantity, _ in
+            guard quantity.unit == "%", quantity.amount <= 100 else { return quantity.bytes?.rounded() }
+            return (Double(SystemMemory.limitBytes) * quantity.amount / 100).rounded()
+        }
+        return Self(
+            rule: size.rule,
+            parse: { text, settings in
+                guard let bytes: Int = size.parse(text, settings), bytes == 0 || bytes >= 1 << 20 else { return nil }
+                return bytes
+            })
+    }
+
     private static func number(
         _ range: ClosedRange<Int>, _ what: String, zero: String? = nil,
         convert: @escaping @Sendable (Quantity, NodeSettings) -> Double?

@@ -24,9 +24,10 @@ public final class LoopPauses: @unchecked Sendable {
             self.sleep = sleep
         }
 
-        /// Pauses the calling loop if that is due.
+        /// Measures the tick, and pauses the calling loop if that is due.
         public func processedTick(info: NIOEventLoopTickInfo) {
             let now = Instant(nanoseconds: info.endTime.uptimeNanoseconds)
+            LongestTicks.tickEnded(now: now)
             if let pause = LoopPauses.current.currentValue?.beginPause(now: now) { sleep(pause) }
         }
     }
@@ -61,6 +62,7 @@ public final class LoopPauses: @unchecked Sendable {
     /// Returns the length of the pause; `nil` if none is due.
     private func beginPause(now: Instant) -> TimeSpan? {
         polls += 1
+        delegate.loopWillPoll()
         if load?.update(now: now, demand: ThreadClock.demand) == true { delegate.loopBecame(idle: isIdle) }
         let end = pacer.nextPoll(now: now, mayPause: !isIdle)
         guard end > now else { return nil }

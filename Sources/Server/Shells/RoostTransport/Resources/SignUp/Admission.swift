@@ -21,6 +21,8 @@ public struct Admission: Sendable {
     private let joins: JoinQueue
     /// Runs after an account was created.
     public var onCreated: @Sendable (UserName) async -> Void = { _ in }
+    /// Whether the nodes have memory for another account.
+    public var hasRoom: @Sendable () async -> Bool = { true }
 
     var registers: any RegisterService { access.registers }
 
@@ -115,6 +117,7 @@ public struct Admission: Sendable {
         _ name: UserName, _ make: () async throws(ResourceError) -> Account
     ) async throws(ResourceError) -> Account {
         guard try await access.account(named: name) == nil else { throw .nameTaken }
+        guard await hasRoom() else { throw .serverFull }
         return try await make()
     }
 

@@ -5,6 +5,9 @@ import RoostCore
 extension ResourceError {
     static let signUpClosed = ResourceError(
         .forbidden, .signUpClosed, "sign-up is closed on this server: ask its operator for an account")
+    /// Not a status from 500 on: clients and load balancers would take the node for broken.
+    static let serverFull = ResourceError(
+        .forbidden, .serverFull, "this server has no memory for new accounts: tell its operator, and try again later")
     static let invitationNeeded = ResourceError(
         .forbidden, .invitationNeeded, "sign-up on this server needs an invitation: ask for a link")
     static let passwordsOff = ResourceError(

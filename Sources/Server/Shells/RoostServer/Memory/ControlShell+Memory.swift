@@ -1,0 +1,40 @@
+import Logging
+import NIOCore
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostRing
+
+/// Measures the node's memory, and tells operators and other members when it is full.
+extension ControlShell {
+    /// The token of a status that nobody has asked for.
+    private static let unaskedToken: UInt64 = 0
+
+    /// Measures now, and then every second until the task is cancelled.
+    func watchMemory(limitBytes: Int) -> RepeatedTask {
+        loop.scheduleRepeatedTask(initialDelay: .zero, delay: .seconds(1)) { [weak self] _ in
+            self?.measureMemory(limitBytes: limitBytes)
+        }
+    }
+
+    func hasRoomForAccounts() async -> Bool {
+        await withCheckedContinuation { continuation in
+            loop.execute { continuation.resume(returning: self.memory.hasRoom(now: Clock.now)) }
+        }
+    }
+
+    private func measureMemory(limitBytes: Int) {
+        let used: Int = SystemMemory.usedBytes ?? memory.usedBytes
+        let hasChanged: Bool = memory.measured(usedBytes: used, limitBytes: limitBytes)
+        guard hasChanged || memory.isFull else { return }
+        sendStatus(token: Self.unaskedToken, to: machine.record?.members.map(\.id).filter { $0 != local.id } ?? [])
+        guard hasChanged else { return }
+        let sizes: Logger.Metadata = ["used-mib": "\(used >> 20)", "limit-mib": "\(limitBytes >> 20)"]
+        guard memory.isFull else { return logger.notice("there is memory for new accounts again", metadata: sizes) }
+        logger.warning(
+            """
+            the memory is nearly full, so the cluster refuses new accounts: give this node more memory, raise \
+            --memory-limit or lower --cached-accounts, and restart it
+            """, metadata: sizes)
+    }
+}
