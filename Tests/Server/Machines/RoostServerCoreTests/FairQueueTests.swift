@@ -35,6 +35,17 @@ import Testing
         #expect((0..<5).map { _ in queue.next() } == [0, 100, 200, 1, nil])
     }
 
+    @Test(arguments: [true, false])
+    func `a proven client gets every second turn, however often it was served`(staysProven: Bool) {
+        var queue = FairQueue<Int, Int>(countMax: 8)
+        _ = queue.add(0, of: 0)
+        _ = queue.next()
+        queue.setProven(0, true)
+        queue.setProven(0, staysProven)
+        for client in [1, 2, 3, 0, 0] { _ = queue.add(client, of: client) }
+        #expect((0..<5).map { _ in queue.next() } == (staysProven ? [0, 1, 0, 2, 3] : [1, 2, 3, 0, 0]))
+    }
+
     @Test(arguments: 0..<20 as Range<UInt64>)
     func `each client's requests keep their order, and only returned ones are missing`(seed: UInt64) {
         var random = SeededRandom(seed: seed)

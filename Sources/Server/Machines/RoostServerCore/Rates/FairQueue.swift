@@ -19,6 +19,8 @@ public struct FairQueue<Client: Equatable & Sendable, Element: Sendable>: Sendab
     private var turn: UInt64 = 0
     /// The clients of the latest elements, for ``servedMax`` elements.
     private var served: [Client] = []
+    private var proven: [Client] = []
+    private var isTurnOfProven = true
 
     /// How many served elements are remembered.
     private static var servedMax: Int { 64 }
@@ -41,11 +43,20 @@ public struct FairQueue<Client: Equatable & Sendable, Element: Sendable>: Sendab
         return longest.map { entries.remove(at: $0).element }
     }
 
+    /// Notes whether a client's last request was proper. Such clients get every second turn, however many others wait.
+    public mutating func setProven(_ client: Client, _ isProven: Bool) {
+        proven.removeAll { $0 == client }
+        if isProven { proven = proven.suffix(FairQueue.servedMax - 1) + [client] }
+    }
+
     /// Removes and returns the next element.
     public mutating func next() -> Element? {
-        let ranks = entries.map { entry in (served.count { $0 == entry.client }, entry.turn) }
+        let ranks = entries.map { entry in
+            (isTurnOfProven && proven.contains(entry.client) ? 0 : 1, served.count { $0 == entry.client }, entry.turn)
+        }
         guard let index = ranks.indices.min(by: { ranks[$0] < ranks[$1] }) else { return nil }
         let entry = entries.remove(at: index)
+        isTurnOfProven = ranks[index].0 != 0
         turn = max(turn, entry.turn)
         served.append(entry.client)
         if served.count > FairQueue.servedMax { served.removeFirst() }

@@ -54,6 +54,8 @@ final class HashingThreads: Sendable {
 
         mutating func next() -> Job? { removed(waiting.next()) }
 
+        mutating func setProven(_ client: LimitKey, _ isProven: Bool) { waiting.setProven(client, isProven) }
+
         private mutating func removed(_ job: Job?) -> Job? {
             if job?.isNewcomer == true { waitingNewcomers -= 1 }
             return job
@@ -140,6 +142,7 @@ final class HashingThreads: Sendable {
                 if poolState == .active, surroundings.now() < job.deadline {
                     pause = restLength { result = job.hash().map { .success($0) } ?? .failure(.failed) }
                 }
+                if case .success(let hash) = result { state.withLock { $0.setProven(job.client, job.isExcused(hash)) } }
                 if let pause, case .success(let hash) = result, !job.isExcused(hash) {
                     noteGuesser(job.client)
                     job.waiter.resume(returning: result)
