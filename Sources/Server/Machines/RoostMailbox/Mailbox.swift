@@ -34,7 +34,7 @@ public struct Mailbox: Sendable {
     public private(set) var devices: [DeviceID] = []
     /// Devices removed from the account, the latest last. A late ack from a removed device must not add it again: every
     /// later message would wait for it.
-    private var formerDevices: [DeviceID] = []
+    public private(set) var formerDevices: [DeviceID] = []
     /// Maximum number of remembered devices. If more are removed while an ack of the first is still in transit, the
     /// first one counts as active again until the account changes.
     private static let formerDevicesMax = 16
@@ -122,6 +122,11 @@ public struct Mailbox: Sendable {
             resetLapsed(at: place)
             updateFullyAcked(at: place, freed: &freed)
         }
+    }
+
+    /// Restores the list of removed devices. Call it after ``setDevices(_:areFixed:freed:)``.
+    public mutating func setFormerDevices(_ former: [DeviceID]) {
+        formerDevices = former.filter { !devices.contains($0) }
     }
 
     /// Whether the device was removed from the account.

@@ -63,6 +63,9 @@ struct ShareTable: Sendable {
         change(Int(place), by: Volume(bytes: -bytes))
     }
 
+    /// The author of a share.
+    func author(at place: UInt16) -> Address? { place == ShareTable.nowhere ? nil : shares[Int(place)].author }
+
     /// All authors with a share, including empty ones.
     var authors: [Address] { shares.map(\.author) }
 

@@ -13,6 +13,16 @@ extension ShardMachine {
         public var strayMessages = 0
         /// Mailboxes held here.
         public var mailboxes = 0
+        /// Users' accounts held here.
+        public var accounts = 0
+        /// Those of them that are only on disk.
+        public var idleAccounts = 0
+        /// Those of them that are in memory.
+        public var cachedAccounts = 0
+        /// How often a user, group or claim was read back into memory since the start.
+        public var loads = 0
+        /// How often one left the memory.
+        public var evictions = 0
         /// Operations waiting for a majority.
         public var operations = 0
         /// Slots being copied to this node.

@@ -22,7 +22,7 @@ public struct ShardMachine: Sendable {
     /// The ring in use; `nil` until the first one is adopted.
     public private(set) var ring: RingTable?
     private var gateway: GatewayMachine
-    private var replica = ReplicaMachine()
+    var replica = ReplicaMachine()
     private var presence: PresenceTracker
     private var handoff: SlotHandoff
     private var sequencer: GroupSequencer
@@ -105,6 +105,7 @@ public struct ShardMachine: Sendable {
     ///   - actions: receives the resulting actions.
     public mutating func timerFired(now: Instant, wallTime: WallTime, into actions: inout [ShardAction]) {
         let wallTime = wallClocks.time(wallTime, now: now)
+        let appends = replica.appends.count
         for peer in wallClocks.tick(now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
         }
@@ -117,6 +118,7 @@ public struct ShardMachine: Sendable {
         presence.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)
         if reach.tick(now: now) { gateway.expelAll(now: now, into: &actions) }
         sequenceGroups(now: now, into: &actions)
+        resumeHeld(whileAppendsAre: appends, now: now, into: &actions)
         schedule(now: now)
     }
 
@@ -256,7 +258,7 @@ public struct ShardMachine: Sendable {
 
     /// Handles a node's restart: its old sessions are gone.
     public mutating func nodeRestarted(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
-        replica.forgetSessions(of: peer)
+        replica.forgetSessions(of: peer, now: now)
         presence.restarted(peer, replica: &replica)
         schedule(now: now)
     }
@@ -267,6 +269,7 @@ public struct ShardMachine: Sendable {
         for slot in ring.slots(ofShard: shard, of: shardCount) where replica.watchesWaiting {
             replica.setNotifier(of: slot, reach.isLeader(node, of: ring.owners(of: slot)))
         }
+        replica.noteInherited(now: now)
     }
 
     // MARK: Peers
@@ -285,6 +288,11 @@ public struct ShardMachine: Sendable {
             let wallTime = wallClocks.ownTime(now: now)
             actions.append(.send(peer, .presence(.clockReply(token, asked: asked, answered: now, wallTime: wallTime))))
         case .presence(let message):
+            if replica.cache.isActive,
+                !replica.admit(.message(.presence(message), from: peer), about: message.subjects, into: &actions)
+            {
+                break
+            }
             if case .clockReply(_, let asked, _, let wallTime) = message {
                 wallClocks.answered(wallTime, by: peer, asked: asked, now: now)
             }
@@ -307,7 +315,7 @@ public struct ShardMachine: Sendable {
         schedule(now: now)
     }
 
-    private mutating func reportLosses(into actions: inout [ShardAction]) {
+    mutating func reportLosses(into actions: inout [ShardAction]) {
         guard replica.hasLossReports else { return }
         for report in replica.takeLossReports() { gateway.report(report, into: &actions) }
     }
@@ -329,6 +337,7 @@ public struct ShardMachine: Sendable {
             return handoff.answer(
                 digest, of: request.slot, from: peer, token: token, replica: &replica, now: now, into: &actions)
         }
+        guard !replica.cache.isActive || replica.admit(request, from: peer, into: &actions) else { return }
         replica.handle(request, from: peer, into: &actions)
         for notice in replica.takeNotices() { gateway.forward(notice, into: &actions) }
         if case .subscribe(let subscribe) = request.kind {
@@ -343,6 +352,10 @@ public struct ShardMachine: Sendable {
         fanOut.recipients.removeAll { recipient in
             recipient.slot.shard(of: shardCount) != shard
                 || ring.map { $0.contains(recipient.slot) && $0.owners(of: recipient.slot).contains(node) } != true
+        }
+        if replica.cache.isActive {
+            let members = fanOut.recipients.map { Whole(of: $0.member, in: $0.slot) }
+            guard replica.admit(.message(.fanOut(fanOut), from: peer), about: members, into: &actions) else { return }
         }
         replica.store(fanOut, from: peer, into: &actions)
         replica.flushFreed(into: &actions)
@@ -362,7 +375,10 @@ public struct ShardMachine: Sendable {
         case .gateway:
             gateway.replied(reply, from: peer, now: now, into: &actions)
         case .deletionCheck:
-            guard case .accountsChecked(let mismatches) = reply.kind else { return }
+            guard case .accountsChecked(let mismatches) = reply.kind, let slot = deletionCheck.slot(of: reply.token),
+                case let users = mismatches.map({ Whole(of: $0.user, in: slot) }),
+                replica.admit(.message(.reply(reply), from: peer), about: users, into: &actions)
+            else { return }
             deletionCheck.answered(
                 reply.token, by: peer, mismatches, gateway: &gateway, replica: &replica, now: now, into: &actions)
         }
@@ -398,13 +414,17 @@ public struct ShardMachine: Sendable {
     public mutating func read(
         _ token: UInt64, bodies: [[UInt8]?], now: Instant, into actions: inout [ShardAction]
     ) {
+        let appends = replica.appends.count
         replica.read(token, bodies: bodies, into: &actions)
         reportLosses(into: &actions)
+        resumeHeld(whileAppendsAre: appends, now: now, into: &actions)
+        schedule(now: now)
     }
 
     /// Quarantines damaged slots: they accept messages, but report nothing until merged with other owners' copies.
     public mutating func slotsDamaged(_ slots: [SlotDamage], now: Instant, into actions: inout [ShardAction]) {
         handoff.damaged(slots, replica: &replica, now: now, into: &actions)
+        replica.schedule(now: now)
     }
 
     /// Sets whether new messages are refused because the disk is full.
@@ -415,31 +435,6 @@ public struct ShardMachine: Sendable {
     /// Moves this shard's live records out of a segment. Emits `cleaned` when the shard no longer needs the segment.
     public mutating func clean(segment: UInt32, _ records: [StoredRecord], into actions: inout [ShardAction]) {
         replica.clean(segment: segment, records, into: &actions)
-    }
-
-    /// Replays one log record at startup, oldest first. Throws for a record that this version cannot read.
-    public mutating func replay(
-        slot: Slot, kind: UInt8, head: [UInt8], bodyBytes: Int, at location: LogLocation
-    ) throws(ByteReaderError) {
-        var record: ReplicaRecord
-        do throws(ByteReaderError) {
-            record = try ReplicaRecord(kind: kind, head: head)
-        } catch {
-            guard try ReplicaRecord.namesUserOfDots(kind: kind, head: head) else { throw error }
-            return
-        }
-        if case .fanOut(var fanOut) = record {
-            // The node may have had a different number of shards when this was written.
-            fanOut.recipients.removeAll { $0.slot.shard(of: shardCount) != shard }
-            record = .fanOut(fanOut)
-        }
-        replica.replay(record, of: slot, bodyBytes: bodyBytes, at: location)
-    }
-
-    /// Finishes the replay and reports which log records are dead.
-    public mutating func replayed(into actions: inout [ShardAction]) {
-        replica.replayed(into: &actions)
-        reportLosses(into: &actions)
     }
 
     // MARK: Push notifications
@@ -453,6 +448,7 @@ public struct ShardMachine: Sendable {
 
     /// Asks what waits for a user. Exactly one `report` event answers, possibly after reads of the log.
     public mutating func reportWaiting(of user: Address, into actions: inout [ShardAction]) {
+        guard admit(.reportWaiting(user), about: user, into: &actions) else { return }
         replica.reportWaiting(of: user, checked: [], into: &actions)
     }
 
@@ -471,7 +467,7 @@ public struct ShardMachine: Sendable {
 
     /// Whether a record at this location is still needed.
     public func isLive(_ record: ReplicaRecord, at location: LogLocation) -> Bool {
-        replica.isLive(record, at: location)
+        replica.isLive(record, of: nil, at: location)
     }
 
     /// How many messages of a sender wait behind a number that this copy lacks, in one mailbox or in all.
@@ -480,6 +476,7 @@ public struct ShardMachine: Sendable {
     }
 
     /// What waits for a user in this node's copy; `nil` if this shard does not own the user's slot.
+    /// The user must be in memory: see ``load(_:into:)``.
     public func queue(of user: Address) -> QueueFacts? {
         guard let ring, case let slot = ring.slot(of: user), ring.owners(of: slot).contains(node),
             slot.shard(of: shardCount) == shard

@@ -43,6 +43,43 @@ extension PeerMessageCodec {
                 writer.writeNumber(time)
             }
         }
+        guard !page.bundles.isEmpty else { return }
+        writer.writeCount(page.bundles.count)
+        for bundle in page.bundles {
+            bundle.head.encode(to: &writer)
+            writer.writeBytes(bundle.body)
+        }
+    }
+
+    static func readPageWithBundles(from reader: inout ByteReader) throws(ByteReaderError) -> CopyPage {
+        var page: CopyPage = try readPage(from: &reader)
+        page.bundles = try reader.readList { reader throws(ByteReaderError) in
+            let head = try BundleHead(from: &reader)
+            guard head.references.isEmpty else { throw .invalidValue(field: "references to another log") }
+            return CopyPage.Bundle(head: head, body: try reader.readBytes(limit: AccountBundle.bytesMax))
+        }
+        return page
+    }
+
+    static func write(_ pull: ReplicaRequest.PullChanges, to writer: inout ByteWriter) {
+        writer.writeFixed(pull.token)
+        write(pull.after, to: &writer)
+        writer.write(pull.upTo != nil)
+        if let upTo = pull.upTo { writer.write(upTo) }
+        writer.writeCount(pull.known.count)
+        for known in pull.known {
+            writer.writeFixed(known.name)
+            writer.writeFixed(known.digest)
+        }
+    }
+
+    static func readPullChanges(from reader: inout ByteReader) throws(ByteReaderError) -> ReplicaRequest.PullChanges {
+        ReplicaRequest.PullChanges(
+            token: try reader.readID(), after: try readCursor(from: &reader),
+            upTo: try reader.readBool() ? try reader.readAddress() : nil,
+            known: try reader.readList { reader throws(ByteReaderError) in
+                ReplicaRequest.PullChanges.Known(name: try reader.readUInt32(), digest: try reader.readUInt64())
+            })
     }
 
     private static func write(_ stream: StreamCopy, to writer: inout ByteWriter) {

@@ -136,7 +136,7 @@ extension PeerMessageCodec {
             writer.write(ballot)
             writer.write(promised)
         case .page(let page):
-            begin(.page, &writer)
+            begin(page.bundles.isEmpty ? .page : .pageWithBundles, &writer)
             write(page, to: &writer)
         case .compared(let slot, let isEqual):
             begin(.compared, &writer)
@@ -257,6 +257,8 @@ extension PeerMessageCodec {
             return .registerConflict(try reader.readBallot(), promised: try reader.readBallot())
         case .page:
             return .page(try readPage(from: &reader))
+        case .pageWithBundles:
+            return .page(try readPageWithBundles(from: &reader))
         case .compared:
             return .compared(try reader.readSlot(), isEqual: try reader.readBool())
         case .confirmed:
@@ -277,7 +279,8 @@ extension PeerMessageCodec {
                 try reader.readList { reader throws(ByteReaderError) in try readMismatch(from: &reader) })
         case .subscribeAgain, .presence, .replicate, .ask, .subscribe, .unsubscribe, .forget, .acknowledge, .receipt,
             .fetch,
-            .readRegister, .prepareRegister, .acceptRegister, .pull, .compare, .confirm, .collect, .finish, .fanOut,
+            .readRegister, .prepareRegister, .acceptRegister, .pull, .pullChanges, .compare, .confirm, .collect,
+            .finish, .fanOut,
             .replicateToGroup, .receiptsKnown, .askUnread, .askRequests, .askReaders, .accountCheck, .erase,
             .closeGap, .identityBegun, .identityHeard:
             throw .invalidValue(field: "reply kind")

@@ -113,6 +113,9 @@ extension PeerMessageCodec {
             begin(.pull, &writer)
             writer.writeFixed(token)
             write(cursor, to: &writer)
+        case .pullChanges(let pull):
+            begin(.pullChanges, &writer)
+            write(pull, to: &writer)
         case .compare(let token, let digest):
             begin(.compare, &writer)
             writer.writeFixed(token)
@@ -244,6 +247,8 @@ extension PeerMessageCodec {
                 value: try reader.readBytes(limit: registerBytesMax))
         case .pull:
             .pull(token: try reader.readID(), after: try readCursor(from: &reader))
+        case .pullChanges:
+            .pullChanges(try readPullChanges(from: &reader))
         case .compare:
             .compare(token: try reader.readID(), digest: try reader.readUInt64())
         case .confirm:
@@ -251,7 +256,7 @@ extension PeerMessageCodec {
         case .subscribeAgain, .presence, .replicated, .refused, .stale, .facts, .subscribed, .superseded,
             .deviceRemoved, .devicesChanged, .keysChanged, .push,
             .announce, .receiptFor, .fetched, .registerRead, .registerPromised, .registerAccepted, .registerConflict,
-            .page, .compared, .confirmed, .collected, .behind, .finished, .fanOutStored, .fanOut,
+            .page, .pageWithBundles, .compared, .confirmed, .collected, .behind, .finished, .fanOutStored, .fanOut,
             .accountDisabled, .tokenChanged, .settingsChanged, .unread, .seen, .requests, .requested, .readers,
             .accountsChecked,
             .erased, .replicatedNewStream, .identityBegun, .identityHeard:

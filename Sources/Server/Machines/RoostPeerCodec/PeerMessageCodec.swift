@@ -38,6 +38,7 @@ public enum PeerMessageCodec {
         case accountCheck = 60
         case askRequests = 61
         case closeGap = 62
+        case pullChanges = 63
         case replicated = 64
         case refused = 65
         case stale = 66
@@ -56,6 +57,7 @@ public enum PeerMessageCodec {
         case page = 79
         case compared = 80
         case confirmed = 81
+        case pageWithBundles = 82
         case devicesChanged = 150
         case settingsChanged = 151
         case unread = 152

@@ -79,6 +79,9 @@ struct DeletionCheck: Sendable {
         if !replica.hasUncheckedUsers, questions.isEmpty { mismatches = [:] }
     }
 
+    /// The slot that a question is about.
+    func slot(of token: GatewayToken) -> Slot? { questions[token]?.slot }
+
     /// Handles an owner's answer, which lists the accounts that differ there.
     mutating func answered(
         _ token: GatewayToken, by peer: NodeID, _ differing: [GatewayReply.AccountMismatch],

@@ -17,13 +17,18 @@ extension ReplicaMachine {
         fileprivate(set) var promised: Set<Gap> = []
         /// The gaps that have waited long enough.
         fileprivate var overdue: [Gap] = []
+        var sweep = Sweep(portion: 1024)
     }
 
-    /// Looks for gaps, and notes those that are overdue.
+    /// Looks for gaps in the next portion of the mailboxes, and notes those that are overdue.
     mutating func lookForGaps(now: Instant) {
         gaps.promised = gaps.promised.filter { isOpen($0) }
         gaps.seenAt = gaps.seenAt.filter { isOpen($0.key) }
-        for index in entries.values.indices where entries.values[index].mailbox.heldMessages > 0 {
+        for user in gaps.sweep.take(from: entries.keys, now: now) {
+            work += 1
+            guard let index = entries.index(forKey: user), entries.values[index].mailbox.heldMessages > 0 else {
+                continue
+            }
             for (key, run) in entries.values[index].mailbox.openGaps where gaps.seenAt.count < Gaps.countMax {
                 guard let gap = Gap(user: entries.keys[index], key: key, from: run.from, upTo: run.upTo) else {
                     continue
@@ -31,6 +36,7 @@ extension ReplicaMachine {
                 gaps.seenAt[gap] = gaps.seenAt[gap] ?? now
             }
         }
+        guard gaps.sweep.nextDeadline == .distantFuture else { return }
         gaps.overdue = gaps.seenAt.filter { now.since($0.value) >= limits.gapPatience }.keys.sorted {
             ($0.user, $0.key, $0.from, $0.upTo) < ($1.user, $1.key, $1.from, $1.upTo)
         }

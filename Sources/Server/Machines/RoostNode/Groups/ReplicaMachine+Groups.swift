@@ -21,7 +21,7 @@ extension ReplicaMachine {
 
     /// Queues all groups with pending work. Needed at startup and when owners or links change.
     mutating func noteUnsequencedGroups() {
-        for group in groups.sorted() where hasPendingWork(group) { unsequencedGroups.append(group) }
+        for group in groups.filter(hasPendingWork).sorted() { unsequencedGroups.append(group) }
     }
 
     /// Whether a group has new messages or member changes.

@@ -85,12 +85,22 @@ struct SlotCopier: Sendable {
         let slot = merges.keys[index]
         switch reply.kind {
         case .page(let page):
-            spend(page.items.count * 64)
+            let wholes = OrderedSet(page.items.map { Whole(of: $0.cursor.user, in: slot) }).elements
+            guard replica.admit(.message(.reply(reply), from: peer), about: wholes, into: &actions) else { return }
+            spend(page.bytes)
+            guard page.bundles.allSatisfy({ !wholes.contains(Whole(of: $0.head.whole, in: slot)) }),
+                replica.take(page.bundles, of: slot, into: &actions)
+            else { return merges.values[index].step = .waiting(until: now) }
             merges.values[index].began(page, missing: replica.merge(page, of: slot, into: &actions))
         case .fetched(let answer):
-            guard let run = merges.values[index].runs.first else { return }
+            guard let run = merges.values[index].runs.first,
+                replica.admit(
+                    .message(.reply(reply), from: peer), about: [Whole(of: run.user, in: slot)], into: &actions)
+            else { return }
             spend(answer.messages.reduce(0) { $0 + $1.body.count + 32 })
-            replica.merge(answer.messages, of: run, slot: slot, into: &actions)
+            guard replica.merge(answer.messages, of: run, slot: slot, into: &actions) else {
+                return merges.values[index].step = .waiting(until: now)
+            }
             guard !answer.isDamaged else { return merges.values[index].turnToNextSource(at: now + SlotCopier.timeout) }
             merges.values[index].read(answer.messages)
         case .stale:
@@ -154,6 +164,7 @@ struct SlotCopier: Sendable {
             if merge.step == .ending { replica.endMerge(of: merge.slot, version: merge.version, into: &actions) }
             return
         }
+        guard !replica.isAheadOfLog(merge.slot) else { return merge.step = .logging }
         guard allowance > 0, replica.acceptsCopies else { return }
         for source in merge.sources.dropLast() {
             guard brokenLinks.contains(source) || now < silentUntil[source] ?? .zero else { break }
@@ -162,7 +173,7 @@ struct SlotCopier: Sendable {
         guard let source = merge.sources.first else { return }
         lastToken = lastToken.next
         merge.step = .asking(lastToken, until: now + SlotCopier.timeout)
-        actions.append(.send(source, .request(merge.request(to: source, token: lastToken))))
+        actions.append(.send(source, .request(merge.request(to: source, token: lastToken, replica: &replica))))
     }
 
     private mutating func spend(_ bytes: Int) {

@@ -124,7 +124,8 @@ struct SlotHandoff: Sendable {
             let limit = ring.bytesPerSecondMax
             let share = limit == 0 ? 0 : max(1, limit / UInt64(shardCount))
             copier.tick(bytesPerSecond: share, replica: &replica, now: now, into: &actions)
-            comparer.askNext(in: ring, except: copier.isCopying, replica: &replica, into: &actions)
+            answerNext(replica: &replica, now: now, into: &actions)
+            comparer.askNext(in: ring, except: copier.isCopying, replica: &replica, now: now, into: &actions)
             obsolete.ask(in: ring, now: now, into: &actions)
         }
         schedule(now: now)
@@ -168,10 +169,15 @@ struct SlotHandoff: Sendable {
         _ digest: UInt64, of slot: Slot, from peer: NodeID, token: GatewayToken, replica: inout ReplicaMachine,
         now: Instant, into actions: inout [ShardAction]
     ) {
-        guard !replica.isQuarantined(slot) else { return }
-        let isEqual = digest == replica.digest(of: slot)
-        actions.append(.send(peer, .reply(.init(token: token, kind: .compared(slot, isEqual: isEqual)))))
-        if !isEqual { repair(slot, from: peer, now: now) }
+        comparer.add(digest, of: slot, from: peer, token: token)
+        answerNext(replica: &replica, now: now, into: &actions)
+        schedule(now: now)
+    }
+
+    private mutating func answerNext(replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]) {
+        for (slot, peer) in comparer.answerNext(replica: &replica, now: now, into: &actions) {
+            repair(slot, from: peer, now: now)
+        }
     }
 
     /// Handles an owner's answer.
@@ -184,7 +190,7 @@ struct SlotHandoff: Sendable {
             if !isEqual { repair(slot, from: peer, now: now) }
         case .confirmed:
             guard let ring, let slot = obsolete.confirmed(reply.token, by: peer, in: ring) else { return }
-            replica.drop(slot, into: &actions)
+            if replica.hasMovingBundles(in: slot) { obsolete.add(slot) } else { replica.drop(slot, into: &actions) }
         default:
             copier.replied(reply, from: peer, replica: &replica, now: now, into: &actions)
         }

@@ -33,6 +33,8 @@ struct SlotMerge: Sendable {
     private(set) var needed: Int
     /// The position in each source's copy, once it has begun.
     private var cursors: [NodeID: CopyCursor] = [:]
+    /// Whether the cursors are those of ``ReplicaRequest/PullChanges``, which has another order.
+    private var isByChanges = false
     var step = Step.waiting(until: .zero)
     /// Messages of the last page whose bodies are still missing.
     private(set) var runs: [ReplicaMachine.MissingRun] = []
@@ -53,7 +55,12 @@ struct SlotMerge: Sendable {
     }
 
     /// The next request: for missing bodies, or else for the next page.
-    func request(to source: NodeID, token: GatewayToken) -> ReplicaRequest {
+    mutating func request(to source: NodeID, token: GatewayToken, replica: inout ReplicaMachine) -> ReplicaRequest {
+        if isByChanges != replica.usesBundles { (isByChanges, cursors, runs) = (replica.usesBundles, [:], []) }
+        if isByChanges, runs.isEmpty {
+            let pull = replica.pullChanges(of: slot, after: cursors[source], token: token)
+            return ReplicaRequest(slot: slot, version: version, kind: pull)
+        }
         let fetch = runs.first.map { run in
             ReplicaRequest.Kind.fetch(
                 .init(token: token, user: run.user, device: nil, key: run.key, from: run.from, count: UInt32(run.count))

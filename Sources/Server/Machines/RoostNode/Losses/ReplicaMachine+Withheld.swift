@@ -91,8 +91,13 @@ extension Address {
     public var withheld: Address? { kind == .user ? part("withheld") : nil }
 
     /// The user whose withheld losses are at this address; `nil` for any other address.
-    public var withholdingUser: Address? {
-        guard kind == .part, let user = Address(String(placeText)), user.withheld == self else { return nil }
-        return user
+    public var withholdingUser: Address? { user(ofPart: "withheld") }
+
+    /// The user of whom this is the part with that name; `nil` for any other address.
+    func user(ofPart name: String) -> Address? {
+        guard text.hasSuffix(name), case let user = whole, user.length + 1 + name.utf8.count == length else {
+            return nil
+        }
+        return user.kind == .user ? user : nil
     }
 }

@@ -52,6 +52,8 @@ public struct ReplicaRequest: Equatable, Sendable {
         case acceptRegister(token: GatewayToken, key: Address, ballot: Ballot, value: [UInt8])
         /// Send the slot's data after this cursor. Answered by `page`, only by current owners.
         case pull(token: GatewayToken, after: CopyCursor?)
+        /// The same for what differs from the sender's copy, from cluster version 7 on.
+        case pullChanges(PullChanges)
         /// Compare the slot's data with the sender's digest. Answered by `compared`.
         case compare(token: GatewayToken, digest: UInt64)
         /// Confirm that you own the slot and use this version of it. Answered by `confirmed`.
@@ -316,7 +318,7 @@ extension ReplicaRequest.Kind {
         case .replicate(let batch): batch.listVersion == nil
         case .acknowledge, .receipt, .receiptsKnown, .unsubscribe, .forget, .finish: true
         case .ask, .askUnread, .askRequests, .askReaders, .subscribe, .fetch, .readRegister, .prepareRegister,
-            .acceptRegister, .pull,
+            .acceptRegister, .pull, .pullChanges,
             .compare, .confirm, .collect, .accountCheck, .erase, .closeGap:
             false
         }
@@ -334,6 +336,7 @@ extension ReplicaRequest.Kind {
         case .readRegister(let token, _), .prepareRegister(let token, _, _), .acceptRegister(let token, _, _, _),
             .pull(let token, _), .compare(let token, _), .confirm(let token):
             token
+        case .pullChanges(let pull): pull.token
         case .collect(let collect): collect.token
         case .finish(let finish): finish.token
         case .accountCheck(let accountCheck): accountCheck.token

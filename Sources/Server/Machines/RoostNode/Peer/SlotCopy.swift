@@ -23,6 +23,20 @@ public enum CopyItem: Equatable, Sendable {
         }
     }
 
+    /// Its size on the wire, with two bytes for each number of a stream.
+    var bytes: Int {
+        switch self {
+        case .register(let key, let state): 48 + key.length + state.value.count
+        case .stream(let user, let stream):
+            26 + user.length + stream.sender.length + stream.watermarks.count * 8 + stream.lost.count * 4
+                + stream.pending.count * 2
+        case .receipt(let receipt):
+            38 + receipt.user.length + receipt.reader.length + receipt.progress.known.count * 13
+                + receipt.progress.expired.runs.count * 4
+        case .lastSeen(let user, _): 8 + user.length
+        }
+    }
+
     /// The position of this item, to continue after it.
     var cursor: CopyCursor {
         switch self {
@@ -134,11 +148,18 @@ public struct CopyCursor: Equatable, Sendable {
 public struct CopyPage: Equatable, Sendable {
     /// The items: about ``bytesMax`` in total, or a single larger one.
     public var items: [CopyItem]
+    /// Whole accounts. Only in the answer to ``ReplicaRequest/PullChanges``.
+    public var bundles: [Bundle] = []
     /// Where to continue; `nil` after the last page.
     public var next: CopyCursor?
 
     /// The approximate maximum size of a page in bytes.
     public static let bytesMax = 64 * 1024
+
+    /// Its size on the wire.
+    var bytes: Int {
+        items.reduce(0) { $0 + $1.bytes } + bundles.reduce(0) { $0 + 35 + $1.head.whole.length + $1.body.count }
+    }
 
     /// Makes a page.
     public init(items: [CopyItem], next: CopyCursor?) {

@@ -230,7 +230,7 @@ extension ReplicaMachine {
             let shard = SessionName(node: name.node, session: .shard(name.session.shard))
             calls[shard, default: []].append(.init(slot: slot, session: name.session))
         }
-        for shard in calls.keys.sorted(by: { ($0.node, $0.session) < ($1.node, $1.session) }) {
+        for shard in calls.keys.sorted() {
             let sessions = (calls[shard] ?? []).sorted { $0.session < $1.session }
             actions.append(.send(shard.node, .presence(.sessionAudit(shard.session, sessions))))
         }

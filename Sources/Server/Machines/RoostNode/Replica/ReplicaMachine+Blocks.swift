@@ -10,7 +10,7 @@ import RoostServerCore
 extension ReplicaMachine {
     /// Handles a new value of a user's contact and block lists.
     mutating func takePeople(_ key: Address, of slot: Slot, _ value: [UInt8], into actions: inout [ShardAction]) {
-        guard let user = UserName(String(key.placeText)), Address(user).people == key else { return }
+        guard let user = key.user(ofPart: People.part)?.user else { return }
         do throws(ByteReaderError) {
             let people = try People(decoding: value)
             let index = enter(Address(user), of: slot)

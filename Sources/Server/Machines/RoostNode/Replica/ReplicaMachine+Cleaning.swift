@@ -2,19 +2,32 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostRing
 import RoostServerCore
 
 extension ReplicaMachine {
     /// Empties a segment: logs this shard's live records again, together with the marks that made other records dead.
     mutating func clean(segment: UInt32, _ records: [StoredRecord], into actions: inout [ShardAction]) {
+        var found = records.compactMap { FoundRecord($0) }
+        var unpacked: [Whole] = []
+        if cache.isActive {
+            guard admit(.clean(segment: segment, records), about: wholesNeeded(toClean: found), into: &actions) else {
+                return
+            }
+            (found, unpacked) = unpackLoaded(found)
+        }
         var moved: [ReplicaRecord] = []
         var copies: [LogRecord] = []
         // A segment may hold the same mark twice, and both would look live.
         var marks: Set<Mark> = []
         var keys: Set<Address> = []
         var restored: Set<Slot> = []
-        for stored in records {
-            guard var record = ReplicaMachine.record(of: stored), isLive(record, at: stored.location) else { continue }
+        for stored in found {
+            var record = stored.record
+            if case .fanOut = record { shared[stored.location]?.takesGuests = false }
+            // The new record of a body in this segment names its guests.
+            if case .sharing(_, let body) = record, body.segment == segment { continue }
+            guard isLive(record, of: stored.slot, at: stored.location) else { continue }
             if let mark = Mark(record), !marks.insert(mark).inserted { continue }
             switch record {
             case .register(let key, _):
@@ -27,7 +40,9 @@ extension ReplicaMachine {
                 if let latest = logged(receipt) { record = .receipt(latest) }
             case .fanOut(let head):
                 record = .fanOut(stillNeeded(head, at: stored.location))
-            case .message, .watermark, .merged, .lost, .lastSeen:
+            case .bundle(let head):
+                bundles[head.whole, in: stored.slot]?.state = .moving
+            case .message, .watermark, .merged, .lost, .lastSeen, .sharing:
                 break
             }
             moved.append(record)
@@ -37,8 +52,9 @@ extension ReplicaMachine {
             moved.append(record)
             copies.append(logRecord)
         }
-        guard !copies.isEmpty else { return cleaned(segment, into: &actions) }
-        append(Relocation(records: moved, copies: copies, segment: segment), into: &actions)
+        let relocation = Relocation(records: moved, copies: copies, segment: segment, unpacked: unpacked)
+        guard !copies.isEmpty else { return relocationDurable(relocation, locations: [], into: &actions) }
+        append(relocation, into: &actions)
     }
 
     mutating func append(_ relocation: Relocation, into actions: inout [ShardAction]) {
@@ -47,17 +63,12 @@ extension ReplicaMachine {
         actions.append(.append(relocation.copies, isDurable: true, token: token))
     }
 
-    /// Decodes a log record; `nil` if this version cannot read it, in which case it was never replayed either.
-    private static func record(of stored: StoredRecord) -> ReplicaRecord? {
-        do throws(ByteReaderError) {
-            return try ReplicaRecord(kind: stored.kind, head: stored.head)
-        } catch {
-            return nil
-        }
-    }
-
-    func isLive(_ record: ReplicaRecord, at location: LogLocation) -> Bool {
+    func isLive(_ record: ReplicaRecord, of slot: Slot?, at location: LogLocation) -> Bool {
         switch record {
+        case .bundle(let head):
+            return (slot ?? ring?.slot(of: head.whole)).flatMap { bundles[head.whole, in: $0] }?.location == location
+        case .sharing(let head, let body):
+            return isLive(guest: head, of: body, in: location.segment)
         case .message(let head):
             return stream(head.key, of: head.recipient)?.entry(head.number)?.location == location
         case .watermark(let watermark):
@@ -99,14 +110,23 @@ extension ReplicaMachine {
         _ relocation: Relocation, locations: [LogLocation], into actions: inout [ShardAction]
     ) {
         for (place, location) in locations.enumerated() {
-            setLocation(relocation.records[place], bodyBytes: relocation.copies[place].body.count, at: location)
+            let (record, copy) = (relocation.records[place], relocation.copies[place])
+            if case .bundle(let head) = record {
+                bundleWritten(of: Whole(of: head.whole, in: copy.slot), at: location)
+            } else {
+                setLocation(record, bodyBytes: copy.body.count, at: location)
+            }
         }
-        cleaned(relocation.segment, into: &actions)
+        forgetBundles(of: relocation.unpacked, in: relocation.segment)
+        readWanted(into: &actions)
+        if relocation.segment != LogLocation.bundleSegment { cleaned(relocation.segment, into: &actions) }
     }
 
     /// Notes a record's location in the log. If the record is obsolete, its bytes are counted as dead.
     mutating func setLocation(_ record: ReplicaRecord, bodyBytes: Int = 0, at location: LogLocation) {
-        let bytes = UInt32(bodyBytes) + PendingMessage.headBytesEstimate
+        let isInBundle = location.segment == LogLocation.bundleSegment
+        let bytes = isInBundle ? 0 : record.accountedBytes(bodyBytes: bodyBytes)
+        if case .sharing(let head, let body) = record { return setLocation(guest: head, of: body, at: location) }
         if case .fanOut(let head) = record { return setLocation(head, bytes: bytes, at: location) }
         if case .restored(let slot, let parts) = record { return setLocation(parts, of: slot, at: location) }
         guard let index = record.user.flatMap({ entries.index(forKey: $0) }) else {
@@ -114,6 +134,7 @@ extension ReplicaMachine {
             freed.add(segment: location.segment, bytes: bytes)
             return
         }
+        if !isInBundle { noteRecord(at: index) }
         switch record {
         case .message(let head) where head.expiry == .expired:
             let isHeld = entries.values[index].mailbox.expire(
@@ -136,12 +157,10 @@ extension ReplicaMachine {
                 freed: &freed)
         case .register(let key, let state):
             guard let register = registers[key], register.durable.merged(with: state) == state else {
-                freed.add(segment: location.segment, bytes: PendingMessage.headBytesEstimate)
-                return
+                return freed.add(segment: location.segment, bytes: bytes)
             }
-            freed.add(segment: register.segment, bytes: PendingMessage.headBytesEstimate)
-            registers[key]?.durable = state
-            registers[key]?.segment = location.segment
+            freed.add(segment: register.segment, bytes: register.bytes)
+            registers[key] = Register(state: register.state, durable: state, segment: location.segment, bytes: bytes)
         case .lost(let loss):
             entries.values[index].mailbox.setLossSegment(
                 location.segment, key: loss.key, LostNumbers(from: loss.from, upTo: loss.upTo), freed: &freed)
@@ -151,62 +170,8 @@ extension ReplicaMachine {
                 isDeleted
                 ? location.segment : entries.values[index].lastSeen.setLocation(time, in: location.segment)
             freed.add(segment: dead, bytes: PendingMessage.headBytesEstimate)
-        case .merged, .restored, .fanOut:
+        case .merged, .restored, .fanOut, .sharing, .bundle:
             break
         }
-    }
-
-    /// Finishes the replay. Only now are each account's devices known: applying an older device list would drop
-    /// messages that wait for a device added later.
-    mutating func replayed(into actions: inout [ShardAction]) {
-        for key in registers.keys.sorted() {
-            guard let slot = entries[key]?.slot, let value = registers[key]?.state.value else { continue }
-            for action in takeAccount(key, of: slot, value) { actions.append(action) }
-        }
-        for index in entries.values.indices {
-            if entries.values[index].isOfWithheld, let user = entries.keys[index].withholdingUser {
-                releaseWithheld(afterChangeOf: user)
-            }
-            entries.values[index].mailbox.updateStrangers()
-            entries.values[index].mailbox.forgetSurplus(limits: limits, freed: &freed)
-        }
-        flushFreed(into: &actions)
-    }
-
-    /// Replays one log record at startup, oldest first.
-    mutating func replay(_ record: ReplicaRecord, of slot: Slot, bodyBytes: Int, at location: LogLocation) {
-        if let user = record.user { enter(user, of: slot) }
-        switch record {
-        case .message(let head):
-            entries[head.recipient]?.mailbox.append(
-                head.key, from: head.sender, number: head.number, bodyHash: head.bodyHash, bodyBytes: bodyBytes,
-                sentAt: head.sentAt, expiry: head.expiry)
-            expiryQueue.note(head.expiry, in: head.recipient)
-            if head.expiry == .expired { noteExpired(head) }
-        case .watermark(let watermark):
-            _ = entries[watermark.user]?.mailbox.acknowledge(
-                watermark.key, from: watermark.sender, by: watermark.reader, upTo: watermark.upTo, freed: &freed)
-            entries[watermark.user]?.mailbox.noteSent(watermark.key, atSeconds: watermark.lastSentAtSeconds)
-        case .receipt(let receipt):
-            let key = ReceiptTable.Key(stream: receipt.key, reader: receipt.reader)
-            _ = store(receipt.progress, as: key, inEntry: enter(receipt.user, of: slot))
-        case .register(let key, let state):
-            // A copy made while emptying a segment may come after a newer record.
-            let latest = registers[key, default: Register()].state.merged(with: state)
-            takeRelease(key, latest.value)
-            registers[key, default: Register()].state = latest
-        case .lastSeen(let user, let time):
-            _ = entries[user]?.lastSeen.merge(time)
-        case .merged(let slot, let version):
-            mergedVersions[slot] = version
-        case .restored(let slot, let parts):
-            noteRepaired(parts, of: slot)
-        case .lost(let loss):
-            _ = entries[loss.user]?.mailbox.lose(
-                loss.key, from: loss.sender, LostNumbers(from: loss.from, upTo: loss.upTo), freed: &freed)
-        case .fanOut(let head):
-            replay(head, bodyBytes: bodyBytes)
-        }
-        setLocation(record, bodyBytes: bodyBytes, at: location)
     }
 }

@@ -13,18 +13,20 @@ extension ReplicaMachine {
         if let cursor, cursor.isOfListing { return accountPage(of: slot, after: cursor.user) }
         var page = CopyPage(items: [], next: nil)
         var bytes = 0
-        for user in users(of: slot) {
+        fill(&page, bytes: &bytes, from: users(of: slot), after: cursor)
+        return page
+    }
+
+    /// Adds the items of these addresses after the cursor, until the page is full.
+    func fill(_ page: inout CopyPage, bytes: inout Int, from users: [Address], after cursor: CopyCursor?) {
+        for user in users {
             if let cursor, user < cursor.user { continue }
             for item in pieces(of: user, after: cursor?.user == user ? cursor : nil) {
-                guard bytes < CopyPage.bytesMax else {
-                    page.next = page.items.last?.cursor
-                    return page
-                }
+                guard bytes < CopyPage.bytesMax else { return page.next = page.items.last?.cursor }
                 page.items.append(item)
-                bytes += ReplicaMachine.bytes(of: item)
+                bytes += item.bytes
             }
         }
-        return page
     }
 
     /// The items of one user after the cursor, in order.
@@ -81,25 +83,36 @@ extension ReplicaMachine {
         return copy.watermarks.isEmpty && copy.lost.isEmpty && copy.pending.isEmpty ? nil : copy
     }
 
-    /// An item's approximate size on the wire.
-    private static func bytes(of item: CopyItem) -> Int {
-        switch item {
-        case .register(_, let state): 128 + state.value.count
-        case .stream(_, let stream): 64 + stream.watermarks.count * 12 + (stream.lost.count + stream.pending.count) * 2
-        case .receipt(let receipt): 96 + receipt.progress.known.count * 20
-        case .lastSeen: 64
-        }
-    }
-
     // MARK: Comparing
 
     /// A digest of a slot's durable data that some device still waits for. Equal copies have equal digests.
     func digest(of slot: Slot) -> UInt64 {
+        guard !usesBundles else {
+            return residents(of: slot).reduce(bundles.digest(of: slot)) { $0 &+ self.digest(of: $1, isFull: false) }
+        }
         var digest = SlotDigest()
         for user in users(of: slot) {
             for item in pieces(of: user, after: nil, isDigest: true) { digest.add(item) }
         }
         return digest.value
+    }
+
+    /// The digest of an account in memory; 0 if it has no data. A full one covers everything that a copy would bring.
+    func digest(of whole: Address, isFull: Bool) -> UInt64 {
+        var digest = SlotDigest()
+        for address in addresses(of: whole) {
+            for item in pieces(of: address, after: nil, isDigest: !isFull) {
+                digest.add(item)
+                if isFull, case .register(_, let state) = item { digest.add(state.promised) }
+            }
+        }
+        return digest.value ^ SlotDigest().value
+    }
+
+    /// About how many records the digest of a slot has to look at.
+    mutating func costOfDigest(of slot: Slot) -> Int {
+        work += users(of: slot).count
+        return users(of: slot).compactMap { entries.index(forKey: $0) }.reduce(0) { $0 + size(at: $1) }
     }
 
     // MARK: Merging
@@ -217,54 +230,6 @@ extension ReplicaMachine {
         return runs
     }
 
-    /// Takes messages that were fetched from the other replica.
-    mutating func merge(
-        _ messages: [GatewayReply.Fetched.Message], of run: MissingRun, slot: Slot, into actions: inout [ShardAction]
-    ) {
-        var records: [(ReplicaRecord, LogRecord)] = []
-        for message in messages where message.number <= run.upTo && entries[run.user]?.accountState.isDeleted != true {
-            guard let mailbox = entries[run.user]?.mailbox, mailbox.streams[run.key]?.entry(message.number) == nil,
-                !mailbox.isGone(run.key, number: message.number)
-            else { continue }
-            let hash = SHA256.hash64(message.body)
-            let expiry = ReplicaMachine.expiry(
-                of: message.body, sentAt: message.sentAt, for: run.user)
-            expiryQueue.note(expiry, in: run.user)
-            let head = ReplicaRecord.MessageHead(
-                recipient: run.user, sender: run.sender, key: run.key, number: message.number, bodyHash: hash,
-                sentAt: message.sentAt, expiry: expiry)
-            let isOfGroup = run.sender.isGroup
-            let author = isOfGroup ? MessageContent(bytes: message.body).header.origin?.author : nil
-            entries[run.user]?.mailbox.append(
-                run.key, from: run.sender, author: author, number: message.number, bodyHash: hash,
-                bodyBytes: message.body.count,
-                sentAt: message.sentAt, expiry: expiry)
-            // The other owner may hold the stream back as a request, and then has told nobody.
-            if expiry == .expired { noteExpired(head) }
-            let record = ReplicaRecord.message(head)
-            records.append((record, record.logRecord(slot: slot, body: message.body)))
-        }
-        log(records, of: slot, into: &actions)
-    }
-
-    private mutating func log(
-        _ records: [(record: ReplicaRecord, logRecord: LogRecord)], of slot: Slot, into actions: inout [ShardAction]
-    ) {
-        guard !records.isEmpty else { return }
-        let token = newToken()
-        appends[token] = .copied(
-            slot: slot, records.map { CopiedRecord(record: $0.record, bodyBytes: $0.logRecord.body.count) })
-        copying[slot, default: 0] += 1
-        actions.append(.append(records.map(\.logRecord), isDurable: true, token: token))
-    }
-
-    /// Handles the log's answer to an append of copied data. Returns whether it was the last one pending for the slot.
-    mutating func endCopying(_ slot: Slot) -> Bool {
-        let left = (copying[slot] ?? 0) - 1
-        copying[slot] = left > 0 ? left : nil
-        return left <= 0
-    }
-
     /// Logs that a merge is complete: all of its data is in the log before this record. The other owners may drop their
     /// copies after that.
     mutating func endMerge(of slot: Slot, version: SlotVersion, into actions: inout [ShardAction]) {
@@ -285,27 +250,13 @@ extension ReplicaMachine {
     // MARK: Dropping
 
     /// Whether anything of the slot is held here.
-    func holdsAnything(of slot: Slot) -> Bool { !users(of: slot).isEmpty }
+    func holdsAnything(of slot: Slot) -> Bool { !users(of: slot).isEmpty || !bundles.rows(of: slot).isEmpty }
 
     /// Drops a slot that other nodes own now. Its log records become dead. If a restart replays them before they are
     /// cleaned away, the slot is dropped again.
     mutating func drop(_ slot: Slot, into actions: inout [ShardAction]) {
-        for user in users(of: slot) {
-            groups.remove(user)
-            lists[user] = nil
-            if let entry = entries.removeValue(forKey: user) {
-                entry.mailbox.release(into: &freed)
-                freed.add(segment: entry.lastSeen.segment, bytes: PendingMessage.headBytesEstimate)
-                for subscription in entry.subscriptions {
-                    sessionUsers.removeValue(
-                        forKey: SessionName(node: subscription.gateway, session: subscription.session))
-                }
-            }
-            if let register = registers.removeValue(forKey: user) {
-                freed.add(segment: register.segment, bytes: PendingMessage.headBytesEstimate)
-            }
-        }
-        removeUsers(of: slot)
+        for whole in residents(of: slot) { forget(whole) }
+        dropBundles(of: slot, into: &actions)
         uncheckedUsers[slot] = nil
         mergedVersions[slot] = nil
         flushFreed(into: &actions)

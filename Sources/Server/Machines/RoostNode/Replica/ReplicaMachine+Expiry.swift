@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostRing
 import RoostServerCore
 
 /// Messages that expire undelivered. Each owner drops what is due by its own clock. It logs an expiry notice under the
@@ -19,6 +20,7 @@ extension ReplicaMachine {
     static let expiriesAtOnce = 1024
     /// Maximum size of the group messages that are read for one append.
     private static let originBytesAtOnce = 4 << 20
+    private static let expiryLoadsAtOnce = 64
 
     /// Seconds until the next attempt after the log refused an expiry notice.
     static let expiryPause: UInt32 = 1
@@ -35,12 +37,16 @@ extension ReplicaMachine {
     mutating func expireMessages(wallTime: WallTime, into actions: inout [ShardAction]) -> Bool {
         var records: [ReplicaRecord] = []
         var logRecords: [LogRecord] = []
-        var origins: OrderedDictionary<LogLocation, ExpiringInGroup> = [:]
+        var origins: OrderedDictionary<BodyPlace, ExpiringInGroup> = [:]
         var bytesLeft = ReplicaMachine.originBytesAtOnce
         while records.count < ReplicaMachine.expiriesAtOnce, bytesLeft > 0,
             let user = expiryQueue.next(wallTime: wallTime)
         {
-            guard let entry = entries[user] else { continue }
+            guard let entry = entries[user] else {
+                loadToExpire(user, wallTime: wallTime, into: &actions)
+                bytesLeft -= ReplicaMachine.originBytesAtOnce / ReplicaMachine.expiryLoadsAtOnce
+                continue
+            }
             let limit = ReplicaMachine.expiriesAtOnce - records.count
             let (due, next) = entry.mailbox.expiring(wallTime: wallTime, limit: limit)
             // Messages that are not on disk yet are checked again a moment later.
@@ -52,7 +58,7 @@ extension ReplicaMachine {
                     expiryQueue.note(ending.message.expiry, in: user)
                     continue
                 }
-                if let location = ending.message.location, ending.sender.isGroup,
+                if let location = ending.message.location.map({ place(of: $0, for: user) }), ending.sender.isGroup,
                     ending.message.number > stream(ending.key, of: user)?.deliveredUpTo ?? 0
                 {
                     if origins[location] == nil { bytesLeft -= Int(ending.message.bodyBytes) }
@@ -67,16 +73,24 @@ extension ReplicaMachine {
                     ReplicaRecord.message(head).logRecord(slot: entry.slot, body: MessageContent.expired.bytes))
             }
         }
-        guard !records.isEmpty else { return false }
-        if !origins.isEmpty {
-            let token = newToken()
-            reads[token] = .origins(origins.values.elements)
-            actions.append(.read(origins.keys.elements, token: token))
-        }
+        guard !records.isEmpty else { return bytesLeft <= 0 }
+        if !origins.isEmpty { read(origins.keys.elements, for: .origins(origins.values.elements), into: &actions) }
         let token = newToken()
         appends[token] = .expired(records, wallTime: wallTime)
         actions.append(.append(logRecords, isDurable: true, token: token))
         return records.count == ReplicaMachine.expiriesAtOnce || bytesLeft <= 0
+    }
+
+    private mutating func loadToExpire(_ user: Address, wallTime: WallTime, into actions: inout [ShardAction]) {
+        guard let slot = ring?.slot(of: user) else { return expiryQueue.note(.soon(after: wallTime), in: user) }
+        guard let row = bundles[user, in: slot], row.isIdle else { return }
+        guard row.summary.expiry.isDue(wallTime: wallTime) else {
+            return expiryQueue.note(row.summary.expiry, in: user)
+        }
+        // In case the load fails.
+        expiryQueue.note(.soon(after: wallTime), in: user)
+        let whole = Whole(of: user, in: slot)
+        if !loads.isLoading(whole) { _ = admit(.expire(user), about: [whole], into: &actions) }
     }
 
     /// Handles expiry notices that are on disk.

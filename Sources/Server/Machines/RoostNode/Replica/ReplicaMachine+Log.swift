@@ -23,11 +23,10 @@ extension ReplicaMachine {
             if key.isGroup, list(of: key)?.hasUnpublishedChanges == true { unsequencedGroups.append(key) }
             if isCurrent(version, of: slot) { actions.append(.send(gateway, .reply(reply))) }
         case .copied(let slot, let records):
-            for (copied, location) in zip(records, locations) {
-                setLocation(copied.record, bodyBytes: copied.bodyBytes, at: location)
-                if let key = copied.record.user { note(.inherited, ofRegister: key) }
-            }
-            if endCopying(slot) { finishedMerges.append(.copied(slot)) }
+            copiesDurable(records, of: slot, locations: locations)
+            readWanted(into: &actions)
+        case .evicted(let eviction):
+            evictionDurable(eviction, locations: locations)
         case .merged(let slot, let version, let marks):
             for case .restored(let slot, let parts) in marks { noteRepaired(parts, of: slot) }
             let records = marks + [.merged(slot, version: version)]
@@ -81,14 +80,10 @@ extension ReplicaMachine {
             // disk, which is safe.
             break
         case .copied(let slot, let records):
-            // Messages that are only in memory do not count as held: they are copied again, from the start. Marks have
-            // already risen and would not be copied again, so they wait for the log.
-            for case .message(let head) in records.lazy.map(\.record) {
-                withdraw(head.key, number: head.number, from: head.recipient)
-            }
-            stallMarks(of: records.map(\.record))
-            _ = endCopying(slot)
-            finishedMerges.append(.refused(slot))
+            copiesRefused(records, of: slot)
+            readWanted(into: &actions)
+        case .evicted(let eviction):
+            for draft in eviction.drafts { cancel(eviction, of: draft.whole) }
         case .merged(let slot, _, let marks):
             stallMarks(of: marks)
             finishedMerges.append(.refused(slot))
@@ -110,8 +105,20 @@ extension ReplicaMachine {
 
     /// Handles a completed read of the log; `nil` for each body that could not be read.
     mutating func read(_ token: UInt64, bodies: [[UInt8]?], into actions: inout [ShardAction]) {
-        guard let purpose = reads.removeValue(forKey: token) else { return }
+        guard let read = reads.removeValue(forKey: token) else { return }
+        finish(read.purpose, bodies: read.bodies(in: bodies), into: &actions)
+    }
+
+    mutating func finish(_ purpose: ReadPurpose, bodies: [[UInt8]?], into actions: inout [ShardAction]) {
         switch purpose {
+        case .load(let whole, let location):
+            readForLoad(of: whole, at: location, body: bodies[0], into: &actions)
+        case .eviction(let eviction):
+            write(eviction, bodies: bodies, into: &actions)
+        case .page(let page, let rows, let peer, let token):
+            reply(answer(with: page, rows, bodies: bodies), token: token, to: peer, into: &actions)
+        case .dropped(let row, let attempts):
+            readForDrop(row, attempts: attempts, body: bodies[0], into: &actions)
         case .push(let user, let device, let sessionNumber, let items):
             readForPush(user: user, device: device, sessionNumber: sessionNumber, items, bodies: bodies, into: &actions)
         case .origins(let expiring):

@@ -164,6 +164,7 @@ extension ReplicaMachine {
             reply(isNewStream ? .replicatedNewStream : .replicated, token: batch.token, to: answer, into: &actions)
         }
         guard let index else { return }
+        if !appended.isEmpty { noteRecord(at: index) }
         noteArrival(at: index)
         notifySessions(of: batch, appended: appended, at: index, into: &actions)
     }
@@ -263,13 +264,11 @@ extension ReplicaMachine {
             actions.append(.send(gateway, .reply(GatewayReply(token: fetch.token, kind: .fetched(answer)))))
             return
         }
-        let token = newToken()
-        reads[token] = .fetch(
+        let purpose = ReadPurpose.fetch(
             gateway: gateway, token: fetch.token, user: fetch.user, device: fetch.device, answer, wanted)
-        let locations = wanted.compactMap(\.location)
-        if fetch.user.isGroup, let bodies = recentBodies.bodies(at: locations) {
-            return read(token, bodies: bodies, into: &actions)
+        if fetch.user.isGroup, let bodies = recentBodies.bodies(at: wanted.compactMap(\.location)) {
+            return finish(purpose, bodies: bodies, into: &actions)
         }
-        actions.append(.read(locations, token: token))
+        read(places(of: wanted, for: fetch.user), for: purpose, into: &actions)
     }
 }

@@ -36,19 +36,27 @@ extension ReplicaMachine {
 
     func count(into counts: inout ShardMachine.Counts) {
         for entry in entries.values {
+            counts.cachedAccounts += entry.isAccount ? 1 : 0
             counts.pendingMessages += entry.mailbox.pendingMessages
             counts.pendingBytes += entry.mailbox.pendingBytes
             counts.fullyAckedMessages += entry.mailbox.fullyAckedMessages
         }
         counts.strayMessages = strayMessages
-        counts.mailboxes = entries.count
+        counts.pendingMessages += bundles.idle.messages
+        counts.pendingBytes += bundles.idle.messageBytes
+        counts.mailboxes = entries.count + bundles.idle.addresses
+        counts.idleAccounts = bundles.idle.accounts
+        counts.accounts = counts.idleAccounts + counts.cachedAccounts
+        (counts.loads, counts.evictions) = (cache.loads, cache.evictions)
         counts.slotsQuarantined = quarantined.count
     }
 
     /// When to call ``timerFired(now:wallTime:into:)`` next.
     var nextDeadline: Instant {
         let own = min(min(timers.retry, timers.receipts, timers.expiry), timers.announcements, timers.gaps)
-        return min(own, presence.nextDeadline, recentlyOpened.nextDeadline)
+        let portions = min(
+            gaps.sweep.nextDeadline, waiting.nextDeadline, loads.hasReady ? cache.now : cache.nextDeadline)
+        return min(min(own, portions, endedSessions.nextDeadline), presence.nextDeadline, recentlyOpened.nextDeadline)
     }
 
     /// Sets the timers that there is work for. Call it after each event.
@@ -68,6 +76,13 @@ extension ReplicaMachine {
             presence.nextUpkeep = now + PresenceRegistry.sessionAuditInterval
         }
         recentlyOpened.schedule(now: now)
+        scheduleEvictions(now: now)
+    }
+
+    /// Keeps an account that was loaded for its expired messages, and lets them expire soon.
+    mutating func expireSoon(in user: Address) {
+        cache.use(user, for: ReplicaMachine.expiryInterval)
+        timers.expiry = min(timers.expiry, cache.now + ReplicaMachine.expiryPortionPause)
     }
 
     /// Does the work that is due. Without a time of day, nothing expires.
@@ -79,6 +94,7 @@ extension ReplicaMachine {
         if now >= timers.receipts {
             timers.receipts = .distantFuture
             logUnloggedReceipts(into: &actions)
+            if !unloggedReceipts.isEmpty { timers.receipts = now + Sweep.pause }
         }
         if now >= timers.expiry {
             timers.expiry = .distantFuture
@@ -92,9 +108,13 @@ extension ReplicaMachine {
         }
         if now >= timers.gaps {
             timers.gaps = .distantFuture
-            lookForGaps(now: now)
+            gaps.sweep.begin(now: now)
         }
+        if now >= gaps.sweep.nextDeadline { lookForGaps(now: now) }
+        if now >= waiting.nextDeadline { noteInherited(now: now) }
         if now >= presence.nextDeadline { keepUpPresence(now: now, into: &actions) }
+        forgetEndedSessions(now: now)
         recentlyOpened.timerFired(now: now)
+        if now >= cache.nextDeadline { evictSome(now: now, into: &actions) }
     }
 }

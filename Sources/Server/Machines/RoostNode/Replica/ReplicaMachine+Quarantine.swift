@@ -20,6 +20,7 @@ extension ReplicaMachine {
     /// count, although their segment still exists. Nor do slots of other nodes.
     mutating func quarantine(_ found: SlotDamage, on node: NodeID, into actions: inout [ShardAction]) -> Bool {
         let slot = found.slot
+        forgetBundles(in: found)
         if ring == nil { damageReportedAtStart.formUnion(found.parts) }
         let parts = found.parts.filter { !isRepaired($0, of: slot) }
         guard !parts.isEmpty else {
@@ -54,7 +55,10 @@ extension ReplicaMachine {
     var acceptsCopies: Bool { !isDiskFull }
 
     /// Whether the log has yet to answer for copied data of a slot.
-    func isLoggingCopies(of slot: Slot) -> Bool { copying[slot] != nil }
+    func isLoggingCopies(of slot: Slot) -> Bool { copying[slot] != nil || isRewritingBundles(of: slot) }
+
+    /// Whether a copy must wait for the disk. Otherwise it could fill the log's queue, and messages would be refused.
+    func isAheadOfLog(_ slot: Slot) -> Bool { copying[slot] ?? 0 >= 8 }
 
     /// Removes and returns the log's answers to merges; `nil` if there are none.
     mutating func takeMergeResults() -> [MergeResult]? {

@@ -81,10 +81,10 @@ extension ReplicaMachine {
         }
     }
 
-    /// Logs knowledge of devices that no other record has taken along.
+    /// Logs a portion of the knowledge of devices that no other record has taken along.
     mutating func logUnloggedReceipts(into actions: inout [ShardAction]) {
-        let marks = unloggedReceipts.keys
-        unloggedReceipts = DenseTable()
+        let marks = Array(unloggedReceipts.keys.suffix(16 * ReplicaMachine.marksAtOnce))
+        for mark in marks { unloggedReceipts.removeValue(forKey: mark) }
         for start in stride(from: 0, to: marks.count, by: ReplicaMachine.marksAtOnce) {
             logMarks(marks[start...].prefix(ReplicaMachine.marksAtOnce).compactMap(current), into: &actions)
         }

@@ -74,6 +74,7 @@ extension ReplicaMachine {
         let index = enter(key, of: slot)
         var entry = entries.values[index]
         entry.accountState = account.state
+        entry.isAccount = !account.state.isDeleted
         let (sharedReads, wasOpen) = (entry.sharesReads, entry.isOpen)
         entry.sharesReads = account.profile.privacy.readReceipts
         entry.presence = account.profile.privacy.presence

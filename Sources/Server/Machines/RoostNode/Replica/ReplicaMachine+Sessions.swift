@@ -99,9 +99,14 @@ extension ReplicaMachine {
     }
 
     /// Removes all sessions of a node that has restarted.
-    mutating func forgetSessions(of gateway: NodeID) {
-        let names = sessionUsers.keys.filter { $0.node == gateway }
-        for name in names { forget(session: name.session, gateway: gateway) }
+    mutating func forgetSessions(of gateway: NodeID, now: Instant) {
+        loads.dropMessages(from: gateway)
+        for name in sessionUsers.keys where name.node == gateway { endedSessions.append(name, now: now) }
+        forgetEndedSessions(now: now)
+    }
+
+    mutating func forgetEndedSessions(now: Instant) {
+        for name in endedSessions.take(now: now) { forget(session: name.session, gateway: name.node) }
     }
 
     // MARK: Pushing
@@ -211,9 +216,10 @@ extension ReplicaMachine {
         guard !wanted.isEmpty else { return }
         entries.values[entry].subscriptions[index].isReading = true
         let number = entries.values[entry].subscriptions[index].sessionNumber
-        let token = newToken()
-        reads[token] = .push(user: entries.keys[entry], device: device, sessionNumber: number, wanted)
-        actions.append(.read(wanted.compactMap(\.message.location), token: token))
+        let user = entries.keys[entry]
+        read(
+            places(of: wanted.map(\.message), for: user),
+            for: .push(user: user, device: device, sessionNumber: number, wanted), into: &actions)
     }
 
     private static func body(

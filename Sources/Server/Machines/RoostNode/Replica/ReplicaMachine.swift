@@ -34,6 +34,10 @@ struct ReplicaMachine: Sendable {
         var hasWithheld = false
         /// Whether this entry holds such losses of a user.
         var isOfWithheld = false
+        /// Whether it has a user's account that is not deleted.
+        var isAccount = false
+        /// Whether the log has got a record of it since it was last loaded or packed.
+        var hasRecords = false
     }
 
     /// A register and the location of its state in the log.
@@ -44,12 +48,21 @@ struct ReplicaMachine: Sendable {
         /// The segment of the durable state. That record stays live until a newer one is on disk, because the log may
         /// refuse it.
         var segment: UInt32?
+        /// The size of that record in the log's count.
+        var bytes: UInt32 = 0
     }
 
     var entries = DenseTable<Address, Entry>()
     var registers: [Address: Register] = [:]
     /// The users with an entry, by slot and name: the order in which a slot is copied.
     private var usersBySlot: [[Address]] = []
+    var cache = AccountCache()
+    var bundles = BundleIndex()
+    var loads = LoadQueue()
+    var references = References()
+    var copiedBodies = CopiedBodies()
+    /// How many accounts and entries the steps so far have visited.
+    var work = 0
     /// The ring in use. Operations from an older version of a slot are not answered.
     var ring: RingTable?
     /// Slots with lost log data. They report nothing until they are merged with other owners' copies.
@@ -64,11 +77,13 @@ struct ReplicaMachine: Sendable {
     var restoredBeforeRing: [Slot] = []
     /// What to do when an append completes, by token.
     var appends: [UInt64: AppendPurpose] = [:]
-    var reads: [UInt64: ReadPurpose] = [:]
+    var reads: [UInt64: Read] = [:]
     /// The number of unanswered appends of copied data, by slot.
     var copying: [Slot: Int] = [:]
     /// The mailbox that each gateway session is subscribed to.
     var sessionUsers = DenseTable<SessionName, Address>()
+    /// Sessions of nodes that have restarted.
+    var endedSessions = PortionQueue<SessionName>(portion: 512)
     /// Moves that the log refused, to be retried after a successful append.
     var stalledRelocations: [Relocation] = []
     /// Marks that the log refused. Their current values are logged after the next successful append.
@@ -124,9 +139,13 @@ struct ReplicaMachine: Sendable {
     var mergedVersions: [Slot: SlotVersion] = [:]
 
     /// Identifies a gateway's session among all nodes.
-    struct SessionName: Hashable, Sendable {
+    struct SessionName: Hashable, Comparable, Sendable {
         let node: NodeID
         let session: GatewayToken
+
+        static func < (left: SessionName, right: SessionName) -> Bool {
+            (left.node, left.session) < (right.node, right.session)
+        }
     }
 
     /// What to do after an append.
@@ -158,18 +177,8 @@ struct ReplicaMachine: Sendable {
         /// Group messages for mailboxes of this shard, preceded by the floors of new streams. Then confirm the slots.
         case fanOut(
             FanOut, floors: [ReplicaRecord], [ReplicaRecord.FanOutHead], slots: [Slot], gateway: NodeID)
-    }
-
-    /// A record shared by several mailboxes.
-    struct Share: Equatable, Sendable {
-        var mailboxes: Int
-        let bytes: UInt32
-    }
-
-    /// An item of another replica's copy that is being logged.
-    struct CopiedRecord: Sendable {
-        let record: ReplicaRecord
-        let bodyBytes: Int
+        /// Bundles. Then forget their accounts.
+        case evicted(Eviction)
     }
 
     /// The live records of a part of a segment that is being emptied.
@@ -177,6 +186,8 @@ struct ReplicaMachine: Sendable {
         let records: [ReplicaRecord]
         let copies: [LogRecord]
         let segment: UInt32
+        /// The accounts whose bundles these records replace.
+        var unpacked: [Whole] = []
     }
 
     /// What to do after a read.
@@ -191,6 +202,14 @@ struct ReplicaMachine: Sendable {
         case fetch(
             gateway: NodeID, token: GatewayToken, user: Address, device: DeviceID?, GatewayReply.Fetched,
             [PendingMessage])
+        /// Bring an idle account back.
+        case load(Whole, LogLocation)
+        /// Log the bundles with these bodies inside.
+        case eviction(Eviction)
+        /// Send a page with these bundles.
+        case page(CopyPage, [BundleIndex.Row], NodeID, GatewayToken)
+        /// Release what a dropped bundle refers to.
+        case dropped(BundleIndex.Row, attempts: Int)
     }
 
     /// A message whose body is being read for a session.
@@ -205,19 +224,43 @@ struct ReplicaMachine: Sendable {
     @discardableResult
     mutating func enter(_ user: Address, of slot: Slot) -> Int {
         if let index = entries.index(forKey: user) { return index }
-        entries[user] = Entry(slot: slot, isOfWithheld: user.withholdingUser != nil)
+        let whole = user.whole
+        var resident = cache.residents[whole] ?? AccountCache.Resident(slot: slot, usedAt: cache.now)
+        // Its next bundle would supersede the one that was never loaded.
+        precondition(!resident.addresses.isEmpty || !isIdle(Whole(of: whole, in: slot)), "\(user) is not loaded")
+        resident.addresses.insert(user, at: resident.addresses.firstIndex { $0 > user } ?? resident.addresses.count)
+        cache.residents[whole] = resident
+        var entry = Entry(slot: resident.slot, isOfWithheld: user.withholdingUser != nil)
         if user.isGroup {
             groups.insert(user)
-            entries[user]?.presence = .everyone
+            entry.presence = .everyone
         }
-        let row = Int(slot.index)
+        let row = Int(resident.slot.index)
         while usersBySlot.count <= row { usersBySlot.append([]) }
         let place = usersBySlot[row].firstIndex { $0 > user } ?? usersBySlot[row].count
         usersBySlot[row].insert(user, at: place)
-        guard let index = entries.index(forKey: user) else {
-            preconditionFailure("an entry that was just made is gone")
+        return entries.append(entry, forKey: user)
+    }
+
+    /// Removes an account and its parts from memory. Their log records become dead.
+    mutating func forget(_ whole: Address) {
+        guard let resident = cache.residents.removeValue(forKey: whole) else { return }
+        groups.remove(whole)
+        lists[whole] = nil
+        work += resident.addresses.count
+        let row = Int(resident.slot.index)
+        for user in resident.addresses {
+            if let place = usersBySlot[row].firstIndex(of: user) { usersBySlot[row].remove(at: place) }
+            if let register = registers.removeValue(forKey: user) {
+                freed.add(segment: register.segment, bytes: register.bytes)
+            }
+            guard let entry = entries.removeValue(forKey: user) else { continue }
+            entry.mailbox.release(into: &freed)
+            freed.add(segment: entry.lastSeen.segment, bytes: PendingMessage.headBytesEstimate)
+            for subscription in entry.subscriptions {
+                sessionUsers.removeValue(forKey: SessionName(node: subscription.gateway, session: subscription.session))
+            }
         }
-        return index
     }
 
     /// A stream of a user's mailbox. Reading it through `entries[user]` would copy the whole entry.
@@ -231,11 +274,8 @@ struct ReplicaMachine: Sendable {
         return row < usersBySlot.count ? usersBySlot[row] : []
     }
 
-    /// Removes all users of a slot from the index.
-    mutating func removeUsers(of slot: Slot) {
-        let row = Int(slot.index)
-        if row < usersBySlot.count { usersBySlot[row] = [] }
-    }
+    /// The users, groups and claims of a slot that are in memory, by name.
+    func residents(of slot: Slot) -> [Address] { Set(users(of: slot).map(\.whole)).sorted() }
 
     /// Whether this is still the slot's current version.
     func isCurrent(_ version: SlotVersion, of slot: Slot) -> Bool {
@@ -290,6 +330,11 @@ struct ReplicaMachine: Sendable {
             prepare(key, ballot: ballot, slot: slot, token: token, gateway: gateway, into: &actions)
         case .acceptRegister(let token, let key, let ballot, let value):
             accept(key, ballot: ballot, value: value, slot: slot, token: token, gateway: gateway, into: &actions)
+        case .pull(let token, let cursor) where cursor?.isOfListing != true && !bundles.rows(of: slot).isEmpty:
+            // The sender has not learned of the cluster's version yet.
+            reply(.stale(epoch: ring?.epoch ?? 0), token: token, to: gateway, into: &actions)
+        case .pullChanges(let pull):
+            sendChanges(pull, request, to: gateway, into: &actions)
         case .pull(let token, let cursor):
             reply(.page(page(of: slot, after: cursor)), token: token, to: gateway, into: &actions)
         case .compare:
@@ -320,7 +365,7 @@ struct ReplicaMachine: Sendable {
     mutating func flushFreed(into actions: inout [ShardAction]) {
         if !freed.shares.isEmpty { takeShares() }
         guard !freed.segments.isEmpty else { return }
-        for (segment, bytes) in freed.segments {
+        for (segment, bytes) in freed.segments where segment != LogLocation.bundleSegment {
             actions.append(.freed(segment: segment, bytes: bytes))
         }
         freed.clear()

@@ -1,8 +1,9 @@
 import RoostConsensus
 import RoostCore
+import RoostMailbox
 import RoostServerCore
 
-/// A log record of a replica. The heads alone rebuild the replica's state; only messages have a body.
+/// A log record of a replica. Only messages and bundles have a body.
 public enum ReplicaRecord: Equatable, Sendable {
     /// A message of a mailbox.
     case message(MessageHead)
@@ -46,6 +47,10 @@ public enum ReplicaRecord: Equatable, Sendable {
     case lastSeen(Address, at: WallTime)
     /// A group message for some of the members.
     case fanOut(FanOutHead)
+    /// A group message for one more member. An earlier record has its body.
+    case sharing(FanOutHead, body: LogLocation)
+    /// An idle account. The body is an ``AccountBundle``.
+    case bundle(BundleHead)
 
     /// A message without its body.
     public struct MessageHead: Equatable, Sendable {
@@ -130,6 +135,10 @@ public enum ReplicaRecord: Equatable, Sendable {
         case expiringFanOut = 54
         /// ``ReplicaRecord/fanOut(_:)`` of release 0.1 with an expiry time, without the author. Only read.
         case authorlessExpiringFanOut = 53
+        /// ``ReplicaRecord/bundle(_:)``, from cluster version 7 on.
+        case bundle = 60
+        /// ``ReplicaRecord/sharing(_:body:)``, from cluster version 7 on.
+        case sharing = 61
     }
 
     /// Maximum number of damaged parts in one record. Its head has room for many more.
@@ -143,9 +152,23 @@ public enum ReplicaRecord: Equatable, Sendable {
         case .receipt(let receipt): receipt.user
         case .register(let key, _): key
         case .lastSeen(let user, _): user
-        case .merged, .restored, .fanOut: nil
+        case .merged, .restored, .fanOut, .sharing, .bundle: nil
         case .lost(let loss): loss.user
         }
+    }
+
+    /// The entries that it changes.
+    var subjects: [Address] {
+        switch self {
+        case .fanOut(let head), .sharing(let head, _): head.recipients.map(\.member)
+        default: user.map { [$0] } ?? []
+        }
+    }
+
+    /// Its size in the log's count of live and dead bytes.
+    func accountedBytes(bodyBytes: Int) -> UInt32 {
+        guard case .register = self else { return UInt32(bodyBytes) + PendingMessage.headBytesEstimate }
+        return max(UInt32(logRecord(slot: Slot(0)).head.count), PendingMessage.headBytesEstimate)
     }
 
     /// Encodes the record for the log.
@@ -208,19 +231,30 @@ public enum ReplicaRecord: Equatable, Sendable {
             writer.writeNumber(time)
         case .fanOut(let fanOut):
             kind = fanOut.expiry == .never ? .fanOut : .expiringFanOut
-            writer.write(fanOut.group)
-            writer.write(fanOut.author)
-            writer.writeNumber(fanOut.number)
-            writer.writeNumber(fanOut.sentAt)
-            if fanOut.expiry != .never { writer.writeFixed(fanOut.expiry.seconds) }
-            writer.writeCount(fanOut.recipients.count)
-            for recipient in fanOut.recipients {
-                writer.writeFixed(recipient.slot.index)
-                writer.write(recipient.member)
-                writer.writeNumber(recipient.since)
-            }
+            ReplicaRecord.write(fanOut, withExpiry: fanOut.expiry != .never, to: &writer)
+        case .sharing(let fanOut, let location):
+            kind = .sharing
+            ReplicaRecord.write(fanOut, withExpiry: true, to: &writer)
+            writer.write(location)
+        case .bundle(let head):
+            kind = .bundle
+            head.encode(to: &writer)
         }
         return LogRecord(slot: slot, kind: kind.rawValue, head: writer.bytes, body: body)
+    }
+
+    private static func write(_ fanOut: FanOutHead, withExpiry: Bool, to writer: inout ByteWriter) {
+        writer.write(fanOut.group)
+        writer.write(fanOut.author)
+        writer.writeNumber(fanOut.number)
+        writer.writeNumber(fanOut.sentAt)
+        if withExpiry { writer.writeFixed(fanOut.expiry.seconds) }
+        writer.writeCount(fanOut.recipients.count)
+        for recipient in fanOut.recipients {
+            writer.writeFixed(recipient.slot.index)
+            writer.write(recipient.member)
+            writer.writeNumber(recipient.since)
+        }
     }
 
     /// The error for a record kind that only a newer version knows.
@@ -292,6 +326,12 @@ public enum ReplicaRecord: Equatable, Sendable {
             self = .lastSeen(try reader.readAddress(), at: try reader.readWallTime())
         case .fanOut, .expiringFanOut, .authorlessFanOut, .authorlessExpiringFanOut:
             self = .fanOut(try ReplicaRecord.readFanOut(kind, from: &reader))
+        case .sharing:
+            let head = try ReplicaRecord.readFanOut(.expiringFanOut, from: &reader)
+            guard head.recipients.count == 1 else { throw .invalidValue(field: "guests of a shared record") }
+            self = .sharing(head, body: try reader.readLocation())
+        case .bundle:
+            self = .bundle(try BundleHead(from: &reader))
         }
         try reader.finish()
     }

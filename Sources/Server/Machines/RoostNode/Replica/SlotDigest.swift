@@ -2,7 +2,7 @@ import RoostConsensus
 import RoostCore
 
 /// A 64-bit digest of a slot's items in copying order, using a multiply-and-rotate mix. It detects differences between
-/// honest replicas; it does not protect against an adversary.
+/// honest replicas; it does not protect against an adversary. Bundles store digests, so the mix is a stored format.
 struct SlotDigest {
     private(set) var value: UInt64 = 0x9E37_79B9_7F4A_7C15
 
@@ -37,15 +37,26 @@ struct SlotDigest {
         }
     }
 
+    /// A short hash of a name, the same on all nodes.
+    static func hash(of address: Address) -> UInt32 {
+        var digest = SlotDigest()
+        digest.mix(address.text)
+        return UInt32(truncatingIfNeeded: digest.value)
+    }
+
+    mutating func add(_ ballot: Ballot) {
+        mix(ballot.round)
+        mix(ballot.proposer.high)
+        mix(ballot.proposer.low)
+    }
+
     mutating func add(_ item: CopyItem) {
         switch item {
         case .register(let user, let state):
             mix(1)
             mix(user.text)
             // Promises may differ between acceptors.
-            mix(state.accepted.round)
-            mix(state.accepted.proposer.high)
-            mix(state.accepted.proposer.low)
+            add(state.accepted)
         case .stream(let user, let stream):
             mix(2)
             mix(user.text)

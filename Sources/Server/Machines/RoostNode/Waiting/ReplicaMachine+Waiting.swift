@@ -18,16 +18,44 @@ extension ReplicaMachine {
         if !isNotifier {
             waiting.slots.remove(slot)
         } else if waiting.slots.insert(slot).inserted {
-            for user in users(of: slot) { note(.inherited, of: user) }
+            waiting.inherited.append(slot)
         }
+    }
+
+    /// Notes the next portion of the users whom this node has begun to notify. Idle users have had their push.
+    mutating func noteInherited(now: Instant) {
+        var count = 0
+        while count < WaitingWatch.inheritedAtOnce, let slot = waiting.inherited.popLast() {
+            for user in users(of: slot) { note(.inherited, of: user) }
+            count += users(of: slot).count
+        }
+        work += count
+        waiting.nextDeadline = waiting.inherited.isEmpty ? .distantFuture : now + Sweep.pause
+    }
+
+    func isWatched(_ user: Address) -> Bool {
+        waiting.isOn && user.kind == .user && (waiting.coversEverybody || !pushSubscriptions(of: user).isEmpty)
+    }
+
+    /// Lets the next message for a user who was idle cause an event.
+    mutating func watchArrivals(of user: Address) {
+        guard let index = entries.index(forKey: user), waiting.slots.contains(entries.values[index].slot) else {
+            return
+        }
+        entries.values[index].announcesArrival = isWatched(user)
     }
 
     /// Whose mailboxes have events.
     struct WaitingWatch: Sendable {
+        fileprivate static let inheritedAtOnce = 1024
+
         var isOn = false
         var coversEverybody = false
         /// The slots whose users this node notifies.
         var slots: Set<Slot> = []
+        /// The new ones among them whose users are not noted yet.
+        var inherited: [Slot] = []
+        var nextDeadline = Instant.distantFuture
         var events: [(user: Address, event: WaitingEvent)] = []
     }
 
@@ -39,12 +67,12 @@ extension ReplicaMachine {
 
     /// Notes a new value of a register, which may belong to a user.
     mutating func note(_ event: WaitingEvent, ofRegister key: Address) {
-        if waiting.isOn, let user = Address(String(key.placeText)) { note(event, of: user) }
+        if waiting.isOn { note(event, of: key.whole) }
     }
 
     mutating func note(_ event: WaitingEvent, of user: Address) {
         guard waiting.isOn, user.kind == .user, let index = entries.index(forKey: user) else { return }
-        let isWatched = waiting.coversEverybody || !pushSubscriptions(of: user).isEmpty
+        let isWatched = isWatched(user)
         let isNotifier = waiting.slots.contains(entries.values[index].slot)
         entries.values[index].announcesArrival = isWatched && isNotifier && event != .arrived
         // A session ends the silence after a push, also on an owner that has pushed before and may take over again.
@@ -89,9 +117,9 @@ extension ReplicaMachine {
         }
         if checked.isEmpty { entries.values[index].announcesArrival = true }
         guard unchecked.isEmpty else {
-            let token = newToken()
-            reads[token] = .headers(user: user, unchecked, checked: checked)
-            return actions.append(.read(unchecked.compactMap(\.message.location), token: token))
+            return read(
+                places(of: unchecked.map(\.message), for: user), for: .headers(user: user, unchecked, checked: checked),
+                into: &actions)
         }
         report.subscriptions = pushSubscriptions(of: user)
         report.readMark = entries.values[index].mailbox.readMark

@@ -90,13 +90,25 @@ struct UserAdminResources: Sendable {
 
     // MARK: Queues
 
+    /// Waits up to five seconds for an idle account to be loaded.
+    private func queue(of user: Address, in shard: ShardShell) async throws(AdminRefusal) -> QueueFacts? {
+        for attempt in 0..<100 {
+            let (isLoaded, facts): (Bool, QueueFacts?) = await withCheckedContinuation { continuation in
+                shard.loop.scheduleTask(in: .milliseconds(Int64(attempt))) {
+                    var isLoaded: Bool = false
+                    shard.step { machine, actions in isLoaded = machine.load(user, into: &actions) }
+                    continuation.resume(returning: (isLoaded, shard.queue(of: user)))
+                }
+            }
+            if isLoaded { return facts }
+        }
+        throw UserAdminResources.unavailable
+    }
+
     private func queue(of name: UserName) async throws(AdminRefusal) -> QueueAnswer {
         let user = Address(name)
         for shard in shards {
-            let facts: QueueFacts? = await withCheckedContinuation { continuation in
-                shard.loop.execute { continuation.resume(returning: shard.queue(of: user)) }
-            }
-            guard let facts else { continue }
+            guard let facts = try await queue(of: user, in: shard) else { continue }
             return QueueAnswer(facts, user: user, node: await control.read { $0.local.name })
         }
         let owners = await control.owners(of: user)

@@ -1,0 +1,17 @@
+import RoostCore
+import RoostServerCore
+
+extension ShardMachine {
+    /// Whether a record inside the bundle at this location is still needed.
+    public func isLive(
+        _ item: AccountBundle.Item, inBundleOf whole: Address, slot: Slot, at location: LogLocation
+    ) -> Bool {
+        guard let row = replica.bundles[whole, in: slot], row.location == location else { return false }
+        guard !row.isIdle else { return true }
+        switch item.body {
+        case .none: return isLive(item.record, at: .inBundle())
+        case .inside(let range): return isLive(item.record, at: .inBundle(range))
+        case .outside(let place, _): return isLive(item.record, at: place)
+        }
+    }
+}
