@@ -15,7 +15,7 @@ extension ServerFrame {
                 Welcome(
                     user: try address(welcome.user), device: DeviceID(welcome.device), node: welcome.node,
                     window: Int(welcome.window), nodes: welcome.nodes,
-                    endingDevices: welcome.endingDevices.map { .init($0) }))
+                    endingDevices: welcome.endingDevices.map { .init($0) }, hasLargeGroups: welcome.largeGroups))
         case .accepted(let accepted):
             self = .accepted(
                 id: accepted.id, to: try address(accepted.to), stream: StreamID(accepted.stream),
@@ -111,6 +111,7 @@ extension Roost_V1_ServerFrame {
             proto.unsentMessagesMax = UInt32(Limits.unsentMessagesMax)
             proto.nodes = welcome.nodes
             proto.endingDevices = welcome.endingDevices.map { Roost_V1_EndingDevice($0) }
+            proto.largeGroups = welcome.hasLargeGroups
             kind = .welcome(proto)
         case .accepted(let id, let to, let stream, let number):
             var proto = Roost_V1_Accepted()

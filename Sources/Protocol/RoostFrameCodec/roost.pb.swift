@@ -577,6 +577,9 @@ nonisolated struct Roost_V1_Welcome: Sendable {
   /// Other devices of the account that will soon be removed, unless they connect.
   var endingDevices: [Roost_V1_EndingDevice] = []
 
+  /// The cluster divides messages among the members of a group, and answers `POST /v1/keys`.
+  var largeGroups: Bool = false
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -1718,7 +1721,7 @@ nonisolated extension Roost_V1_Hello: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Welcome"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}device\0\u{1}node\0\u{1}window\0\u{3}body_bytes_max\0\u{3}unsent_messages_max\0\u{1}nodes\0\u{3}ending_devices\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}device\0\u{1}node\0\u{1}window\0\u{3}body_bytes_max\0\u{3}unsent_messages_max\0\u{1}nodes\0\u{3}ending_devices\0\u{3}large_groups\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1734,6 +1737,7 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.unsentMessagesMax) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.nodes) }()
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.endingDevices) }()
+      case 9: try { try decoder.decodeSingularBoolField(value: &self.largeGroups) }()
       default: break
       }
     }
@@ -1764,6 +1768,9 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.endingDevices.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.endingDevices, fieldNumber: 8)
     }
+    if self.largeGroups != false {
+      try visitor.visitSingularBoolField(value: self.largeGroups, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1776,6 +1783,7 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.unsentMessagesMax != rhs.unsentMessagesMax {return false}
     if lhs.nodes != rhs.nodes {return false}
     if lhs.endingDevices != rhs.endingDevices {return false}
+    if lhs.largeGroups != rhs.largeGroups {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

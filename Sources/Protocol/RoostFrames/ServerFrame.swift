@@ -48,12 +48,15 @@ public enum ServerFrame: Equatable, Sendable {
         public var nodes: [String]
         /// Other devices of the account that will be removed soon, unless they connect.
         public var endingDevices: [Account.EndingDevice]
+        /// Whether the cluster divides messages among the members of a group, and answers `POST /v1/keys`.
+        public var hasLargeGroups: Bool
 
         /// Creates a `welcome`.
         public init(
             user: Address, device: DeviceID, node: String, window: Int, nodes: [String] = [],
-            endingDevices: [Account.EndingDevice] = []
+            endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false
         ) {
+            self.hasLargeGroups = hasLargeGroups
             self.nodes = nodes
             self.endingDevices = endingDevices
             self.user = user

@@ -3,7 +3,7 @@ import { withoutOldPrekeys } from "../encryption/prekey.js";
 import { ClientSession } from "../session/client-session.js";
 import { ticks } from "../session/outbound-stream.js";
 import { forgetOldCopies } from "./copies.js";
-import { fetchGroup, fetchKeys } from "./fetching.js";
+import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
 import { announceDevices, takeFetchedGroup } from "./groups.js";
 import { forgetRemovedDevices, takeFetchedKeys } from "./keys.js";
 import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
@@ -90,12 +90,12 @@ export class Device {
         const { state, state: { link, nowMs } } = this;
         if (!link.isOnline) return;
         await this.tell((session) => session.wake(nowMs));
-        for (const [name, atMs] of [...link.refetchAtMs]) {
-            if (nowMs < atMs) continue;
-            link.refetchAtMs.delete(name);
-            // A draft asks again by itself. Without one, nobody needs these keys.
-            if (!link.keyless.has(name) || state.held.size > 0) (isGroup(name) ? fetchGroup : fetchKeys)(state, name);
-        }
+        const due = [...link.refetchAtMs].flatMap(([name, atMs]) => (nowMs < atMs ? [] : name));
+        for (const name of due) link.refetchAtMs.delete(name);
+        // A draft asks again by itself. Without one, nobody needs these keys.
+        const needed = due.filter((name) => !link.keyless.has(name) || state.held.size > 0);
+        for (const name of needed.filter(isGroup)) fetchGroup(state, name);
+        fetchAll(state, needed.filter((name) => !isGroup(name)));
         if (nowMs >= (link.drainedAtMs ?? Infinity) + day) this.#forgetOld();
         pollLink(state);
         repair(state);
@@ -176,6 +176,7 @@ export class Device {
             }
             case "online":
                 state.link.isOnline = true;
+                state.link.hasLargeGroups = !!action.welcome.largeGroups;
                 this.session.hold(new Set(reporting(state)));
                 this.#askAgain();
                 break;

@@ -8,6 +8,13 @@ import { groupOf, minute, second } from "./state.js";
 const prekeysFreshMs = 10 * minute;
 /** How many accounts are asked for at a time. */
 const fetchesMax = 16;
+/** Up to this many accounts are asked for side by side, so that none waits for the owners of another. */
+const singleFetchesMax = 4;
+/** This many of the longest names fit into one request. */
+const usersOfRequestMax = 200;
+
+/** @param {State} state @param {string} user */
+const knownEntries = (state, user) => state.contacts.get(user)?.chain.entries.length ?? 0;
 
 /** @param {State} state @param {string} user */
 export function fetchKeys(state, user) {
@@ -17,9 +24,44 @@ export function fetchKeys(state, user) {
     fetching.set(user, isAsked);
     if (isAsked) return;
     refetchAtMs.delete(user);
-    const from = state.contacts.get(user)?.chain.entries.length ?? 0;
-    const path = `users/${encodeURIComponent(user)}/keys?from=${from}`;
+    const path = `users/${encodeURIComponent(user)}/keys?from=${knownEntries(state, user)}`;
     state.request("GET", path, undefined, (outcome) => state.takers.keys(state, user, outcome));
+}
+
+/**
+ * Asks for the keys of many accounts, one request after the other. An answer may cover only the first of them.
+ *
+ * @param {State} state
+ * @param {string[]} all They count as requested already.
+ */
+function fetchMany(state, all) {
+    const users = all.slice(0, usersOfRequestMax);
+    state.request("POST", "keys", { users, from: users.map((user) => knownEntries(state, user)) }, async (outcome) => {
+        const found = outcome.answer?.keys;
+        const count = (Array.isArray(found) && found.length) || all.length;
+        for (const [i, user] of all.slice(0, count).entries()) {
+            const answer = found?.[i];
+            await state.takers.keys(state, user, answer?.error ? { code: answer.error.code } : { answer });
+        }
+        if (count < all.length) fetchMany(state, all.slice(count));
+    });
+}
+
+/**
+ * Fetches keys, in few requests if the node allows that.
+ *
+ * @param {State} state
+ * @param {string[]} users
+ */
+export function fetchAll(state, users) {
+    const { fetching, hasLargeGroups } = state.link;
+    const fresh = users.filter((user) => !fetching.has(user));
+    const areMany = hasLargeGroups && fresh.length > singleFetchesMax;
+    for (const user of users) {
+        if (areMany && !fetching.has(user)) fetching.set(user, false);
+        else fetchKeys(state, user);
+    }
+    if (areMany) fetchMany(state, fresh);
 }
 
 /** @param {State} state @param {string} name */
@@ -60,11 +102,13 @@ export function fetchLater({ link, nowMs }, name) {
  * Fetches keys, unless they are on their way or the last attempt has failed.
  *
  * @param {State} state
- * @param {string} user
+ * @param {...string} users
  */
-export function needKeys(state, user) {
-    const { fetching, refetchAtMs } = state.link;
-    if (!fetching.has(user) && !refetchAtMs.has(user) && fetching.size < fetchesMax) fetchKeys(state, user);
+export function needKeys(state, ...users) {
+    const { fetching, refetchAtMs, hasLargeGroups } = state.link;
+    const wanted = [...new Set(users)].filter((user) => !fetching.has(user) && !refetchAtMs.has(user));
+    const room = fetchesMax - fetching.size;
+    if (room > 0) fetchAll(state, hasLargeGroups ? wanted : wanted.slice(0, room));
 }
 
 /**
@@ -75,7 +119,7 @@ export function needKeys(state, user) {
  */
 export function hasPrekeys(state, readers) {
     const lacking = readers.filter(({ user }) => !isFresh(state, user));
-    for (const { user } of lacking) needKeys(state, user);
+    needKeys(state, ...lacking.map(({ user }) => user));
     return lacking.length === 0 && !readers.some((reader) => awaitsPrekey(state, reader));
 }
 

@@ -1,4 +1,4 @@
-import { formats, slotsMax } from "../encryption/body.js";
+import { dividedSlotsMax, formats, slotsMax } from "../encryption/body.js";
 import { openGroupMessage, readGroupBody, sealGroupMessage } from "../encryption/group-message.js";
 import { Refused } from "../encryption/refused.js";
 import { believable, prepareSenderKey, readerName, senderKeyId } from "../encryption/sender-key.js";
@@ -24,6 +24,9 @@ const fetchesMax = 5;
 /** More long names would not fit into a body. */
 const keysOfMessageMax = 100;
 
+/** @param {State} state */
+const slotsOfBody = ({ link }) => (link.hasLargeGroups ? dividedSlotsMax : slotsMax);
+
 /**
  * @param {State} state
  * @param {import("./state.js").Draft} draft
@@ -45,9 +48,18 @@ export async function sealForGroup(state, draft) {
     const present = trusted.filter((user) => (link.failed.get(user) ?? 0) < fetchesMax);
     const outdated = present.filter((user) => state.people.get(user)?.isOutdated
         || (!state.contacts.get(user) && !isFresh(state, user)));
-    for (const user of outdated) needKeys(state, user);
+    needKeys(state, ...outdated);
     if (outdated.length > 0) return undefined;
     const listed = state.readers(...present);
+    if (only && only.length > slotsOfBody(state)) {
+        // The draft is from a connection to a node that divides messages.
+        state.drafts.delete(draft.id);
+        for (const some of inParts(only, slotsMax)) {
+            const id = state.takeId();
+            state.drafts.set(id, { ...draft, id, only: some });
+        }
+        return undefined;
+    }
     if (only) return sealSlots(state, draft, listed, members);
 
     // A device can have the key from another device of its account, so every removal counts.
@@ -74,7 +86,7 @@ export function shareKey(state, group, readers) {
     const ownKey = groupOf(state, group)?.ownKey;
     if (!ownKey) return;
     const keys = [{ ...ownKey.key, group, user: state.user, device: state.own.device }];
-    for (const only of inParts(readers, slotsMax)) write(state, group, { type: "group keys", keys }, { only });
+    for (const only of inParts(readers, slotsOfBody(state))) write(state, group, { type: "group keys", keys }, { only });
     const holders = [...new Set([...ownKey.holders, ...readers.map(readerName)])];
     state.groups.change(group, { ownKey: { ...ownKey, holders } });
 }

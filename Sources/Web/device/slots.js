@@ -36,7 +36,7 @@ export async function sealSlots(state, { id, to, json: content, only, renew, wai
     const contacts = await state.contactsOf(members ? own.user : to, ...prekeys.keys());
     try {
         const message = { own, to, contacts, prekeys, content, nowMs, random, renew, members };
-        const sealed = await sealMessage({ ...message, only: readers });
+        const sealed = await sealMessage({ ...message, only: readers, divides: link.hasLargeGroups });
         for (const [user, contact] of sealed.contacts) state.contacts.set(user, contact);
         return { ...sealed, readers: [to, own.user], other: sealed.view.other };
     } catch (error) {

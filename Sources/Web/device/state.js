@@ -123,6 +123,8 @@ export const inParts = (items, size) =>
 /** What holds for one connection. */
 export class Link {
     isOnline = false;
+    /** Whether the node divides messages, and answers requests for many accounts' keys. */
+    hasLargeGroups = false;
     /** @type {number | undefined} */
     drainedAtMs;
     /** The accounts and groups that were requested, and whether the answer on its way may be too old. */

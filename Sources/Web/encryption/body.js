@@ -1,4 +1,4 @@
-import { join, Reader, u64, u8 } from "./bytes.js";
+import { join, Reader, text, u32, u64, u8, utf8 } from "./bytes.js";
 import { openingBytes } from "./handshake.js";
 import { checkPayloadLength } from "./payload.js";
 import { hmac, seal, sha256, unseal } from "./primitives.js";
@@ -8,9 +8,11 @@ import { Refused } from "./refused.js";
 // Layer 6: the body of a message to a person: a slot with the payload's key for each device, then the payload.
 
 /** The first byte of a body names its format. */
-export const formats = Object.freeze({ person: 1, group: 2, devices: 3, report: 4 });
+export const formats = Object.freeze({ person: 1, group: 2, devices: 3, report: 4, divided: 5 });
 
 export const slotsMax = 11;
+/** This many slots fit into a divided body beside a sender key, also with openings and the longest names. */
+export const dividedSlotsMax = 48;
 const sealedBytes = 48;
 
 /**
@@ -67,6 +69,21 @@ export async function makeSlot(device, { id, opening }, header, messageKey, payl
 export function joinBody(slots, payload) {
     if (slots.length < 1 || slots.length > slotsMax) throw new RangeError(`a body has 1 to ${slotsMax} slots`);
     return join(u8(formats.person), u8(slots.length), ...slots, payload);
+}
+
+/**
+ * A body to a group, of which the nodes give each member only its own slots and the payload.
+ *
+ * @param {Uint8Array[]} slots
+ * @param {{ user: string }[]} readers One for each slot.
+ * @param {Uint8Array} payload
+ */
+export function divideBody(slots, readers, payload) {
+    const parts = [...new Set(readers.map(({ user }) => user))].map((user) => {
+        const part = joinBody(slots.filter((_, i) => readers[i].user === user), new Uint8Array());
+        return join(text(user), u32(part.length), part);
+    });
+    return join(u8(formats.divided), utf8("divided"), u8(parts.length), ...parts, payload);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isSame } from "./bytes.js";
-import { joinBody, makeSlot, openKey, readBody } from "./body.js";
+import { divideBody, joinBody, makeSlot, openKey, readBody } from "./body.js";
 import { writerKeys } from "./chain.js";
 import { withSessions } from "./contact.js";
 import { openContent } from "./content.js";
@@ -40,8 +40,10 @@ const isOwn = (own, user, device) => own.user === user && own.device === device;
  * @param {Reader[]} [message.only] Write only to these devices.
  * @param {import("./members.js").Members} [message.members] If `to` is a group: its list.
  * @param {boolean} [message.renew] Begin new sessions, each week, with an empty message.
+ * @param {boolean} [message.divides] The nodes divide a body among the members of a group.
  */
-export async function sealMessage({ own, to, contacts, prekeys, content, nowMs, random, only, members, renew }) {
+export async function sealMessage(message) {
+    const { own, to, contacts, prekeys, content, nowMs, random, only, members, renew, divides } = message;
     const { chain } = contactOf(contacts, own.user);
     const view = await (members ? viewOfMembers(chain, members) : viewOfChains(chain, contactOf(contacts, to).chain));
     const key = random.bytes(32);
@@ -76,7 +78,8 @@ export async function sealMessage({ own, to, contacts, prekeys, content, nowMs, 
         changed.set(reader.user, withSessions(contact, reader.device, sessions));
     }
     if (!readers.some(({ user }) => members || user === to)) throw new Refused("prekey", `${to} has no prekey yet`);
-    return { body: joinBody(slots, payload), id: await messageId(payload), contacts: changed, readers, view };
+    const body = members && divides ? divideBody(slots, readers, payload) : joinBody(slots, payload);
+    return { body, id: await messageId(payload), contacts: changed, readers, view };
 }
 
 /** @param {ReadonlyMap<string, Contact>} contacts @param {string} user */

@@ -110,6 +110,7 @@ const reasons = {
     ACCOUNT_DISABLED: "The operators of this server have closed the account. Ask them.",
     INVITATION_NEEDED: "You need an invitation for an account here. Ask for a link.",
     SIGN_UP_CLOSED: "This server takes no new accounts. Ask the people who run it.",
+    SERVER_FULL: "This server has no room for new accounts. Tell the people who run it.",
     BAD_INVITATION: "The invitation is used up, too old or withdrawn. Ask for a new one.",
     BAD_RESET_LINK: "The link was used, or is too old. Ask the people who run this server for a new one.",
     SIGN_ON_FAILED: "That login was not accepted, or is too old. Try it again.",

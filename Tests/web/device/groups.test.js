@@ -47,6 +47,21 @@ scenario("several members speak at once to more devices than a body has slots", 
     await until("all have read all", () => others.every((one) => one.texts.length + +speakers.includes(one) === 4));
 });
 
+for (const [cluster, divides, firstBytes] of /** @type {[string, boolean, number[]][]} */ ([
+    ["that divides messages", true, [5, 2]], ["of an older release", false, [1, 1, 2]],
+])) {
+    scenario(`a first message to a larger group through a node ${cluster}`, async () => {
+        const [admin, ...others] = await signUp(...Array(13).fill("hen"));
+        admin.device.state.link.hasLargeGroups &&= divides;
+        let requests = 0;
+        // The node may answer for only the first users.
+        admin.forgeAnswer = (path, answer) => path === "keys" && ++requests && answer.keys.splice(8);
+        await tell(admin, await create(admin, ...others), "hello", ...others);
+        same(requests, divides ? 2 : 0);
+        same(admin.sends.map(({ body }) => fromBase64(body)[0]).slice(-firstBytes.length), firstBytes);
+    });
+}
+
 scenario("a group goes on while the keys of one member cannot be fetched", async () => {
     const [alice, bob, carol] = await signUp("alice", "bob", "carol");
     alice.forgeAnswer = (path, answer) => path.includes(carol.name) && delete answer.identity;

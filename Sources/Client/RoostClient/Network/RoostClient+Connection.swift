@@ -76,10 +76,10 @@ extension RoostClient {
 
     func perform(_ effects: [DeviceStep.Effect]) {
         network.link?.send(effects.compactMap { if case .write(let frame) = $0 { frame } else { nil } })
+        start(effects.compactMap { if case .request(let request) = $0 { request } else { nil } })
         for effect in effects where machine != nil {
             switch effect {
-            case .write, .accepted: break
-            case .request(let request): start(request)
+            case .write, .request, .accepted: break
             case .abort: network.link?.abort()
             case .reconnect(let delay): connect(after: delay)
             case .stop(let reason): stop(reason)

@@ -41,7 +41,8 @@ extension RoostClient {
         let password = deviceChanges.password
         switch question {
         case .fetchKeys(let user, let from):
-            return .keys(try await request(.GET, "/v1/users/\(user)/keys?from=\(from)", as: KeysAnswer.self))
+            let option = machine?.encryption.needsPrekeys(of: user) == false ? "&prekeys=false" : ""
+            return .keys(try await request(.GET, "/v1/users/\(user)/keys?from=\(from)\(option)", as: KeysAnswer.self))
         case .fetchGroup(let group):
             return .members(try await request(.GET, "/v1/groups/\(group)", as: MembersAnswer.self))
         case .fetchGroups: return .groups(try await groups().compactMap { Address($0.id) })

@@ -1,19 +1,21 @@
 import NIOCore
 import NIOHTTP1
 
-/// Collects one HTTP response on a channel and then closes the channel.
-final class HTTPAnswerCollector: ChannelInboundHandler {
+/// Collects one HTTP response on a channel and then closes the channel, unless both sides keep it open.
+final class HTTPAnswerCollector: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPClientResponsePart
 
     private let answer: EventLoopPromise<HTTPAnswer>
     private let url: String
     private let bodyBytesMax: Int
+    private var keepsOpen: Bool
     private var status = 0
     private var headers = HTTPHeaders()
     private var body: [UInt8] = []
     private var isDone = false
 
-    init(answer: EventLoopPromise<HTTPAnswer>, url: String, bodyBytesMax: Int) {
+    init(answer: EventLoopPromise<HTTPAnswer>, url: String, bodyBytesMax: Int, keepsOpen: Bool = false) {
+        self.keepsOpen = keepsOpen
         self.answer = answer
         self.url = url
         self.bodyBytesMax = bodyBytesMax
@@ -24,6 +26,7 @@ final class HTTPAnswerCollector: ChannelInboundHandler {
         case .head(let head):
             status = Int(head.status.code)
             headers = head.headers
+            keepsOpen = keepsOpen && head.isKeepAlive
         case .body(let part):
             guard body.count + part.readableBytes <= bodyBytesMax else {
                 finish(
@@ -33,7 +36,8 @@ final class HTTPAnswerCollector: ChannelInboundHandler {
             body.append(contentsOf: part.readableBytesView)
         case .end:
             finish(.success(HTTPAnswer(status: status, headers: headers, body: body)))
-            context.close(promise: nil)
+            guard keepsOpen else { return context.close(promise: nil) }
+            context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
         }
     }
 

@@ -6,7 +6,7 @@ import NIOSSL
 import RoostCore
 
 /// The HTTP resources of one node. Each request uses its own connection: requests are rare, and each may go to another
-/// node.
+/// node. ``KeptConnection`` is for a series of them.
 public struct NodeResources: Sendable {
     /// The node.
     public let address: NodeAddress
@@ -65,16 +65,9 @@ public struct NodeResources: Sendable {
     public func request(
         _ method: HTTPMethod, _ path: String, token: String? = nil, headers: HTTPHeaders = [:], json: [UInt8]? = nil
     ) async throws(ClientError) -> HTTPAnswer {
-        let url = "\(address)\(path)"
         var head = head(method, path, token: token)
         head.headers.add(contentsOf: headers)
-        do {
-            return try await start(head, json: json, url: url).get()
-        } catch let error as ClientError {
-            throw error
-        } catch {
-            throw .unreachable(url: address.description, reason: connectionFailure(error))
-        }
+        return try await exchange(head, json: json, on: connect())
     }
 
     /// The head of a request to this node, on a connection of its own.
@@ -89,37 +82,50 @@ public struct NodeResources: Sendable {
         return head
     }
 
-    private func start(_ head: HTTPRequestHead, json: [UInt8]?, url: String) -> EventLoopFuture<HTTPAnswer> {
-        let loop = group.next()
-        let answer = loop.makePromise(of: HTTPAnswer.self)
+    func connect() -> EventLoopFuture<any Channel> {
+        ClientBootstrap(group: group.next()).connect(to: address).flatMapThrowing { channel in
+            // Added only to the successful connection: if a name has several addresses, failed attempts must not
+            // answer.
+            try channel.pipeline.syncOperations.addHTTPClientHandlers()
+            return channel
+        }
+    }
+
+    func exchange(
+        _ head: HTTPRequestHead, json: [UInt8]?, on connection: EventLoopFuture<any Channel>
+    ) async throws(ClientError) -> HTTPAnswer {
+        let answer = connection.eventLoop.makePromise(of: HTTPAnswer.self)
         var head = head
         if let json {
             head.headers.add(name: "Content-Type", value: "application/json")
             head.headers.add(name: "Content-Length", value: String(json.count))
         }
-        let request = head
-        let seconds = answerSeconds
-        ClientBootstrap(group: loop)
-            .connect(to: address)
-            .flatMapThrowing { channel in
-                // Added only to the successful connection: if a name has several addresses, failed attempts must not
-                // answer.
-                try channel.pipeline.syncOperations.addHTTPClientHandlers()
-                try channel.pipeline.syncOperations.addHandler(
-                    HTTPAnswerCollector(answer: answer, url: url, bodyBytesMax: NodeResources.answerBytesMax))
-                channel.write(HTTPClientRequestPart.head(request), promise: nil)
-                if let json {
-                    channel.write(HTTPClientRequestPart.body(.byteBuffer(ByteBuffer(bytes: json))), promise: nil)
-                }
-                channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
-                let timer = loop.scheduleTask(in: .seconds(Int64(seconds))) {
-                    answer.fail(ClientError.timedOut(url: url, seconds: seconds))
-                    channel.close(promise: nil)
-                }
-                answer.futureResult.whenComplete { _ in timer.cancel() }
+        let (request, url, seconds) = (head, "\(address)\(head.uri)", answerSeconds)
+        connection.flatMapThrowing { channel in
+            guard channel.isActive else { throw ClientError.connectionLost(url: url) }
+            try channel.pipeline.syncOperations.addHandler(
+                HTTPAnswerCollector(
+                    answer: answer, url: url, bodyBytesMax: NodeResources.answerBytesMax,
+                    keepsOpen: request.isKeepAlive))
+            channel.write(HTTPClientRequestPart.head(request), promise: nil)
+            if let json {
+                channel.write(HTTPClientRequestPart.body(.byteBuffer(ByteBuffer(bytes: json))), promise: nil)
             }
-            .whenFailure { answer.fail($0) }
-        return answer.futureResult
+            channel.writeAndFlush(HTTPClientRequestPart.end(nil), promise: nil)
+            let timer = channel.eventLoop.scheduleTask(in: .seconds(Int64(seconds))) {
+                answer.fail(ClientError.timedOut(url: url, seconds: seconds))
+                channel.close(promise: nil)
+            }
+            answer.futureResult.whenComplete { _ in timer.cancel() }
+        }
+        .whenFailure { answer.fail($0) }
+        do {
+            return try await answer.futureResult.get()
+        } catch let error as ClientError {
+            throw error
+        } catch {
+            throw .unreachable(url: address.description, reason: connectionFailure(error))
+        }
     }
 
     private func credentials(_ path: String, _ request: AccountRequest) async throws(ClientError) -> Credentials {

@@ -7,11 +7,11 @@ extension DeviceMachine {
     public mutating func received(_ frame: ServerFrame, now: Time) {
         advance(to: now)
         switch frame {
-        case .welcome where session.link == .greeting:
+        case .welcome(let welcome) where session.link == .greeting:
             session.heldSenders = Set(encryption.reporting.map(\.text))
             // The retries leave before anything new.
             pass(frame)
-            perform(encryption.connected(now: wall, random: &random))
+            perform(encryption.connected(hasLargeGroups: welcome.hasLargeGroups, now: wall, random: &random))
             return encryption.pause(Set(session.state.outbound.compactMap { Address($0.to) }))
         case .error(let error): return refused(error)
         case .state(let state): return positionAnswered(state)

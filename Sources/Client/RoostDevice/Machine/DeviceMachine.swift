@@ -145,9 +145,14 @@ public struct DeviceMachine: Sendable {
 
     /// An HTTP request has ended.
     public mutating func answered(_ request: KeyRequest, with answer: EncryptedSession.Answer, now: Time) {
+        answered([(request, answer)], now: now)
+    }
+
+    /// Several requests have ended together.
+    public mutating func answered(_ outcomes: [(KeyRequest, EncryptedSession.Answer)], now: Time) {
         advance(to: now)
-        guard request.connection == connection else { return }
-        perform(encryption.answered(request.kind, with: answer, now: wall, random: &random))
+        let current = outcomes.filter { $0.0.connection == connection }.map { ($0.0.kind, $0.1) }
+        if !current.isEmpty { perform(encryption.answered(current, now: wall, random: &random)) }
     }
 
     /// ``nextDeadline`` has passed.

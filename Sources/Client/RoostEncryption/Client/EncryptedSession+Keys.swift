@@ -43,6 +43,9 @@ extension EncryptedSession {
     /// Whether a request for the keys of an account is on its way.
     public func isFetching(_ user: UserName) -> Bool { link.fetching.contains(user) }
 
+    /// Whether the answer to that request needs the prekeys. They are most of its bytes.
+    public func needsPrekeys(of user: UserName) -> Bool { !link.withoutPrekeys.contains(user) }
+
     mutating func fetchKeys(of user: UserName) {
         guard link.isOnline else { return }
         guard link.fetching.insert(user).inserted else {
@@ -50,6 +53,7 @@ extension EncryptedSession {
             return
         }
         link.fetchAgain.remove(user)
+        link.withoutPrekeys.remove(user)
         ask(.fetchKeys(user, from: keys[user].chain.entries.count))
     }
 
@@ -137,7 +141,7 @@ extension EncryptedSession {
         }
         let isComplete = new.isEmpty || keys[user].chain.entries.count >= answer.length
         guard isComplete, link.fetchAgain.remove(user) == nil else { return fetchKeys(of: user) }
-        takePrekeys(answer, now: now)
+        if needsPrekeys(of: user) { takePrekeys(answer, now: now) }
         if user == self.user, answer.length >= known {
             checkOwnChain()
             continueChange()

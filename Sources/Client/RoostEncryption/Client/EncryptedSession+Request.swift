@@ -55,6 +55,19 @@ extension EncryptedSession {
     public mutating func answered(
         _ request: Request, with answer: Answer, now: WallTime, random: inout some Randomness
     ) -> [Action] {
+        answered([(request, answer)], now: now, random: &random)
+    }
+
+    /// Handles several outcomes. This is faster than one by one, because each call goes through a draft's readers.
+    public mutating func answered(
+        _ outcomes: [(Request, Answer)], now: WallTime, random: inout some Randomness
+    ) -> [Action] {
+        for (request, answer) in outcomes { take(answer, to: request, now: now, random: &random) }
+        pump(now: now, random: &random)
+        return finish()
+    }
+
+    private mutating func take(_ answer: Answer, to request: Request, now: WallTime, random: inout some Randomness) {
         switch request {
         case .fetchKeys(let user, _): keysAnswered(of: user, answer, now: now, random: &random)
         case _ where request == link.changeRequest: changeAnswered(answer, now: now)
@@ -65,7 +78,5 @@ extension EncryptedSession {
         case .fetchGroup(let group): listAnswered(of: group, answer, now: now)
         case .beginIdentity, .answerLink: break
         }
-        pump(now: now, random: &random)
-        return finish()
     }
 }

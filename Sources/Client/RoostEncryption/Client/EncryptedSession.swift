@@ -43,12 +43,15 @@ public struct EncryptedSession: Equatable, Sendable {
     /// What holds for one connection.
     struct Link: Equatable, Sendable {
         var isOnline = false
+        var hasLargeGroups = false
         /// When what was sent before had arrived. After a day, the same holds again.
         var drainedAt: WallTime?
         /// The accounts whose keys were requested.
         var fetching: Set<UserName> = []
         /// Of these, the ones to fetch again: the answer on its way may be too old.
         var fetchAgain: Set<UserName> = []
+        /// The accounts whose last request was only for the chain.
+        var withoutPrekeys: Set<UserName> = []
         /// The last answers, by account.
         var fetched: [UserName: Fetched] = [:]
         /// Accounts to ask again at a time: the last answer was an error, or lacked a new device's prekey.
@@ -163,10 +166,16 @@ public struct EncryptedSession: Equatable, Sendable {
 
     // MARK: Connection
 
+    /// Whether the node of this connection divides messages, and answers requests for many accounts' keys.
+    public var hasLargeGroups: Bool { link.hasLargeGroups }
+
     /// The session with a node is authenticated.
-    public mutating func connected(now: WallTime, random: inout some Randomness) -> [Action] {
+    public mutating func connected(
+        hasLargeGroups: Bool = false, now: WallTime, random: inout some Randomness
+    ) -> [Action] {
         link = Link()
         link.isOnline = true
+        link.hasLargeGroups = hasLargeGroups
         // A restart may have forgotten these questions.
         let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }

@@ -70,7 +70,7 @@ extension KeyStore {
     /// Encrypts a message to a person or a group, with a slot for each device that has a session or a prekey.
     mutating func seal(
         _ content: [UInt8], to address: Address, view: ChainView, for wanted: [Reader], renews: Bool,
-        prekeys: [Reader: CheckedPrekey], now: WallTime, random: inout some Randomness
+        prekeys: [Reader: CheckedPrekey], divides: Bool = false, now: WallTime, random: inout some Randomness
     ) throws(Refused) -> Sealed {
         var next = self
         let payloadKey = SecretBytes(random.bytes(32))
@@ -95,9 +95,12 @@ extension KeyStore {
         guard readers.contains(where: { address.isGroup || $0.user == address.user }) else {
             throw Refused(.prekey, "no device of \(address) has a prekey yet")
         }
-        let body = try PersonBody(slots: slots, payload: payload)
+        let body =
+            divides
+            ? try DividedBody(slots: slots, for: readers, payload: payload).bytes
+            : try PersonBody(slots: slots, payload: payload).bytes
         self = next
-        return Sealed(id: MessageID(ofPayload: payload), body: body.bytes, view: view, readers: readers)
+        return Sealed(id: MessageID(ofPayload: payload), body: body, view: view, readers: readers)
     }
 
     /// `nil` if the device has no prekey.

@@ -42,7 +42,7 @@ public struct PersonBody: Equatable, Sendable {
     }
 
     /// Divides readers among bodies. Devices of two accounts can have the same id, which one body cannot hold.
-    static func batches(of readers: [Reader]) -> [[Reader]] {
+    static func batches(of readers: [Reader], slotsMax: Int) -> [[Reader]] {
         readers.reduce(into: []) { batches, reader in
             if let last = batches.last, last.count < slotsMax, !last.contains(where: { $0.device == reader.device }) {
                 batches[batches.count - 1].append(reader)

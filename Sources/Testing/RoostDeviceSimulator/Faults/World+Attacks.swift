@@ -26,7 +26,10 @@ extension World {
 
     /// The key slots of a body; none if it has another format.
     static func slots(of body: [UInt8]) -> [KeySlot] {
-        body.first == PersonBody.format ? surely { try PersonBody(body) }.slots : []
+        if let divided = DividedBody(body[...]) {
+            return divided.parts.flatMap { slots(of: $0.bytes + divided.common) }
+        }
+        return body.first == PersonBody.format ? surely { try PersonBody(body) }.slots : []
     }
 
     mutating func tampered(_ answer: EncryptedSession.Answer, for device: Int) -> EncryptedSession.Answer {

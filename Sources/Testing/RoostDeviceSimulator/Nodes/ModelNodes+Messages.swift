@@ -36,7 +36,11 @@ extension ModelNodes {
             return arrivals.append((connections.remove(at: index).id, .closed(.unauthenticated)))
         }
         connections[index].isWelcomed = true
-        write(.welcome(.init(user: Address(token.user), device: token.device, node: "model", window: 64)), to: index)
+        // Some connections reach a node that has not learned of the cluster's version yet.
+        let welcome = ServerFrame.Welcome(
+            user: Address(token.user), device: token.device, node: "model", window: 64,
+            hasLargeGroups: connections[index].id % 4 != 3)
+        write(.welcome(welcome), to: index)
         writeReceipts(to: index)
         // A backlog keeps the order within each stream only.
         var backlog = mailboxes[token.device] ?? []
@@ -111,9 +115,11 @@ extension ModelNodes {
     mutating func fanOut(_ content: MessageContent, in group: Address, to members: [Group.Member]) {
         let number = groupNumbers[group, default: 0].next
         groupNumbers[group] = number
+        let (own, rest) = content.forMembers
         for member in members {
             deliver(
-                content, from: group, .ofGroup(group, since: member.since), number, to: devices[member.address] ?? [])
+                own[member.address] ?? rest, from: group, .ofGroup(group, since: member.since), number,
+                to: devices[member.address] ?? [])
         }
     }
 

@@ -16,10 +16,15 @@ extension EncryptedSession {
     mutating func awaitKeys(of member: UserName, for id: UInt64) -> Bool {
         let lookup = link.groups.chains[member] ?? GroupLookups.Lookup()
         guard lookup.answered <= id, people[member]?.hasNewIdentity != true else { return false }
-        if link.isOnline, lookup.asked <= id, !link.fetching.contains(member), link.fetching.count < GroupLookups.atOnce
-        {
+        // The shell joins the requests of one step.
+        let atOnce = hasLargeGroups ? Limits.groupMembersMax : GroupLookups.atOnce
+        if link.isOnline, lookup.asked <= id, !link.fetching.contains(member), link.fetching.count < atOnce {
             link.groups.chains[member, default: lookup].asked = nextID
             fetchKeys(of: member)
+            // Reading needs only the chain. The answer covers no later draft, which therefore asks again.
+            if hasLargeGroups, drafts.isEmpty, member != user, link.fetched[member] == nil {
+                link.withoutPrekeys.insert(member)
+            }
         }
         return true
     }

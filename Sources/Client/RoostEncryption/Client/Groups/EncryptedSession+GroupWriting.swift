@@ -106,6 +106,8 @@ extension EncryptedSession {
 
     // MARK: Posting
 
+    private var slotsMax: Int { hasLargeGroups ? DividedBody.slotsMax : PersonBody.slotsMax }
+
     /// Posts the sender key for the devices that lack it, then the message. Returns whether later ones may follow.
     private mutating func postToAll(
         _ draft: Draft, _ list: MemberList, now: WallTime, random: inout some Randomness
@@ -117,7 +119,7 @@ extension EncryptedSession {
         }
         do throws(Refused) {
             let (missing, key) = try keys.prepareSenderKey(for: draft.to, readers: reachable, now: now, random: &random)
-            for slots in PersonBody.batches(of: missing) {
+            for slots in PersonBody.batches(of: missing, slotsMax: slotsMax) {
                 guard let keys = write(.groupKeys(GroupKeys(keys: [key])), toGroup: draft.to, slots: slots) else {
                     break
                 }
@@ -136,11 +138,21 @@ extension EncryptedSession {
         let slots = (draft.slots ?? []).filter {
             list.members.contains($0.user) && keys[$0.user].chain.keys(of: $0.device) != nil
         }
+        guard slots.count <= slotsMax else {
+            // The draft is from a connection to a node that divides messages.
+            if let index = drafts.firstIndex(where: { $0.id == draft.id }) { drop(index) }
+            for some in PersonBody.batches(of: slots, slotsMax: slotsMax) {
+                if let part = appendControl(draft.content.bytes, to: draft.to, slots: some, renews: draft.renews) {
+                    postSlots(part, list, now: now, random: &random)
+                }
+            }
+            return
+        }
         let prekeys = checkedPrekeys(of: slots, renews: draft.renews, now: now)
         do throws(Refused) {
             let sealed = try keys.seal(
                 draft.content.bytes, to: draft.to, view: keys.view(of: list), for: slots, renews: draft.renews,
-                prekeys: prekeys, now: now, random: &random)
+                prekeys: prekeys, divides: hasLargeGroups, now: now, random: &random)
             post(sealed.body, sealed.id, of: draft, list, readers: [])
         } catch {
             // A draft without slots is the announcement. It also fills the number of one whose readers have all gone.

@@ -81,6 +81,9 @@ extension GatewayReply {
 
 /// Group messages for some of the members. Each node gets the bodies only once.
 public struct FanOut: Equatable, Sendable {
+    /// How many pairs of a message and a recipient a sequencer sends at a time. A replica stores them in one step.
+    public static let pairsMax = 4096
+
     /// The sequencer's operation.
     public var token: GatewayToken
     /// The group.

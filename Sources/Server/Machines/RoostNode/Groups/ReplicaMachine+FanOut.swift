@@ -5,7 +5,7 @@ import RoostRing
 import RoostServerCore
 
 /// Fan-out on the replica side: storing a group's messages for the members whose mailboxes are here. All mailboxes
-/// share one log record per message.
+/// share one log record per message, except for those that have a part of their own in a divided one.
 extension ReplicaMachine {
     /// Stores group messages for mailboxes of this shard. Recipients whose slot has another version are left out, and
     /// the sequencer sends them again.
@@ -33,9 +33,19 @@ extension ReplicaMachine {
                 sentAt: message.sentAt,
                 expiry: MessageContent.expiry(of: message.body, sentAt: message.sentAt),
                 recipients: [])
+            let (own, rest) = MessageContent(bytes: message.body).forMembers
             for (place, recipient) in recipients.enumerated() {
-                switch append(message, header, head, for: recipient) {
-                case .append: head.recipients.append(recipient)
+                let part = own[recipient.member]
+                switch append(header, head, bodyBytes: (part ?? rest).bytes.count, for: recipient) {
+                case .append:
+                    if let part {
+                        var single = head
+                        single.recipients = [recipient]
+                        heads.append(single)
+                        bodies.append(ReplicaRecord.fanOut(single).logRecord(slot: recipient.slot, body: part.bytes))
+                    } else {
+                        head.recipients.append(recipient)
+                    }
                 case .mailboxFull, .shareFull:
                     if let run = NumberRuns.Run(from: message.number, upTo: message.number) {
                         omitted[place, default: NumberRuns()].insert(run)
@@ -45,7 +55,7 @@ extension ReplicaMachine {
             }
             guard let first = head.recipients.first else { continue }
             heads.append(head)
-            bodies.append(ReplicaRecord.fanOut(head).logRecord(slot: first.slot, body: message.body))
+            bodies.append(ReplicaRecord.fanOut(head).logRecord(slot: first.slot, body: rest.bytes))
         }
         for (place, numbers) in omitted.sorted(by: { $0.key < $1.key }) {
             floors += leaveOut(numbers, of: fanOut, for: recipients[place])
@@ -65,7 +75,7 @@ extension ReplicaMachine {
         let stored = FanOut(token: fanOut.token, group: fanOut.group, messages: fanOut.messages, recipients: recipients)
         appends[token] = .fanOut(stored, floors: floors.map(\.record), heads, slots: slots, gateway: gateway)
         actions.append(.append(records, isDurable: true, token: token))
-        notifySessions(of: stored, heads, isDurable: false, into: &actions)
+        notifySessions(of: stored, heads, bodies: bodies.map(\.body), isDurable: false, into: &actions)
     }
 
     /// Notes that a member's stream starts after some number, because they joined later. Logged ahead of the first
@@ -88,20 +98,19 @@ extension ReplicaMachine {
 
     /// Adds a message to one mailbox, if it has room and its account is not deleted.
     private mutating func append(
-        _ message: FanOut.Message, _ header: MessageHeader, _ head: ReplicaRecord.FanOutHead,
-        for recipient: FanOut.Recipient
+        _ header: MessageHeader, _ head: ReplicaRecord.FanOutHead, bodyBytes: Int, for recipient: FanOut.Recipient
     ) -> AppendDecision {
         let index = enter(recipient.member, of: recipient.slot)
         guard !entries.values[index].accountState.isDeleted else { return .alreadyHeld }
         let key = StreamKey.ofGroup(head.group, since: recipient.since)
         makeRoom(for: key, from: head.group, at: index)
         let decision = entries.values[index].mailbox.decide(
-            key, groupMessageOf: head.author, number: message.number, limits: limits)
+            key, groupMessageOf: head.author, number: head.number, limits: limits)
         guard decision == .append || decision == .mailboxFull && header.kind == .groupEvent else { return decision }
         entries.values[index].mailbox.append(
-            key, from: head.group, author: head.author, number: message.number, bodyHash: 0,
-            bodyBytes: message.body.count, sentAt: message.sentAt, expiry: head.expiry)
-        noteUnread(header, key, number: message.number, from: head.group, to: recipient.member, at: index)
+            key, from: head.group, author: head.author, number: head.number, bodyHash: 0,
+            bodyBytes: bodyBytes, sentAt: head.sentAt, expiry: head.expiry)
+        noteUnread(header, key, number: head.number, from: head.group, to: recipient.member, at: index)
         expiryQueue.note(head.expiry, in: recipient.member)
         return .append
     }
@@ -130,8 +139,8 @@ extension ReplicaMachine {
                 setLocation(floor, at: location)
             }
         }
-        for (head, location) in zip(heads, locations.dropFirst(floors.count)) {
-            let body = fanOut.messages.first { $0.number == head.number }?.body ?? []
+        let bodies = fanOut.bodies(of: heads)
+        for ((head, body), location) in zip(zip(heads, bodies), locations.dropFirst(floors.count)) {
             setLocation(head, bytes: UInt32(body.count) + PendingMessage.headBytesEstimate, at: location)
         }
         for (head, location) in leftOut { leftOutDurable(head, of: fanOut, at: location, into: &actions) }
@@ -142,7 +151,7 @@ extension ReplicaMachine {
         }
         let kept = lacking.isEmpty ? slots : slots.filter { !lacking.contains($0) }
         reply(.fanOutStored(kept), token: fanOut.token, to: gateway, into: &actions)
-        notifySessions(of: fanOut, heads, isDurable: true, into: &actions)
+        notifySessions(of: fanOut, heads, bodies: bodies, isDurable: true, into: &actions)
     }
 
     private func isLogged(_ fanOut: FanOut, for recipient: FanOut.Recipient) -> Bool {
@@ -156,15 +165,14 @@ extension ReplicaMachine {
     }
 
     private mutating func notifySessions(
-        of fanOut: FanOut, _ heads: [ReplicaRecord.FanOutHead], isDurable: Bool, into actions: inout [ShardAction]
+        of fanOut: FanOut, _ heads: [ReplicaRecord.FanOutHead], bodies: [[UInt8]], isDurable: Bool,
+        into actions: inout [ShardAction]
     ) {
-        let entered = fanOut.messages.map { message in
+        let entered = zip(heads, bodies).map { head, body in
             ReplicaRequest.Replicate.Entry(
-                number: message.number, bodyHash: 0, sentAt: message.sentAt, isRetry: true,
-                body: message.body)
+                number: head.number, bodyHash: 0, sentAt: head.sentAt, isRetry: true, body: body)
         }
         // Each head lists its recipients in the same order as the request, so one pass over them is enough.
-        let places = heads.map { head in entered.firstIndex { $0.number == head.number } ?? 0 }
         var next = Array(repeating: 0, count: heads.count)
         var appended: [Int] = []
         for recipient in fanOut.recipients {
@@ -172,7 +180,7 @@ extension ReplicaMachine {
             for index in heads.indices
             where next[index] < heads[index].recipients.count && heads[index].recipients[next[index]] == recipient {
                 next[index] += 1
-                appended.append(places[index])
+                appended.append(index)
             }
             guard !appended.isEmpty, let entry = entries.index(forKey: recipient.member) else { continue }
             if isDurable { noteArrival(at: entry) }
@@ -186,5 +194,19 @@ extension ReplicaMachine {
                 pushUnsynced(batch, appended: appended, at: entry, into: &actions)
             }
         }
+    }
+}
+
+extension FanOut {
+    /// The bodies of this request's records, which have the order of its messages.
+    fileprivate func bodies(of heads: [ReplicaRecord.FanOutHead]) -> [[UInt8]] {
+        var bodies: [[UInt8]] = []
+        for message in messages {
+            let (own, rest) = MessageContent(bytes: message.body).forMembers
+            for head in heads[bodies.count...].prefix(while: { $0.number == message.number }) {
+                bodies.append((own[head.recipients[0].member] ?? rest).bytes)
+            }
+        }
+        return bodies
     }
 }

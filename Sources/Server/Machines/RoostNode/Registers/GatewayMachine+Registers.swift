@@ -239,12 +239,13 @@ extension GatewayMachine {
             account = visited(known, by: token.device, now: now, into: &actions)
         }
         let endingDevices = account?.endingDevices(idleDays: deviceIdleDays) ?? []
+        let hasLargeGroups = ring.map { $0.clusterVersion >= EpochRecord.scaleVersion } ?? false
         step(session, now: now, into: &actions) { machine, output in
             switch answer {
             case .value where account?.allows(token) == true:
                 machine.authenticated(
                     user: Address(token.user), device: token.device, ownDevices: account?.devices.map(\.id) ?? [],
-                    nodes: nodes, endingDevices: endingDevices, into: &output)
+                    nodes: nodes, endingDevices: endingDevices, hasLargeGroups: hasLargeGroups, into: &output)
             case .value(let value) where GatewayMachine.isDisabled(value, token):
                 machine.refused(
                     .accountDisabled, .init(.accountDisabled, GatewayMachine.disabledText), into: &output)

@@ -131,8 +131,9 @@ extension SessionMachine {
     }
 
     /// Call this regularly while ``hasGap`` is true. Fetches missing messages if the pushing replica did not deliver
-    /// them in time.
+    /// them in time, and writes the blanks that no message has followed.
     public mutating func repairGaps(now: Instant, into actions: inout [SessionAction]) {
+        writeBlanks(dueAt: now, into: &actions)
         repairGap(now: now, atOnce: hasOverdueGap(now: now), into: &actions)
     }
 
@@ -172,7 +173,7 @@ extension SessionMachine {
     }
 
     /// Whether ``repairGaps(now:into:)`` has work to do.
-    public var hasGap: Bool { !lagging.isEmpty }
+    public var hasGap: Bool { !lagging.isEmpty || !heldBlanks.isEmpty }
 
     /// The last released number of each stream with unacknowledged messages, for a replica that takes over the push.
     public var resumePoints: [(key: StreamKey, released: StreamNumber)] {
@@ -297,6 +298,7 @@ extension SessionMachine {
         outstanding.add(messages: next.distance(to: message.number.next), bytes: message.content.bytes.count)
         lastProgress = now
         noteLag(message.key)
+        if message.from.isGroup { return write(ofGroup: message, now: now, into: &actions) }
         actions.append(.frame(.message(message)))
     }
 
@@ -308,6 +310,7 @@ extension SessionMachine {
             drainTargets.removeLast()
         }
         hasDrained = true
+        writeBlanks(dueAt: .distantFuture, into: &actions)
         actions.append(.frame(.drained))
     }
 

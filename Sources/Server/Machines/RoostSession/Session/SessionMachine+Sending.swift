@@ -28,6 +28,12 @@ extension SessionMachine {
         {
             return refuse(send, to: to, error(code, text), into: &actions)
         }
+        if header.kind == .control, to.isGroup, body.starts(with: DividedBody.marker), DividedBody(body) == nil {
+            let text =
+                "a divided body needs whole parts for 1 to \(DividedBody.partsMax) different users, whose bodies "
+                + "together have at most \(DividedBody.growthMax) times its length"
+            return refuse(send, to: to, error(.badFrame, text), into: &actions)
+        }
         let isNumberedHere = send.stream == 0 && send.number == 0
         guard isNumberedHere || send.stream != 0 && send.number != 0 else {
             refuse(error(.badNumber, "send either both stream and n, or neither"), into: &actions)

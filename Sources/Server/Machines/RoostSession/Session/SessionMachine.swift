@@ -98,6 +98,8 @@ public struct SessionMachine: Sendable {
     var gapPause = SessionMachine.gapTimeout
     /// The stream that is being fetched: only one fetch runs at a time.
     var fetching: StreamKey?
+    /// One entry for each stream, the oldest first.
+    var heldBlanks: [HeldBlanks] = []
 
     /// Creates the session of a new connection.
     /// - Parameters:
@@ -188,10 +190,11 @@ public struct SessionMachine: Sendable {
     ///   - ownDevices: all devices of the account.
     ///   - nodes: the client addresses of all nodes in the cluster.
     ///   - endingDevices: other devices of the account that will be removed soon.
+    ///   - hasLargeGroups: whether all nodes divide messages and answer `POST /v1/keys`.
     ///   - actions: receives the resulting actions.
     public mutating func authenticated(
         user: Address, device: DeviceID, ownDevices: [DeviceID] = [], nodes: [String] = [],
-        endingDevices: [Account.EndingDevice] = [],
+        endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false,
         into actions: inout [SessionAction]
     ) {
         guard case .authenticating(_, let window) = state else { return }
@@ -201,7 +204,8 @@ public struct SessionMachine: Sendable {
         self.window = window
         state = .subscribing
         let welcome = ServerFrame.Welcome(
-            user: user, device: device, node: nodeName, window: window, nodes: nodes, endingDevices: endingDevices)
+            user: user, device: device, node: nodeName, window: window, nodes: nodes, endingDevices: endingDevices,
+            hasLargeGroups: hasLargeGroups)
         actions.append(.frame(.welcome(welcome)))
         actions.append(.subscribe(window: window))
     }

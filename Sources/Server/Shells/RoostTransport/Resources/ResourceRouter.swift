@@ -116,6 +116,7 @@ public enum ResourceRouter {
 
     private static func addKeys(_ keys: KeyResources, to router: Router<ResourceContext>) {
         add("/v1/users/:name/keys", [(.get, keys.read)], to: router)
+        add("/v1/keys", [(.post, keys.readMany)], to: router)
         add("/v1/me/keys/:n", [(.put, keys.append)], to: router)
         add("/v1/me/identity", [(.post, keys.restart)], to: router)
         add("/v1/me/prekey", [(.put, keys.putPrekey)], to: router)

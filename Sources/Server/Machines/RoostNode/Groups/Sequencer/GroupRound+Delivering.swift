@@ -26,7 +26,10 @@ extension GroupRound {
         var authors: [StreamKey: Address] = [:]
         /// Which owner to read bodies from, counted from this node.
         var source = 0
+        /// The portion that is on its way.
         var fanOuts: [GroupFanOut] = []
+        /// The numbers of the chunk that wait for a later portion.
+        var unsent: ArraySlice<GroupOrder.Assignment> = []
         /// Finished streams that some owner does not know to be finished.
         var lagging: [ReplicaRequest.Finish.Stream] = []
         /// The positions that the owners are told in the step `finishing`.
@@ -100,22 +103,31 @@ extension GroupRound {
     // MARK: Fan-out
 
     private mutating func fanOut(now: Instant, into actions: inout [Action]) {
-        guard let snapshot else { return }
         enter(.fanningOut)
         // Messages finished by an earlier sequencer are in all mailboxes, and their bodies may be gone.
-        var next = delivery.chunk.filter { !isFinished($0) }[...]
-        while let first = next.first {
+        delivery.unsent = delivery.chunk.filter { !isFinished($0) }[...]
+        sendPortion(now: now, into: &actions)
+    }
+
+    /// Sends the next numbers. The others wait for the answers: a node would handle all requests in one turn.
+    private mutating func sendPortion(now: Instant, into actions: inout [Action]) {
+        guard let snapshot else { return }
+        var pairs = 0
+        while let first = delivery.unsent.first {
             let audience = GroupRound.audience(of: first, in: snapshot.list)
+            let room = max(FanOut.pairsMax - audience.count, 0)
+            guard pairs <= room else { break }
             var messages: [FanOut.Message] = []
             var bytes = 0
-            while let assignment = next.first,
+            while let assignment = delivery.unsent.first, pairs <= room,
                 messages.isEmpty || GroupRound.audience(of: assignment, in: snapshot.list) == audience
             {
                 guard let message = message(for: assignment, snapshot.list) else { return end(.failed, into: &actions) }
                 bytes += message.body.count
                 guard messages.isEmpty || bytes <= Limits.batchBytesMax else { break }
                 messages.append(message)
-                next.removeFirst()
+                delivery.unsent.removeFirst()
+                pairs += audience.count
             }
             let token = newToken()
             delivery.fanOuts.append(
@@ -159,6 +171,7 @@ extension GroupRound {
     mutating func continueWhenStored(now: Instant, into actions: inout [Action]) {
         guard delivery.fanOuts.allSatisfy(\.isDone) else { return }
         delivery.fanOuts = []
+        guard delivery.unsent.isEmpty else { return sendPortion(now: now, into: &actions) }
         for assignment in delivery.chunk {
             guard case .message(let key, let number) = assignment.item else { continue }
             guard let author = waiting[key]?.author ?? delivery.authors[key] else {

@@ -131,6 +131,14 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             resume: { [self] in readAgain(context) })
     }
 
+    private func awaitTurn(for work: ExtraWork, _ promise: EventLoopPromise<Void>?) {
+        let resume: () -> Void = { promise?.succeed(()) }
+        guard !configuration.proxies.contains(work.client), let scheduler = loop?.scheduler else { return resume() }
+        let key = LimitKey.address(work.client.limitKey).tableKey
+        let turn = scheduler.charge(work.units, to: key, waitMax: Limits.addressShareWaitMax, resume: resume)
+        if turn == nil { resume() }
+    }
+
     func read(context: ChannelHandlerContext) {
         if ticket != nil { hasHeldRead = true } else { context.read() }
     }
@@ -311,6 +319,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
     /// A piece of a file is a part of the response's body. hummingbird's own parts have to be in memory.
     func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
+        if let work = event as? ExtraWork { return awaitTurn(for: work, promise) }
         guard let region = event as? FileRegion else {
             return context.triggerUserOutboundEvent(event, promise: promise)
         }

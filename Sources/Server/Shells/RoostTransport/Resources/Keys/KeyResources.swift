@@ -24,8 +24,8 @@ struct KeyResources: Sendable {
         /// The number of the first entry below.
         let from: Int
         let entries: [Data]
-        /// Absent if more entries follow.
-        let prekeys: [DevicePrekey]?
+        /// Absent if more entries follow, or if the request declines them.
+        var prekeys: [DevicePrekey]?
         /// `true` or left out.
         let deleted: Bool?
     }
@@ -58,6 +58,13 @@ struct KeyResources: Sendable {
         let caller = try await access.caller(of: request)
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
         let from = try KeyResources.entryNumber(request.uri.queryParameters["from"].map { String($0) } ?? "0")
+        var answer = try await shownKeys(of: name, from: from, for: caller)
+        if request.uri.queryParameters["prekeys"] == "false" { answer.prekeys = nil }
+        return try answer.response(from: request, context: context)
+    }
+
+    /// What the caller may see of a user's keys.
+    func shownKeys(of name: UserName, from: Int, for caller: AccountAccess.Caller) async throws(ResourceError) -> Keys {
         let account =
             name == caller.name
             ? caller.account : try await access.person(named: name, for: caller.name, counting: .misses)
@@ -67,12 +74,11 @@ struct KeyResources: Sendable {
         }
         let entries = try await keys.entries(of: name, published, from: from)
         let isComplete = from + entries.count >= published.length
-        let answer = Keys(
+        return Keys(
             user: name.text, identity: Data(published.identity), length: published.length, from: from,
             entries: entries.map { Data($0.bytes) },
             prekeys: isComplete ? KeyResources.prekeys(published, account?.devices ?? []) : nil,
             deleted: account == nil ? true : nil)
-        return try answer.response(from: request, context: context)
     }
 
     /// The prekeys of devices that are listed and logged in. Nobody should write to others.
@@ -213,7 +219,7 @@ struct KeyResources: Sendable {
 
     // MARK: Fields
 
-    private static func entryNumber(_ text: String) throws(ResourceError) -> Int {
+    static func entryNumber(_ text: String) throws(ResourceError) -> Int {
         guard let number = Int(text), (0...Limits.chainEntriesMax).contains(number) else {
             throw .badRequest("the number of an entry is 0 to \(Limits.chainEntriesMax)")
         }
