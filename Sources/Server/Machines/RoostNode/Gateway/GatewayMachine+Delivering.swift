@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostCore
 import RoostFrames
 import RoostRing
@@ -18,7 +17,7 @@ extension GatewayMachine {
             slot: slot, sessionNumber: SessionNumber(startedAt: wallTime),
             pusher: routes(in: ring).preferredPlace(of: slot),
             retryAt: now + GatewayMachine.retryInterval, deadline: now + GatewayMachine.operationDeadline)
-        unsubscribedSessions.append(token)
+        unsubscribedSessions[token] = ()
         lastSeen.add(token)
         for owner in ring.owners(of: slot) { sendSubscribe(token, to: owner, into: &actions) }
     }
@@ -66,7 +65,7 @@ extension GatewayMachine {
         let earlyPushes = isLive ? exchange(&subscribed.earlyPushes, with: []) : []
         if isLive { subscribed.backlog = [:] }
         sessions.values[index].subscription = subscribed
-        if (0..<owners.count).allSatisfy(subscribed.isTaken) { unsubscribedSessions.remove(token) }
+        if (0..<owners.count).allSatisfy(subscribed.isTaken) { unsubscribedSessions.removeValue(forKey: token) }
         guard isLive else { return }
         step(token, now: now, into: &actions) { machine, output in
             if wasLive {
@@ -122,6 +121,11 @@ extension GatewayMachine {
                     .sessionReplaced, .init(.sessionReplaced, "this device opened another connection"), into: &output)
             }
             return
+        }
+        // The owner has not been asked under the new ring yet. So it knows the session from before, as above.
+        if subscribed.isLive, subscribed.unsent & 1 << UInt8(place) != 0 {
+            sessions.values[index].subscription?.answered |= 1 << UInt8(place)
+            return subscribeAgain(token, at: place, now: now, into: &actions)
         }
         // By now the client may have left unnoticed and opened the other session. If it has not, it connects again.
         guard now + GatewayMachine.operationDeadline < subscribed.deadline + GatewayMachine.retryInterval else {
@@ -206,50 +210,11 @@ extension GatewayMachine {
         }
     }
 
-    // MARK: Links
-
-    /// Handles a restored link: earlier messages to the node may be lost, and it may have forgotten the sessions.
-    mutating func nodeReachable(_ owner: NodeID, now: Instant, into actions: inout [ShardAction]) {
-        unreachable.remove(owner)
-        resubscribe(at: owner, now: now, into: &actions)
-        resendReceipts(to: owner, into: &actions)
-        retellIdentities(to: owner, into: &actions)
-        stepCalls(now: now, into: &actions) { calls, output in
-            calls.reachable(owner, hasLostRequests: true, now: now, into: &output)
-        }
-    }
-
-    /// Handles a broken link: another owner pushes instead.
-    mutating func nodeUnreachable(_ owner: NodeID, now: Instant, into actions: inout [ShardAction]) {
-        unreachable.insert(owner)
-        guard let ring else { return }
-        for token in sessions.keys.sorted() {
-            guard let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription else {
-                continue
-            }
-            let owners = ring.owners(of: subscribed.slot)
-            guard owners[subscribed.pusher] == owner else { continue }
-            let pusher = routes(in: ring).preferredPlace(of: subscribed.slot)
-            guard pusher != subscribed.pusher else { continue }
-            sessions.values[index].subscription?.pusher = pusher
-            subscribeAgain(token, at: pusher, now: now, into: &actions)
-        }
-    }
-
-    /// Subscribes all sessions with this owner again, as if it had never heard of them.
-    mutating func resubscribe(at owner: NodeID, now: Instant, into actions: inout [ShardAction]) {
-        guard let ring else { return }
-        for token in sessions.keys.sorted() {
-            guard let subscribed = sessions[token]?.subscription,
-                let place = ring.owners(of: subscribed.slot).firstIndex(of: owner)
-            else { continue }
-            subscribeAgain(token, at: place, now: now, into: &actions)
-        }
-    }
+    // MARK: Subscribing again
 
     /// Subscribes a session again at an owner that may have forgotten it, and retries until the owner answers. An owner
     /// that is repairing the slot does not answer, and one with a different ring may not.
-    private mutating func subscribeAgain(
+    mutating func subscribeAgain(
         _ token: GatewayToken, at place: Int, now: Instant, into actions: inout [ShardAction]
     ) {
         guard let ring, let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription
@@ -264,7 +229,7 @@ extension GatewayMachine {
     /// Notes that an owner may have forgotten the session. The next retry asks it again.
     mutating func unconfirm(_ token: GatewayToken, at place: Int) {
         sessions[token]?.subscription?.unconfirmed |= 1 << UInt8(place)
-        unsubscribedSessions.append(token)
+        unsubscribedSessions[token] = ()
     }
 }
 

@@ -27,20 +27,31 @@ extension GatewayMachine {
 
     /// Closes all sessions because the node is stopping, each with its own random reconnect delay.
     mutating func drain(reason: String, spreadMilliseconds: UInt32, now: Instant, into actions: inout [ShardAction]) {
-        for token in sessions.keys.sorted() {
-            reportAcks(of: token, into: &actions)
-            let pause = UInt32(random.below(Int(spreadMilliseconds) + 1))
-            step(token, now: now, into: &actions) { machine, output in
-                machine.drain(reason: reason, reconnectAfterMilliseconds: pause, into: &output)
-            }
-        }
+        farewell = (reason, spreadMilliseconds)
+        dismissals.begin(sessions.keys, now: now)
+        dismiss(now: now, into: &actions)
     }
 
-    /// Closes all sessions because the node cannot reach the cluster.
+    /// Closes all sessions because the node cannot reach the cluster. Sessions that begin meanwhile need another call.
     mutating func expelAll(now: Instant, into actions: inout [ShardAction]) {
-        let error = ErrorFrame(.unavailable, "this node cannot reach the cluster: connect to another node")
-        for token in sessions.keys.sorted() {
-            step(token, now: now, into: &actions) { machine, output in machine.expel(.unavailable, error, into: &output)
+        guard dismissals.isEmpty else { return }
+        farewell = nil
+        dismissals.begin(sessions.keys, now: now)
+        dismiss(now: now, into: &actions)
+    }
+
+    /// Closes the next portion of the sessions that the node sends away, if it is due.
+    mutating func dismiss(now: Instant, into actions: inout [ShardAction]) {
+        for token in dismissals.take(now: now) {
+            guard let farewell else {
+                let error = ErrorFrame(.unavailable, "this node cannot reach the cluster: connect to another node")
+                step(token, now: now, into: &actions) { $0.expel(.unavailable, error, into: &$1) }
+                continue
+            }
+            reportAcks(of: token, into: &actions)
+            let pause = UInt32(random.below(Int(farewell.spreadMilliseconds) + 1))
+            step(token, now: now, into: &actions) { machine, output in
+                machine.drain(reason: farewell.reason, reconnectAfterMilliseconds: pause, into: &output)
             }
         }
     }

@@ -114,20 +114,27 @@ extension GatewayMachine {
     // MARK: Reporting again
 
     /// Repeats recent receipts to an owner that is reachable again: they may have been lost.
-    mutating func resendReceipts(to owner: NodeID, into actions: inout [ShardAction]) {
-        guard let ring else { return }
-        for (mailbox, kind) in sentReceipts.all(where: { ring.owners(of: ring.slot(of: $0)).contains(owner) }) {
-            let slot = ring.slot(of: mailbox)
-            actions.append(
-                .send(owner, .request(ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind))))
-        }
+    mutating func resendReceipts(to owner: NodeID, now: Instant, into actions: inout [ShardAction]) {
+        sentReceipts.resend(to: .init(owners: [owner]), now: now)
+        resendDueReceipts(now: now, into: &actions)
     }
 
     /// Repeats recent receipts for slots with a new version: the old owners may have dropped them.
-    mutating func resendReceipts(where hasChanged: (Slot) -> Bool, into actions: inout [ShardAction]) {
-        guard let ring else { return }
-        for (mailbox, kind) in sentReceipts.all(where: { hasChanged(ring.slot(of: $0)) }) {
-            sendToOwners(of: mailbox, kind, into: &actions)
+    mutating func resendReceipts(where hasChanged: (Slot) -> Bool, now: Instant, into actions: inout [ShardAction]) {
+        guard let ring, !sentReceipts.isEmpty else { return }
+        sentReceipts.resend(to: .init(slots: Set(ring.slotCount.slots.filter(hasChanged))), now: now)
+        resendDueReceipts(now: now, into: &actions)
+    }
+
+    /// Repeats the next portion of the receipts, if it is due.
+    mutating func resendDueReceipts(now: Instant, into actions: inout [ShardAction]) {
+        guard let (receipts, targets) = sentReceipts.takeDue(now: now), let ring else { return }
+        for (name, kind) in receipts {
+            let slot = ring.slot(of: name.mailbox)
+            for owner in ring.owners(of: slot) where targets.slots.contains(slot) || targets.owners.contains(owner) {
+                let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
+                actions.append(.send(owner, .request(request)))
+            }
         }
     }
 
@@ -142,9 +149,9 @@ extension GatewayMachine {
         guard let ring else { return }
         let refusingOwners = sentReceipts.refusingOwners.sorted()
         sentReceipts.refusingOwners = []
-        for owner in refusingOwners { resendReceipts(to: owner, into: &actions) }
+        for owner in refusingOwners { resendReceipts(to: owner, now: now, into: &actions) }
         sentReceipts.tick(now: now) { mailbox in
-            ring.owners(of: ring.slot(of: mailbox)).contains { unreachable.contains($0) }
+            !unreachable.isEmpty && ring.owners(of: ring.slot(of: mailbox)).contains { unreachable.contains($0) }
         }
     }
 

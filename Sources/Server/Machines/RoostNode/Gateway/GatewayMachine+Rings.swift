@@ -19,7 +19,7 @@ extension GatewayMachine {
         guard let old else {
             stepCalls(now: now, into: &actions) { calls, output in calls.adopt(ring, now: now, into: &output) }
             // The log replay may have found expired messages.
-            return resendReceipts(where: { _ in true }, into: &actions)
+            return resendReceipts(where: { _ in true }, now: now, into: &actions)
         }
         func hasChanged(_ slot: Slot) -> Bool { old.version(of: slot) != ring.version(of: slot) }
         func hasLostMajority(_ slot: Slot) -> Bool { old.lossVersion(of: slot) != ring.lossVersion(of: slot) }
@@ -27,7 +27,7 @@ extension GatewayMachine {
         stepCalls(now: now, into: &actions) { calls, output in calls.adopt(ring, now: now, into: &output) }
         restartRegisters(where: hasChanged, ring, now: now, into: &actions)
         resubscribe(where: hasChanged, ring, now: now, into: &actions)
-        resendReceipts(where: hasChanged, into: &actions)
+        resendReceipts(where: hasChanged, now: now, into: &actions)
     }
 
     /// The node addresses for a client's `welcome`. Each session's list starts at a different address, to spread the
@@ -53,8 +53,7 @@ extension GatewayMachine {
             let text = "the recipient's nodes were lost: resend the message as a retry"
             failed(batch.key, session: batch.session, now: now, text, into: &actions)
         }
-        for token in sessions.keys.sorted() {
-            guard let index = sessions.index(forKey: token) else { continue }
+        for index in sessions.values.indices {
             sessions.values[index].machine.forgetPlaces { hasLostMajority(ring.slot(of: $0)) }
             guard let slot = sessions.values[index].subscription?.slot, hasLostMajority(slot) else { continue }
             sessions.values[index].machine.forgetBacklog()
@@ -67,18 +66,14 @@ extension GatewayMachine {
     private mutating func resubscribe(
         where hasChanged: (Slot) -> Bool, _ ring: RingTable, now: Instant, into actions: inout [ShardAction]
     ) {
-        for token in sessions.keys.sorted() {
-            guard let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription,
-                hasChanged(subscribed.slot)
-            else { continue }
-            sessions.values[index].subscription?.answered = 0
-            sessions.values[index].subscription?.unconfirmed = 0
-            let pusher = routes(in: ring).preferredPlace(of: subscribed.slot)
-            sessions.values[index].subscription?.pusher = pusher
-            sessions.values[index].subscription?.retryAt = now + GatewayMachine.retryInterval
-            sessions.values[index].subscription?.deadline = now + GatewayMachine.operationDeadline
-            unsubscribedSessions.append(token)
-            for owner in ring.owners(of: subscribed.slot) { sendSubscribe(token, to: owner, into: &actions) }
+        let routes = routes(in: ring)
+        renewSubscriptions(now: now, into: &actions) { subscribed in
+            guard hasChanged(subscribed.slot) else { return }
+            (subscribed.answered, subscribed.unconfirmed) = (0, 0)
+            subscribed.unsent = ~(UInt8.max << ring.owners(of: subscribed.slot).count)
+            subscribed.pusher = routes.preferredPlace(of: subscribed.slot)
+            subscribed.retryAt = now + GatewayMachine.retryInterval
+            subscribed.deadline = now + GatewayMachine.operationDeadline
         }
     }
 

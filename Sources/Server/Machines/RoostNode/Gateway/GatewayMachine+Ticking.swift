@@ -15,7 +15,9 @@ extension GatewayMachine {
     var nextDeadline: Instant {
         // At most three at a time: with more, `min` takes an array.
         let sweeps = min(sessionSweep.nextDeadline, lastSeen.nextDeadline, watchers.nextShowing)
-        return min(min(nextTick, nextSessionTick, basket.nextDeadline), sweeps)
+        let portions = min(renewals.nextDeadline, dismissals.nextDeadline, sentReceipts.nextDeadline)
+        let retries = min(subscriptionSweep.nextDeadline, gapSweep.nextDeadline, nextTick)
+        return min(min(retries, nextSessionTick, basket.nextDeadline), sweeps, portions)
     }
 
     /// Sets the timers that there is work for. Call it after each event.
@@ -36,12 +38,17 @@ extension GatewayMachine {
         if now >= nextTick {
             nextTick = .distantFuture
             stepCalls(now: now, into: &actions) { calls, output in calls.timerFired(now: now, into: &output) }
-            tickSubscriptions(now: now, into: &actions)
-            tickGaps(now: now, into: &actions)
+            subscriptionSweep.begin(now: now)
+            gapSweep.begin(now: now)
             tickRegisters(now: now, into: &actions)
             tickFormerMembers(now: now, into: &actions)
             if identityAnswers > 0 { finishIdentityNotices(now: now, into: &actions) }
         }
+        tickSubscriptions(now: now, into: &actions)
+        tickGaps(now: now, into: &actions)
+        sendRenewals(now: now, into: &actions)
+        resendDueReceipts(now: now, into: &actions)
+        dismiss(now: now, into: &actions)
         if now >= nextSessionTick {
             nextSessionTick = .distantFuture
             tickReceipts(now: now, into: &actions)
@@ -57,13 +64,12 @@ extension GatewayMachine {
     }
 
     private mutating func tickSubscriptions(now: Instant, into actions: inout [ShardAction]) {
-        guard let ring else { return }
-        for token in Array(unsubscribedSessions) {
+        for token in subscriptionSweep.take(from: unsubscribedSessions.keys, now: now) {
             guard let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription else {
-                unsubscribedSessions.remove(token)
+                unsubscribedSessions.removeValue(forKey: token)
                 continue
             }
-            guard now >= subscribed.retryAt else { continue }
+            guard now >= subscribed.retryAt, subscribed.unsent == 0, let ring else { continue }
             let owners = ring.owners(of: subscribed.slot)
             let isLive = subscribed.isLive
             if !isLive, now >= subscribed.deadline {
@@ -85,9 +91,9 @@ extension GatewayMachine {
     }
 
     private mutating func tickGaps(now: Instant, into actions: inout [ShardAction]) {
-        for token in Array(sessionsWithGaps) {
+        for token in gapSweep.take(from: sessionsWithGaps.keys, now: now) {
             step(token, now: now, into: &actions) { machine, output in machine.repairGaps(now: now, into: &output) }
-            if sessions[token]?.machine.hasGap != true { sessionsWithGaps.remove(token) }
+            if sessions[token]?.machine.hasGap != true { sessionsWithGaps.removeValue(forKey: token) }
         }
     }
 }

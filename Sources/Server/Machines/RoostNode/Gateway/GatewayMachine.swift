@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostCore
 import RoostFrames
 import RoostMailbox
@@ -48,9 +47,17 @@ struct GatewayMachine: Sendable {
     /// Receipts recently sent to owners.
     var sentReceipts: SentReceipts
     /// Sessions with a gap in a stream: a known message that has not been released yet.
-    var sessionsWithGaps: OrderedSet<GatewayToken> = []
+    var sessionsWithGaps = DenseTable<GatewayToken, Void>()
+    var gapSweep = Sweep(portion: 256)
     /// Sessions whose subscription is not confirmed by all owners.
-    var unsubscribedSessions: OrderedSet<GatewayToken> = []
+    var unsubscribedSessions = DenseTable<GatewayToken, Void>()
+    var subscriptionSweep = Sweep(portion: 256)
+    /// Sessions that must subscribe again after a change of a link or of the ring.
+    var renewals = PortionQueue<GatewayToken>(portion: 128)
+    /// Sessions that the node sends away. Each costs the shell several system calls.
+    var dismissals = PortionQueue<GatewayToken>(portion: 64)
+    /// What they are told if the node is stopping; `nil` if it is cut off.
+    var farewell: (reason: String, spreadMilliseconds: UInt32)?
     /// Nodes whose link is down: other owners push instead.
     var unreachable: Set<NodeID> = []
     var nextToken: GatewayToken
@@ -168,8 +175,8 @@ struct GatewayMachine: Sendable {
     mutating func closed(session token: GatewayToken, into actions: inout [ShardAction]) {
         reportAcks(of: token, into: &actions)
         guard let session = sessions.removeValue(forKey: token) else { return }
-        sessionsWithGaps.remove(token)
-        unsubscribedSessions.remove(token)
+        sessionsWithGaps.removeValue(forKey: token)
+        unsubscribedSessions.removeValue(forKey: token)
         watchers.unwatchAll(session: token, into: &actions)
         lastSeen.report([session], in: ring, into: &actions)
         guard let user = session.machine.user, let subscribed = session.subscription, let ring else { return }
@@ -196,7 +203,7 @@ struct GatewayMachine: Sendable {
         }
         event(&sessions.values[index].machine, &output)
         // Field by field: a copy of the machine would retain everything it holds, for every frame.
-        if sessions.values[index].machine.hasGap { sessionsWithGaps.append(token) }
+        if sessions.values[index].machine.hasGap { sessionsWithGaps[token] = () }
         guard let user = sessions.values[index].machine.user else {
             for action in output { carryOutAnonymous(action, session: token, now: now, into: &actions) }
             return

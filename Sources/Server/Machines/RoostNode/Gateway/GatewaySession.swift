@@ -41,6 +41,8 @@ struct GatewaySession: Sendable {
         var answered: UInt8 = 0
         /// Owners that have answered but may have forgotten the session since, one bit each.
         var unconfirmed: UInt8 = 0
+        /// Owners that get the subscription again when the session has its turn, one bit each.
+        var unsent: UInt8 = 0
         /// Whether a majority of owners has answered. From then on the session has its backlog and keeps it.
         var isLive = false
         /// The merged backlogs from the owners, until the session is live.

@@ -1,3 +1,4 @@
+import OrderedCollections
 import RoostCore
 
 /// Receipts that a gateway has sent to owners, which do not confirm them. A reader's client reports each receipt only
@@ -22,6 +23,18 @@ struct SentReceipts: Sendable {
         }
     }
 
+    typealias Receipt = (key: Name, value: ReplicaRequest.Kind)
+
+    /// Who gets receipts again: some owners for all their slots, and all owners of some slots.
+    struct Targets: Sendable {
+        var owners: Set<NodeID> = []
+        var slots: Set<Slot> = []
+
+        var isEmpty: Bool { owners.isEmpty && slots.isEmpty }
+    }
+
+    /// How many receipts one step visits.
+    private static let portion = 256
     /// How long a generation lasts. A broken link is noticed well before that.
     static let generation = TimeSpan.seconds(15)
 
@@ -29,13 +42,20 @@ struct SentReceipts: Sendable {
     let token: GatewayToken
     /// Owners that have refused a receipt.
     var refusingOwners: Set<NodeID> = []
-    private var current: [Name: ReplicaRequest.Kind] = [:]
-    private var older: [Name: ReplicaRequest.Kind] = [:]
+    private var current: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
+    private var older: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
     private var nextTurn = Instant.zero
+    /// The pass in progress. Its position counts through `older`, then through `current`.
+    private var pass: (targets: Targets, position: Int)?
+    private var nextTargets = Targets()
+    /// When to call `takeDue` next.
+    private(set) var nextDeadline = Instant.distantFuture
 
     init(token: GatewayToken) {
         self.token = token
     }
+
+    var isEmpty: Bool { current.isEmpty && older.isEmpty }
 
     /// Remembers the latest value. A new name is ignored when the table is full.
     mutating func note(_ name: Name, _ kind: ReplicaRequest.Kind) {
@@ -48,20 +68,40 @@ struct SentReceipts: Sendable {
 
     /// Starts a new generation when it is time.
     mutating func tick(now: Instant, isKept: (Address) -> Bool) {
-        guard now >= nextTurn else { return }
+        // A pass needs the older generation, but endless passes must not keep the table full.
+        guard now >= (nextDeadline == .distantFuture ? nextTurn : nextTurn + SentReceipts.generation) else { return }
+        pass?.position = 0
         nextTurn = now + SentReceipts.generation
-        var kept = older.filter { current[$0.key] == nil && isKept($0.key.mailbox) }
+        var kept = older.filter { isKept($0.key.mailbox) && current[$0.key] == nil }
         if kept.count > Limits.sentReceiptsMax { kept = [:] }
         older = current
         current = kept
     }
 
-    /// Everything remembered for some mailboxes, in a deterministic order.
-    func all(where isWanted: (Address) -> Bool) -> [(mailbox: Address, kind: ReplicaRequest.Kind)] {
-        guard !current.isEmpty || !older.isEmpty else { return [] }
-        let merged = older.merging(current) { $1 }
-        return merged.keys.sorted().compactMap { name in
-            isWanted(name.mailbox) ? merged[name].map { (name.mailbox, $0) } : nil
+    /// Starts a pass over all receipts now, or after the one in progress.
+    mutating func resend(to targets: Targets, now: Instant) {
+        guard !isEmpty, !targets.isEmpty else { return }
+        nextTargets.owners.formUnion(targets.owners)
+        nextTargets.slots.formUnion(targets.slots)
+        if nextDeadline == .distantFuture { nextDeadline = now }
+    }
+
+    /// The next portion of a pass, sorted; `nil` before the deadline.
+    mutating func takeDue(now: Instant) -> (receipts: [Receipt], targets: Targets)? {
+        guard now >= nextDeadline else { return nil }
+        let (targets, start) = pass ?? (exchange(&nextTargets, with: Targets()), 0)
+        let count = older.count + current.count
+        let end = min(start + SentReceipts.portion, count)
+        var receipts: [Receipt] = []
+        for position in start..<end {
+            if position >= older.count {
+                receipts.append(current.elements[position - older.count])
+            } else if current[older.keys[position]] == nil {
+                receipts.append(older.elements[position])
+            }
         }
+        pass = end < count ? (targets, end) : nil
+        nextDeadline = pass == nil && nextTargets.isEmpty ? .distantFuture : now + Sweep.pause
+        return (receipts.sorted { $0.key < $1.key }, targets)
     }
 }

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRing
+import RoostServerCore
 
 /// The users on a shard's slots that any shard of this node watches, and the owners' latest reports.
 ///
@@ -26,19 +27,28 @@ struct PresenceHub: Sendable {
         var unansweredSince: Instant?
         var retryAt = Instant.zero
         var report: PresenceMessage.Report?
+        /// Whether the user is in `renewals`.
+        var isQueued = false
     }
 
     private let node: NodeID
     private let shard: Int
-    private var interests: [Address: Interest] = [:]
+    private var interests = DenseTable<Address, Interest>()
     /// Users for which an answer is pending.
-    private var unanswered: Set<Address> = []
+    private var unanswered = DenseTable<Address, Void>()
+    /// Advances by one portion with each check.
+    private var retries = Sweep(portion: PresenceHub.asksAtOnce)
+    /// Users to ask about again after a change of a link or of the ring.
+    private var renewals = PortionQueue<Address>(portion: 256)
 
     init(node: NodeID, shard: Int) {
         (self.node, self.shard) = (node, shard)
     }
 
     var awaitsReply: Bool { !unanswered.isEmpty }
+
+    /// When to call `sendRenewals` next.
+    var nextDeadline: Instant { renewals.nextDeadline }
 
     /// Handles a shard of this node that starts watching a user.
     mutating func want(
@@ -60,7 +70,7 @@ struct PresenceHub: Sendable {
         interests[user]?.shards.removeAll { $0 == shard }
         guard let interest = interests[user], interest.shards.isEmpty else { return }
         interests[user] = nil
-        unanswered.remove(user)
+        unanswered.removeValue(forKey: user)
         sendWatch(user, of: interest.slot, to: interest.source, isWatched: false, routes, into: &actions)
     }
 
@@ -78,7 +88,7 @@ struct PresenceHub: Sendable {
             // The owner has moved on to another version and sends no more reports. It is asked again when this node has
             // that version too.
             guard report.version == routes.ring.version(of: interest.slot) else { continue }
-            unanswered.remove(user)
+            unanswered.removeValue(forKey: user)
             (interest.unansweredSince, interest.attempts, interest.report) = (nil, 0, report)
             interests[user] = interest
             hand(report, from: owner, to: interest.shards, into: &actions)
@@ -92,25 +102,42 @@ struct PresenceHub: Sendable {
         where isAffected: (Slot, _ source: NodeID) -> Bool, _ routes: Routes, now: Instant,
         into actions: inout [ShardAction]
     ) {
-        for (user, interest) in interests.filter({ isAffected($1.slot, $1.source) }).sorted(by: { $0.key < $1.key }) {
-            interests[user]?.source = routes.preferredOwner(of: interest.slot)
-            interests[user]?.attempts = 0
-            ask(about: user, routes, now: now, into: &actions)
+        for index in interests.values.indices {
+            let slot = interests.values[index].slot
+            guard isAffected(slot, interests.values[index].source) else { continue }
+            interests.values[index].source = routes.preferredOwner(of: slot)
+            interests.values[index].attempts = 0
+            queueRenewal(at: index, now: now)
         }
+        sendRenewals(routes, now: now, into: &actions)
     }
 
     /// Subscribes again at a node, because messages in either direction may have been lost.
     mutating func renew(at owner: NodeID, _ routes: Routes, now: Instant, into actions: inout [ShardAction]) {
-        for user in interests.compactMap({ $1.source == owner ? $0 : nil }).sorted() {
+        for index in interests.values.indices where interests.values[index].source == owner {
+            queueRenewal(at: index, now: now)
+        }
+        sendRenewals(routes, now: now, into: &actions)
+    }
+
+    private mutating func queueRenewal(at index: Int, now: Instant) {
+        guard !exchange(&interests.values[index].isQueued, with: true) else { return }
+        renewals.append(interests.keys[index], now: now)
+    }
+
+    /// Subscribes to the next portion of users again, if it is due.
+    mutating func sendRenewals(_ routes: Routes, now: Instant, into actions: inout [ShardAction]) {
+        for user in renewals.take(now: now) {
+            interests[user]?.isQueued = false
             ask(about: user, routes, now: now, into: &actions)
         }
     }
 
     /// Repeats unanswered questions, each time at the next owner.
     mutating func tick(_ routes: Routes, now: Instant, into actions: inout [ShardAction]) {
-        let late = unanswered.filter { user in interests[user].map { now >= $0.retryAt } ?? true }
-        for user in late.sorted().prefix(PresenceHub.asksAtOnce) {
-            guard let interest = interests[user] else { continue }
+        retries.begin(now: now)
+        for user in retries.take(from: unanswered.keys, now: now).sorted() {
+            guard let interest = interests[user], now >= interest.retryAt, !interest.isQueued else { continue }
             let next = routes.preferredOwner(of: interest.slot, skipping: interest.attempts + 1)
             interests[user]?.attempts += 1
             if next != interest.source {
@@ -131,10 +158,11 @@ struct PresenceHub: Sendable {
 
     /// Asks the chosen owner. Until it answers, the last report may be outdated.
     private mutating func ask(about user: Address, _ routes: Routes, now: Instant, into actions: inout [ShardAction]) {
-        guard let interest = interests[user] else { return }
-        interests[user]?.unansweredSince = interest.unansweredSince ?? now
-        interests[user]?.retryAt = now + PresenceHub.retryInterval
-        unanswered.insert(user)
+        guard let index = interests.index(forKey: user) else { return }
+        let interest = interests.values[index]
+        interests.values[index].unansweredSince = interest.unansweredSince ?? now
+        interests.values[index].retryAt = now + PresenceHub.retryInterval
+        unanswered[user] = ()
         sendWatch(user, of: interest.slot, to: interest.source, isWatched: true, routes, into: &actions)
     }
 

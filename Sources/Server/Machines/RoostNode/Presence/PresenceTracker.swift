@@ -11,7 +11,7 @@ struct PresenceTracker: Sendable {
     /// Clock offsets of other nodes, to compute how old their typing notices are.
     private var clocks = PeerClocks()
     /// When changes and overdue answers are checked next.
-    private(set) var nextDeadline = Instant.distantFuture
+    private var nextCheck = Instant.distantFuture
 
     init(node: NodeID, shard: Int) {
         (self.node, self.shard) = (node, shard)
@@ -151,18 +151,22 @@ struct PresenceTracker: Sendable {
 
     // MARK: Time
 
+    /// When to call `timerFired` next.
+    var nextDeadline: Instant { min(nextCheck, hub.nextDeadline) }
+
     /// Sets the timer if there is work. Call it after each event.
     mutating func schedule(gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant) {
-        guard nextDeadline == .distantFuture, replica.hasPresenceNews || hub.awaitsReply || gateway.awaitsVisibility
+        guard nextCheck == .distantFuture, replica.hasPresenceNews || hub.awaitsReply || gateway.awaitsVisibility
         else { return }
-        nextDeadline = now + PresenceRegistry.gathering
+        nextCheck = now + PresenceRegistry.gathering
     }
 
     mutating func timerFired(
         gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
-        guard now >= nextDeadline else { return }
-        nextDeadline = .distantFuture
+        if now >= hub.nextDeadline, let ring { hub.sendRenewals(gateway.routes(in: ring), now: now, into: &actions) }
+        guard now >= nextCheck else { return }
+        nextCheck = .distantFuture
         replica.tickPresence(now: now, into: &actions)
         forwardGroupTypings(gateway: &gateway, replica: &replica, now: now, into: &actions)
         if let ring { hub.tick(gateway.routes(in: ring), now: now, into: &actions) }

@@ -14,10 +14,12 @@ struct DrainService: Service {
         for await _ in control.ends.cancelOnGracefulShutdown() { break }
         logger.notice("stopping: sending clients to other nodes")
         try await control.loop.submit { control.drain() }.get()
-        for shard in shards {
-            try await shard.loop.submit {
+        let drains = shards.map { shard in
+            shard.loop.flatSubmit {
                 shard.drain(reason: "this node is stopping", spreadMilliseconds: spreadMilliseconds)
-            }.get()
+                return shard.clientsDismissed()
+            }
         }
+        for drain in drains { try await drain.get() }
     }
 }

@@ -6,6 +6,7 @@ import RoostMembership
 import RoostNode
 import RoostRing
 import RoostStorage
+import RoostTransport
 
 /// Runs the `ControlMachine` on its own event loop: gossip socket, ring file, links and operators' requests.
 final class ControlShell: @unchecked Sendable {
@@ -46,6 +47,7 @@ final class ControlShell: @unchecked Sendable {
     var isSavingIncarnations = false
     /// The shards' numbers in their last answers.
     var shardCounts: [ShardMachine.Counts] = []
+    var memory = MemoryPressure()
     private var initAnswers: [UInt64: @Sendable (InitAnswer) -> Void] = [:]
     private var changeAnswers: [UInt64: @Sendable (RingChangeAnswer) -> Void] = [:]
     var statusCollections: [UInt64: StatusCollection] = [:]
@@ -170,7 +172,7 @@ final class ControlShell: @unchecked Sendable {
 
     /// Sends a message about the cluster over the first shard's links. It is lost while the link is down.
     func send(_ message: ControlMessage, to peer: NodeID) {
-        let shard = shards[0]
+        let shard = shards[LinkLanes(shardCount: shards.count).host(of: 0, to: peer)]
         shard.loop.execute { _ = shard.send(message, to: peer) }
     }
 
@@ -374,9 +376,7 @@ final class ControlShell: @unchecked Sendable {
                 .merged:
                 step { machine, actions in machine.received(message, from: peer, now: Clock.now, into: &actions) }
             case .askStatus(let token):
-                ownStatus { status in
-                    self.send(.status(token: token, status), to: peer)
-                }
+                sendStatus(token: token, to: [peer])
             case .status(let token, let status):
                 received(status, token: token, from: peer)
             }

@@ -5,7 +5,7 @@ import RoostCore
 import RoostNode
 import RoostTransport
 
-/// Connects one shard with the peer links of its event loop, outgoing and incoming.
+/// Connects the shards with the peer links of one event loop, outgoing and incoming.
 final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     // `@unchecked`: all members except the constants are only accessed on the shard's loop.
 
@@ -110,10 +110,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     }
 
     private func received(_ message: PeerMessage, from peer: NodeID, for target: Int) {
-        guard target != shard.shard else {
-            shard.step { machine, actions in machine.peerSent(message, from: peer, now: Clock.now, into: &actions) }
-            return
-        }
+        guard target != shard.shard else { return shard.receive(message, from: peer) }
         // A token of a shard that does not exist now is from before a restart.
         guard inboxes.indices.contains(target) else { return }
         inboxes[target].append((peer, message))
@@ -128,8 +125,14 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
             let messages = inboxes[index]
             inboxes[index].removeAll(keepingCapacity: true)
             let sibling = siblings[index]
-            sibling.loop.execute { sibling.receive(messages) }
+            sibling.loop.execute {
+                for (peer, message) in messages { sibling.receive(message, from: peer) }
+            }
         }
+    }
+
+    func messagesHandled() -> EventLoopFuture<Void>? {
+        EventLoopFuture.andAllSucceed(siblings.map { $0.caughtUp() }, on: shard.loop)
     }
 
     func linkUp(to peer: PeerHello) {
@@ -138,7 +141,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         shard.linkUp(
             peer.node, capabilities: peer.offer.capabilities,
             isNewIncarnation: known.map { $0 < peer.incarnation.boot } ?? false)
-        if shard.shard == 0, let agreed = identityGuard.with({ $0.offer.agreement(with: peer.offer) }) {
+        if shard.isInFirstLane, let agreed = identityGuard.with({ $0.offer.agreement(with: peer.offer) }) {
             logger.info(
                 "link up",
                 metadata: ["node": "\(peer.node)", "boot": "\(peer.incarnation.boot)", "version": "\(agreed.version)"])
@@ -148,7 +151,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     func linkDown(to peer: NodeID) {
         shard.linkDown(peer)
         // Nodes that start together do not reach each other at once, so the first failures are normal.
-        if shard.shard == 0, boots[peer] != nil { logger.warning("link down", metadata: ["node": "\(peer)"]) }
+        if shard.isInFirstLane, boots[peer] != nil { logger.warning("link down", metadata: ["node": "\(peer)"]) }
     }
 
     func peerMisbehaved(_ address: String, _ text: String) {

@@ -17,6 +17,9 @@ import RoostTransport
 ///
 /// An event-loop tick is the work between two polls of the sockets. Output leaves the shard at the end of a tick: the
 /// log is woken once, and each socket is written once. So batches grow with the load, and an idle loop never waits.
+///
+/// Events of peers, links, the log and the timer share one slice of each tick. The rest waits in the backlog, in order.
+/// Clients and rings do not wait: to the machine, that is the same as a slower network and disk.
 final class ShardShell: @unchecked Sendable {
     // `@unchecked`: only the reference is passed between threads. All members except the constants are only accessed on
     // `loop`.
@@ -29,12 +32,15 @@ final class ShardShell: @unchecked Sendable {
     private var machine: ShardMachine
     /// A reused buffer for the actions of a step.
     private var actionBuffer: [ShardAction] = []
+    private var replayedActions: [ShardAction]
     private var isStepping = false
-    /// Messages to this shard from itself, created during the current step.
-    private var ownMessages: [PeerMessage] = []
+    private let backlog: LoopBacklog
+    /// Messages to this shard from itself. They go before everything in the backlog.
+    private var ownMessages = CircularBuffer<PeerMessage>()
+    private var areOwnMessagesInBacklog = false
     /// Messages to other shards of this node, created during the current tick.
     private var siblingMessages: [[PeerMessage]] = []
-    private var siblings: [ShardShell] = []
+    private(set) var siblings: [ShardShell] = []
     private var slotMerged: (Slot, SlotVersion) -> Void = { _, _ in }
     private var repairs: LogRepairs?
     private var push: PushShell?
@@ -50,8 +56,13 @@ final class ShardShell: @unchecked Sendable {
     private var backloggedCount = 0
     private var isTickEnding = false
     private var hasLogged = false
-    private var links: [NodeID: PeerLink] = [:]
-    private var unflushedLinks: [PeerLink] = []
+    /// The links that run on this loop, for all shards of its lane.
+    var links: [NodeID: PeerLink] = [:]
+    /// The connections that the machine knows of, on any loop.
+    var outboxes: [NodeID: LinkOutbox] = [:]
+    private var unflushedOutboxes: [LinkOutbox] = []
+    /// A reused buffer for the message to a peer that is being written.
+    private var encodedMessage = ByteWriter(capacity: 4096)
     private var registerAnswers: [UInt64: @Sendable (RegisterAnswer) -> Void] = [:]
     private var mailboxAnswers: [UInt64: @Sendable (MailboxAnswer) -> Void] = [:]
     private var nextAccountToken: UInt64 = 1
@@ -70,6 +81,9 @@ final class ShardShell: @unchecked Sendable {
 
     /// Unread data is counted after writes to this many more clients, so that no count stalls the loop.
     private static let uncountedClientsMax = 512
+    /// For each message to this shard that a client causes, its step handles up to this many even after the slice. So
+    /// clients cannot add them faster than they leave.
+    private static let ownMessagesFactor = 4
 
     /// The frames that one read brought from one client.
     private struct InboundBatch {
@@ -79,12 +93,16 @@ final class ShardShell: @unchecked Sendable {
         var refusal: ErrorFrame?
     }
 
+    /// Takes over a machine that has finished its replay. `join` carries out the actions of that.
     init(
-        machine: ShardMachine, loop: any EventLoop, log: LogService, counters: NodeCounters
+        machine: consuming ShardMachine, replayed: [ShardAction], loop: any EventLoop, log: LogService,
+        counters: NodeCounters
     ) {
-        self.machine = machine
         shard = machine.shard
         node = machine.node
+        self.machine = machine
+        replayedActions = replayed
+        backlog = LoopBacklog(on: loop) { Clock.now }
         self.loop = loop
         self.log = log
         self.counters = counters
@@ -103,32 +121,32 @@ final class ShardShell: @unchecked Sendable {
         self.push = push
         siblingMessages = Array(repeating: [], count: siblings.count)
         // The log can reclaim the records that the replay found dead.
-        step { machine, actions in machine.replayed(into: &actions) }
+        step(isUrgent: false) { _, actions in actions = exchange(&replayedActions, with: []) }
     }
 
     // MARK: Steps
 
-    /// Passes an event to the machine and carries out all resulting actions.
-    func step(_ event: (inout ShardMachine, inout [ShardAction]) -> Void) {
+    /// Passes an event to the machine in its turn.
+    func stepInTurn(_ event: @escaping (inout ShardMachine, inout [ShardAction]) -> Void) {
+        guard isStepping || !backlog.isFree(now: Clock.now) else { return step(isUrgent: false, event) }
+        backlog.append { [self] in step(isUrgent: false, event) }
+    }
+
+    /// Passes an event to the machine now, and carries out all resulting actions. An urgent event has not waited for
+    /// its turn.
+    func step(isUrgent: Bool = true, _ event: (inout ShardMachine, inout [ShardAction]) -> Void) {
         loop.assertInEventLoop()
         precondition(!isStepping, "a step started within a step")
         isStepping = true
         // Moved into a local: each access to a class property costs an exclusivity check.
         var actions: [ShardAction] = []
         swap(&actions, &actionBuffer)
+        let waiting = ownMessages.count
         event(&machine, &actions)
         carryOut(&actions)
-        while !ownMessages.isEmpty {
-            var messages: [PeerMessage] = []
-            swap(&messages, &ownMessages)
-            let now = Clock.now
-            for index in messages.indices {
-                machine.peerSent(messages[index], from: node, now: now, into: &actions)
-                carryOut(&actions)
-            }
-            guard ownMessages.isEmpty else { continue }
-            messages.removeAll(keepingCapacity: true)
-            swap(&messages, &ownMessages)
+        if !ownMessages.isEmpty {
+            let least = isUrgent ? ShardShell.ownMessagesFactor * (ownMessages.count - waiting) : 1
+            takeOwnMessages(atLeast: least, &actions)
         }
         swap(&actions, &actionBuffer)
         isStepping = false
@@ -136,6 +154,38 @@ final class ShardShell: @unchecked Sendable {
             push?.receive(events, slotCount: ring.slotCount)
         }
         schedule()
+    }
+
+    /// Handles this shard's messages to itself until the slice ends.
+    private func takeOwnMessages(atLeast least: Int, _ actions: inout [ShardAction]) {
+        var (now, taken) = (Clock.now, 0)
+        while !ownMessages.isEmpty {
+            if taken >= least {
+                now = Clock.now
+                guard backlog.hasTime(now: now) else { return deferOwnMessages() }
+            }
+            machine.peerSent(ownMessages.removeFirst(), from: node, now: now, into: &actions)
+            carryOut(&actions)
+            taken += 1
+        }
+    }
+
+    private func deferOwnMessages() {
+        guard !areOwnMessagesInBacklog else { return }
+        areOwnMessagesInBacklog = true
+        backlog.prepend { [self] in
+            areOwnMessagesInBacklog = false
+            step(isUrgent: false) { _, _ in }
+        }
+    }
+
+    /// Succeeds when the shard has handled all events so far. Safe to call on any thread.
+    func caughtUp() -> EventLoopFuture<Void> {
+        let promise = loop.makePromise(of: Void.self)
+        loop.execute { [self] in
+            if backlog.isFree(now: Clock.now) { promise.succeed() } else { backlog.append { promise.succeed() } }
+        }
+        return promise.futureResult
     }
 
     /// Schedules ``endTick()`` for when the loop has handled everything that is ready.
@@ -151,9 +201,7 @@ final class ShardShell: @unchecked Sendable {
         takeInbox()
         if hasLogged { log.finish() }
         hasLogged = false
-        let links = unflushedLinks
-        unflushedLinks.removeAll(keepingCapacity: true)
-        for link in links { link.flush() }
+        while let outbox = unflushedOutboxes.popLast() { outbox.flush() }
         flushSiblings()
     }
 
@@ -211,12 +259,12 @@ final class ShardShell: @unchecked Sendable {
 
     private func send(_ message: PeerMessage, to peer: NodeID) {
         guard peer == node else {
-            guard let link = links[peer], link.isUp else { return }
-            link.send(message)
-            if !message.canWaitForHeartbeat, unflushedLinks.last !== link,
-                !unflushedLinks.contains(where: { $0 === link })
+            guard let outbox = outboxes[peer] else { return }
+            outbox.send(message, scratch: &encodedMessage)
+            if !message.canWaitForHeartbeat, unflushedOutboxes.last !== outbox,
+                !unflushedOutboxes.contains(where: { $0 === outbox })
             {
-                unflushedLinks.append(link)
+                unflushedOutboxes.append(outbox)
                 endTickLater()
             }
             return
@@ -248,7 +296,9 @@ final class ShardShell: @unchecked Sendable {
             siblingMessages[index].removeAll(keepingCapacity: true)
             let sibling = siblings[index]
             let node = node
-            sibling.loop.execute { sibling.receive(messages.map { (node, $0) }) }
+            sibling.loop.execute {
+                for message in messages { sibling.receive(message, from: node) }
+            }
         }
     }
 
@@ -259,8 +309,10 @@ final class ShardShell: @unchecked Sendable {
         timerDeadline = deadline
         let pause = Int64(clamping: deadline.since(Clock.now).nanoseconds)
         timer = loop.scheduleTask(in: .nanoseconds(pause)) { [self] in
-            timerDeadline = .distantFuture
-            step { machine, actions in
+            // No other timer is set while this one waits for its turn.
+            timerDeadline = .zero
+            stepInTurn { [self] machine, actions in
+                timerDeadline = .distantFuture
                 machine.timerFired(now: Clock.now, wallTime: Clock.wallTime, into: &actions)
             }
         }
@@ -268,50 +320,19 @@ final class ShardShell: @unchecked Sendable {
 
     // MARK: Node
 
-    /// Handles messages from a peer whose link is on another loop, or from another shard of this node.
-    func receive(_ messages: [(peer: NodeID, message: PeerMessage)]) {
+    /// Handles a message from a peer, or from another shard of this node.
+    func receive(_ message: PeerMessage, from peer: NodeID) {
         let now = Clock.now
-        step { machine, actions in
-            for (peer, message) in messages { machine.peerSent(message, from: peer, now: now, into: &actions) }
+        // Only a message that waits pays for an escaping closure.
+        guard backlog.isFree(now: now) else {
+            return stepInTurn { $0.peerSent(message, from: peer, now: Clock.now, into: &$1) }
         }
+        step(isUrgent: false) { $0.peerSent(message, from: peer, now: now, into: &$1) }
     }
 
     /// Passes a newly adopted ring to the machine.
     func adopt(_ ring: RingTable) {
         step { machine, actions in machine.ringAdopted(ring, now: Clock.now, into: &actions) }
-    }
-
-    /// Connects to exactly these nodes.
-    func link(to peers: [(node: NodeID, address: String)], delegate: any PeerPortDelegate) {
-        loop.assertInEventLoop()
-        for (peer, link) in links where !peers.contains(where: { $0.node == peer && $0.address == link.address }) {
-            link.close()
-            links.removeValue(forKey: peer)
-        }
-        for (peer, address) in peers where links[peer] == nil && peer != node {
-            links[peer] = PeerLink(to: peer, at: address, on: loop, delegate: delegate)
-        }
-    }
-
-    func linkUp(_ peer: NodeID, capabilities: [String], isNewIncarnation: Bool) {
-        step { machine, actions in
-            let now = Clock.now
-            machine.nodeOffered(capabilities, by: peer)
-            if isNewIncarnation { machine.nodeRestarted(peer, now: now, into: &actions) }
-            machine.nodeReachable(peer, now: now, into: &actions)
-        }
-    }
-
-    func linkDown(_ peer: NodeID) {
-        step { machine, actions in machine.nodeUnreachable(peer, now: Clock.now, into: &actions) }
-    }
-
-    /// Sends a message about the cluster. Returns `false` while the link is down.
-    func send(_ message: ControlMessage, to peer: NodeID) -> Bool {
-        guard let link = links[peer], link.isUp else { return false }
-        link.send(message)
-        link.flush()
-        return true
     }
 
     /// The numbers for `roost status`.
@@ -327,36 +348,36 @@ final class ShardShell: @unchecked Sendable {
         }
     }
 
-    /// Closes all links to peers.
-    func closeLinks() {
-        for link in links.values { link.close() }
-        links.removeAll()
+    /// Succeeds when all clients that are connected now have got their close frames. A drain sends them in portions.
+    func clientsDismissed() -> EventLoopFuture<Void> {
+        let promise = loop.makePromise(of: Void.self)
+        awaitDismissal(of: Array(clients.keys)[...], promise)
+        return promise.futureResult
+    }
+
+    private func awaitDismissal(of tokens: ArraySlice<GatewayToken>, _ promise: EventLoopPromise<Void>) {
+        let rest = tokens.drop { clients[$0]?.connection.isOpen != true }
+        guard !rest.isEmpty else { return promise.succeed() }
+        loop.scheduleTask(in: .milliseconds(10)) { [self] in awaitDismissal(of: rest, promise) }
     }
 
     // MARK: Log
 
     /// Handles answers of the log.
     func logAnswered(_ completions: [LogCompletion]) {
-        step { machine, actions in
+        for completion in completions {
             let now = Clock.now
-            for completion in completions {
-                switch completion {
-                case .appended(let token, let locations):
-                    machine.appended(token, locations: locations, now: now, into: &actions)
-                case .read(let token, let bodies):
-                    machine.read(token, bodies: bodies, now: now, into: &actions)
-                case .clean(let segment, let records):
-                    machine.clean(segment: segment, records, into: &actions)
-                case .diskFull(let isFull):
-                    machine.setDiskFull(isFull)
-                }
+            if backlog.isFree(now: now) {
+                step(isUrgent: false) { $0.logAnswered(completion, now: now, into: &$1) }
+            } else {
+                stepInTurn { $0.logAnswered(completion, now: Clock.now, into: &$1) }
             }
         }
     }
 
     /// Handles damage in the log of these slots.
     func slotsDamaged(_ slots: [SlotDamage]) {
-        step { machine, actions in machine.slotsDamaged(slots, now: Clock.now, into: &actions) }
+        stepInTurn { machine, actions in machine.slotsDamaged(slots, now: Clock.now, into: &actions) }
     }
 
     /// The state of a user's queue in this shard; `nil` if it has no copy.
@@ -525,33 +546,17 @@ extension ShardShell: ClientPortDelegate {
         log.shardBecame(idle: isIdle)
     }
 
+    func loopWillPoll() {
+        backlog.loopWillPoll()
+    }
+
     func closed(_ connection: ClientConnection, reason: ClientCloseReason) {
         let token = GatewayToken(connection.label)
         guard clients.removeValue(forKey: token) != nil else { return }
         counters.connectionClosed()
         // A failed write can close the socket during a step; the session ends after that step.
         loop.execute { [self] in
-            step { machine, actions in machine.clientClosed(session: token, now: Clock.now, into: &actions) }
-        }
-    }
-}
-
-extension WireError {
-    /// The error for a client that sent these bytes.
-    fileprivate var refusal: ErrorFrame {
-        switch self {
-        case .malformed(let text): ErrorFrame(.badFrame, text)
-        case .unknownFrame: ErrorFrame(.badFrame, "not a frame of this protocol")
-        case .unknownErrorCode(let code): ErrorFrame(.badFrame, "unknown error code \(code)")
-        case .badNumber(let id, let to, let stream, let number):
-            ErrorFrame(
-                .badNumber, WireError.numberRanges, id: id, to: to, stream: stream,
-                number: StreamNumber(unchecked: number))
-        case .bodyTooLarge(let bytes, let id, let to, let stream, let number):
-            ErrorFrame(
-                .bodyTooLarge, "the body has \(bytes) bytes: the limit is \(Limits.bodyBytesMax)", id: id, to: to,
-                stream: stream,
-                number: StreamNumber(unchecked: number))
+            stepInTurn { machine, actions in machine.clientClosed(session: token, now: Clock.now, into: &actions) }
         }
     }
 }

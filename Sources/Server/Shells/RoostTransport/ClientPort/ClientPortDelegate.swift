@@ -26,11 +26,17 @@ public protocol ClientPortDelegate: AnyObject, Sendable {
     /// The loop has become mostly idle, so nothing should wait to save CPU time, or it is busy again. It counts as busy
     /// before the first call. The call may come between two ticks, so it must not write or schedule anything.
     func loopBecame(idle isIdle: Bool)
+
+    /// The loop has run all due tasks and polls next. The call must not write or schedule anything.
+    func loopWillPoll()
 }
 
 extension ClientPortDelegate {
     /// Ignores the loop's load.
     public func loopBecame(idle isIdle: Bool) {}
+
+    /// Ignores the loop's polls.
+    public func loopWillPoll() {}
 }
 
 /// Why a client's connection ended.

@@ -12,12 +12,19 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
     public typealias InboundIn = ByteBuffer
 
     private static let helloDeadline = TimeAmount.seconds(5)
+    /// The link reads about two windows ahead of the node's work. The rest waits at the peer.
+    package static let windowBytes = 128 * 1024
 
     private let delegate: any PeerPortDelegate
     private var decoder = PeerFrameDecoder()
     private var peer: PeerHello?
     private var answers = ByteWriter()
     private var isOver = false
+    /// Bytes read in the current window.
+    private var readBytes = 0
+    /// Whether messages of the window before still wait.
+    private var isNodeBehind = false
+    private var isReading = true
 
     /// Creates the handler of one accepted connection.
     public init(delegate: any PeerPortDelegate) {
@@ -36,8 +43,10 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
     /// Passes on the frames of one read.
     public func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard !isOver else { return }
+        let buffer = unwrapInboundIn(data)
+        readBytes += buffer.readableBytes
         do throws(PeerFrameDecoder.Violation) {
-            try decoder.feed(unwrapInboundIn(data)) { received($0, context: context) }
+            try decoder.feed(buffer) { received($0, context: context) }
         } catch {
             violated("\(error)", context: context)
         }
@@ -47,6 +56,21 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
     public func channelReadComplete(context: ChannelHandlerContext) {
         flush(context)
         delegate.peerReadCycleEnded()
+        adjustReading(context.channel)
+    }
+
+    private func adjustReading(_ channel: any Channel) {
+        if readBytes >= IncomingLinkHandler.windowBytes, !isNodeBehind, let handled = delegate.messagesHandled() {
+            (readBytes, isNodeBehind) = (0, true)
+            handled.assumeIsolated().whenComplete { [self] _ in
+                isNodeBehind = false
+                adjustReading(channel)
+            }
+        }
+        let mayRead = !isNodeBehind || readBytes < IncomingLinkHandler.windowBytes
+        guard mayRead != isReading else { return }
+        isReading = mayRead
+        channel.setOption(.autoRead, value: mayRead).whenFailure { _ in channel.close(promise: nil) }
     }
 
     private func flush(_ context: ChannelHandlerContext) {

@@ -5,13 +5,13 @@ import RoostCore
 import RoostNode
 import RoostPeerCodec
 
-/// An event loop's link to one node: it connects, introduces itself, sends, detects silence and reconnects.
+/// A link to one node: it connects, introduces itself, sends, detects silence and reconnects.
 ///
 /// A link carries messages one way only; the other node has its own link back. So two connections between two nodes
 /// never compete, and messages stay in order while the link is up. Messages sent while the link is down, or lost when
 /// it breaks, are lost: the state machines retry.
 ///
-/// It belongs to its event loop.
+/// It belongs to its event loop. Other loops send through its outbox.
 public final class PeerLink {
     private enum State {
         /// Waiting to connect. Can become `dialling` or `over`.
@@ -27,8 +27,6 @@ public final class PeerLink {
     private static let heartbeat = TimeAmount.milliseconds(500)
     /// A link counts as dead after this many unanswered heartbeats.
     private static let silentHeartbeatsMax = 6
-    /// A written buffer up to this size is used again.
-    private static let keptBytesMax = 16 * 1024
 
     /// The node at the other end.
     public let peer: NodeID
@@ -41,16 +39,19 @@ public final class PeerLink {
     private var redialling = Redialling()
     /// Whether the delegate knows that the link is down.
     private var isKnownDown = false
-    private var pending = ByteBuffer()
+    /// Takes the frames for the current connection; `nil` while the link is down.
+    package private(set) var outbox: LinkOutbox?
+    private let outboundBytesMax: Int
     private var scratch = ByteWriter(capacity: 4096)
     private var silentHeartbeats = 0
     private var heartbeatTask: Scheduled<Void>?
 
-    /// Creates the link and starts to connect.
+    /// Creates the link and starts to connect. Each of its `senders` adds to the bytes that may wait.
     public init(
         to peer: NodeID, at address: String, on loop: any EventLoop, delegate: any PeerPortDelegate,
-        names: PeerNames = .system
+        names: PeerNames = .system, senders: Int = 1
     ) {
+        outboundBytesMax = senders * Limits.peerOutboundBytesMax
         self.names = names
         self.peer = peer
         self.address = address
@@ -75,26 +76,13 @@ public final class PeerLink {
     }
 
     private func send(_ frame: PeerFrame) {
-        guard case .up = state else { return }
-        scratch.bytes.removeAll(keepingCapacity: true)
-        PeerFrame.write(frame, to: &scratch)
-        pending.writeBytes(scratch.bytes)
+        outbox?.send(frame: frame, scratch: &scratch)
     }
 
     /// Writes all queued messages. A peer that stops reading is disconnected, so that its queue cannot grow without
     /// limit.
     public func flush() {
-        guard case .up(let channel) = state, pending.readableBytes > 0 else { return }
-        var buffer = exchange(&pending, with: ByteBuffer())
-        channel.writeAndFlush(buffer, promise: nil)
-        if pending.readableBytes == 0, buffer.capacity <= PeerLink.keptBytesMax,
-            buffer.modifyIfUniquelyOwned({ $0.clear() }) != nil
-        {
-            pending = buffer
-        }
-        guard !channel.isWritable else { return }
-        delegate.peerMisbehaved(address, "does not read what it is sent: link reset")
-        channel.close(promise: nil)
+        outbox?.flush()
     }
 
     /// Writes the queued messages and closes the link for good.
@@ -102,6 +90,7 @@ public final class PeerLink {
         flush()
         if case .up(let channel) = state { channel.close(promise: nil) }
         state = .over
+        outbox.take()?.close()
         heartbeatTask?.cancel()
     }
 
@@ -124,7 +113,7 @@ public final class PeerLink {
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(
                 .writeBufferWaterMark,
-                value: .init(low: Limits.peerOutboundBytesMax / 2, high: Limits.peerOutboundBytesMax)
+                value: .init(low: outboundBytesMax / 2, high: outboundBytesMax)
             )
         let isolated = NIOLoopBound(self, eventLoop: loop)
         bootstrap.channelInitializer { channel in
@@ -169,6 +158,9 @@ public final class PeerLink {
                 return
             }
             state = .up(channel)
+            outbox = LinkOutbox(channel, bytesMax: outboundBytesMax) { [weak delegate = delegate, address] in
+                delegate?.peerMisbehaved(address, "does not read what it is sent: link reset")
+            }
             redialling.connected()
             redialling.answered()
             isKnownDown = false
@@ -190,7 +182,7 @@ public final class PeerLink {
     func lost() {
         if case .over = state { return }
         state = .down
-        pending.clear()
+        outbox.take()?.close()
         heartbeatTask?.cancel()
         let isolated = NIOLoopBound(self, eventLoop: loop)
         loop.scheduleTask(in: redialling.nextPause()) { isolated.value.dial() }

@@ -21,10 +21,17 @@ public protocol PeerPortDelegate: AnyObject, Sendable {
     func received(_ message: ControlMessage, from peer: NodeID)
     /// All messages of one socket read have been passed on.
     func peerReadCycleEnded()
+    /// Succeeds, on this loop, when the node has handled all messages so far; `nil` if it always does so at once.
+    func messagesHandled() -> EventLoopFuture<Void>?
     /// The link to a node is up.
     func linkUp(to peer: PeerHello)
     /// The link to a node is down, or the first connection attempt failed. The link retries by itself.
     func linkDown(to peer: NodeID)
     /// A peer broke the protocol, or the link reached the wrong node: for the log and a counter.
     func peerMisbehaved(_ address: String, _ text: String)
+}
+
+extension PeerPortDelegate {
+    /// No message waits.
+    public func messagesHandled() -> EventLoopFuture<Void>? { nil }
 }

@@ -4,6 +4,7 @@ import RoostControl
 import RoostCore
 import RoostPeerCodec
 import RoostTransport
+import Synchronization
 import Testing
 
 /// The end of a link that anybody can reach.
@@ -48,6 +49,25 @@ import Testing
             for _ in 0..<100 { copy.setBytes(large, at: 0) }
         }
         #expect(later < 2 * atStart + 3 * hundredCopies.nanoseconds && channel.isActive)
+    }
+
+    @Test func `a link reads two windows ahead of the node, and goes on when the node has caught up`() throws {
+        func isReading() -> Bool {
+            let setting = channel.options.last { $0.option is ChannelOptions.Types.AutoReadOption }
+            return setting?.value as? Bool ?? true
+        }
+        let handled = channel.eventLoop.makePromise(of: Void.self)
+        node.backlogEnd.withLock { $0 = handled.futureResult }
+        try sayHello()
+        try announceFrame(bytes: Limits.peerFrameBytesMax)
+        var states: [Bool] = []
+        for _ in 0..<2 {
+            try channel.writeInbound(ByteBuffer(repeating: 0, count: IncomingLinkHandler.windowBytes))
+            states.append(isReading())
+        }
+        handled.succeed()
+        states.append(isReading())
+        #expect(states == [true, false, true])
     }
 
     @Test func `behind the hello a frame may have its full length, and no more`() throws {

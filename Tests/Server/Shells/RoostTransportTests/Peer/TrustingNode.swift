@@ -15,6 +15,8 @@ final class TrustingNode: PeerPortDelegate, MediaPortDelegate {
     private let file: StoredFile
     let mediaLoop: any EventLoop = MultiThreadedEventLoopGroup.singleton.next()
     private let otherLoops = Mutex(0)
+    /// If set, the node is behind with its messages until this succeeds.
+    let backlogEnd = Mutex<EventLoopFuture<Void>?>(nil)
 
     init(file: StoredFile = StoredFile(length: 0, digests: [], holds: [])) {
         self.file = file
@@ -39,6 +41,7 @@ final class TrustingNode: PeerPortDelegate, MediaPortDelegate {
     func received(_ message: PeerMessage, from peer: NodeID) {}
     func received(_ message: ControlMessage, from peer: NodeID) {}
     func peerReadCycleEnded() {}
+    func messagesHandled() -> EventLoopFuture<Void>? { backlogEnd.withLock { $0 } }
     func linkUp(to peer: PeerHello) {}
     func linkDown(to peer: NodeID) {}
     func peerMisbehaved(_ address: String, _ text: String) { texts.withLock { $0.append(text) } }

@@ -1,0 +1,56 @@
+import NIOCore
+import NIOEmbedded
+import RoostCore
+import RoostNode
+import RoostPeerCodec
+import RoostTransport
+import Testing
+
+/// Several shards send over one link.
+@Suite struct SharedLinkTests {
+    private let channel = EmbeddedChannel()
+
+    init() throws {
+        try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 7401)).wait()
+    }
+
+    @Test(arguments: [1, 2, 3, 8, 64])
+    func `a peer has at most two links, and many peers use all loops`(shards: Int) {
+        let lanes = LinkLanes(shardCount: shards)
+        var used: Set<Int> = []
+        for number in 0..<32 {
+            let peer = NodeID(high: 1, low: UInt64(number))
+            let hosts = Set((0..<shards).map { lanes.host(of: $0, to: peer) })
+            let served: [Int] = hosts.flatMap { lanes.lane(of: $0) }.sorted()
+            #expect(hosts.count == min(shards, 2))
+            #expect(served == Array(0..<shards))
+            used.formUnion(hosts)
+        }
+        #expect(used.count == shards)
+    }
+
+    @Test func `messages share a write, and none leaves after the end of the connection`() throws {
+        let outbox = LinkOutbox(channel, bytesMax: 100) {}
+        var (scratch, expected) = (ByteWriter(), ByteWriter())
+        for _ in 0..<3 {
+            outbox.send(.subscribeAgain, scratch: &scratch)
+            PeerFrame.write(.message(.subscribeAgain), to: &expected)
+        }
+        outbox.flush()
+        #expect(try channel.readOutbound(as: ByteBuffer.self) == ByteBuffer(bytes: expected.bytes))
+        outbox.close()
+        outbox.send(.subscribeAgain, scratch: &scratch)
+        outbox.flush()
+        #expect(try channel.readOutbound(as: ByteBuffer.self) == nil)
+    }
+
+    @Test func `a full outbox ends its connection, so that the loss is noticed`() throws {
+        let node = TrustingNode()
+        let outbox = LinkOutbox(channel, bytesMax: 100) { node.peerMisbehaved("", "full") }
+        var scratch = ByteWriter()
+        for _ in 0..<100 { outbox.send(.subscribeAgain, scratch: &scratch) }
+        for _ in 0..<2 { outbox.flush() }
+        #expect(try channel.readOutbound(as: ByteBuffer.self) == nil)
+        #expect(node.complaints == ["full"] && !channel.isActive)
+    }
+}
