@@ -32,12 +32,8 @@ struct ConversationBytes: Codable {
     /// - Parameters:
     ///   - left: one of them.
     ///   - right: the other.
-    ///   - found: the mailbox records of both, in the log's order.
-    ///   - shard: a machine that has replayed the whole log.
-    init(
-        of left: Address, _ right: Address, _ found: [(record: ReplicaRecord, location: LogLocation, bytes: Int)],
-        shard: ShardMachine
-    ) {
+    ///   - found: the mailbox records of both.
+    init(of left: Address, _ right: Address, _ found: [MailboxRecords.Found]) {
         between = [left.text, right.text]
         // A copy names only its own user. Its stream key follows from the stream that it copies.
         var copies: Set<StreamKey> = []
@@ -45,12 +41,12 @@ struct ConversationBytes: Codable {
         where [left, right].contains(sender) && [left, right].contains(recipient) && !key.isCopy {
             copies.insert(.copy(of: key.device, to: recipient, stream: key.stream))
         }
-        for (record, location, bytes) in found {
+        for (record, bytes, isLive) in found {
             guard case (let sender, let recipient, let key?) = ConversationBytes.stream(record),
                 sender != recipient || left == right || copies.contains(key),
                 [left, right].contains(sender), [left, right].contains(recipient)
             else { continue }
-            guard shard.isLive(record, at: location) else {
+            guard isLive else {
                 dead.add(bytes)
                 continue
             }
@@ -72,8 +68,8 @@ struct ConversationBytes: Codable {
         case .receipt(let receipt): (receipt.user, receipt.reader, receipt.key)
         case .lost(let loss): (loss.sender, loss.user, loss.key)
         case .register(let key, _), .lastSeen(let key, _): (key, key, nil)
-        case .fanOut(let head): (head.group, head.group, nil)
-        case .merged, .restored: (Address(group: 0), Address(group: 0), nil)
+        case .fanOut(let head), .sharing(let head, _): (head.group, head.group, nil)
+        case .merged, .restored, .bundle: (Address(group: 0), Address(group: 0), nil)
         }
     }
 

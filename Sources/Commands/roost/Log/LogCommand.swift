@@ -37,18 +37,26 @@ struct LogCommand: ParsableCommand {
             let people = try people()
             var shard = ShardMachine(
                 node: UniqueID(high: 0, low: 0), nodeName: "", shard: 0, random: SeededRandom(seed: 0))
-            var found: [(record: ReplicaRecord, location: LogLocation, bytes: Int)] = []
+            var records = MailboxRecords(of: people)
             var unreadable = 0
             let keyring = try dataKey.map { try KeyFile($0).keyring() }
+            _ = try LogInspection(of: directory, keyring: keyring) { replayed in
+                guard replayed.kind == ReplicaRecord.Kind.bundle.rawValue else { return }
+                do throws(ByteReaderError) {
+                    try shard.preview(
+                        slot: replayed.slot, kind: replayed.kind, head: replayed.head, bodyBytes: replayed.bodyBytes,
+                        at: replayed.location)
+                } catch {
+                    unreadable += 1
+                }
+            }
+            let bodies = try LogInspection.bodies(of: directory, keyring: keyring)
             var inspection = try LogInspection(of: directory, keyring: keyring) { replayed in
                 do throws(ByteReaderError) {
                     try shard.replay(
                         slot: replayed.slot, kind: replayed.kind, head: replayed.head, bodyBytes: replayed.bodyBytes,
-                        at: replayed.location)
-                    guard !people.isEmpty else { return }
-                    let record = try ReplicaRecord(kind: replayed.kind, head: replayed.head)
-                    guard record.isOfMailbox(in: people) else { return }
-                    found.append((record, replayed.location, replayed.head.count + replayed.bodyBytes))
+                        at: replayed.location, readBundle: bodies.body)
+                    try records.add(replayed, bodies: bodies)
                 } catch {
                     unreadable += 1
                 }
@@ -58,11 +66,11 @@ struct LogCommand: ParsableCommand {
                 FileHandle.standardError.write(Data(warning.utf8))
             }
             var actions: [ShardAction] = []
-            shard.replayed(into: &actions)
+            shard.replayed(readBundle: bodies.body, into: &actions)
             for segment in inspection.segments.indices { inspection.segments[segment].deadBytes = 0 }
             for case .freed(let segment, let bytes) in actions { inspection.release(segment: segment, bytes: bytes) }
             if people.count == 2 {
-                let conversation = ConversationBytes(of: people[0], people[1], found, shard: shard)
+                let conversation = ConversationBytes(of: people[0], people[1], records.found(by: shard))
                 if json { try printJSON(conversation) } else { print(conversation.text) }
             } else if json {
                 try printJSON(inspection)
@@ -82,19 +90,6 @@ struct LogCommand: ParsableCommand {
                 }
                 return address
             }
-        }
-    }
-}
-
-extension ReplicaRecord {
-    /// Whether the record is in the mailbox of one of these people.
-    fileprivate func isOfMailbox(in people: [Address]) -> Bool {
-        switch self {
-        case .message(let head): people.contains(head.recipient)
-        case .watermark(let watermark): people.contains(watermark.user)
-        case .receipt(let receipt): people.contains(receipt.user)
-        case .lost(let loss): people.contains(loss.user)
-        case .register, .lastSeen, .merged, .restored, .fanOut: false
         }
     }
 }

@@ -29,6 +29,12 @@ import Testing
         #expect(policy.victim(among: [], newest: 9, isSpaceShort: true) == nil)
     }
 
+    @Test func `a mostly dead segment is cleaned even in a log that is mostly live`() {
+        let segments = [usage(1, live: 10_000, of: 10_000), usage(2, live: 26)]
+        #expect(policy.victim(among: segments, newest: 9, isSpaceShort: false) == nil)
+        #expect(policy.victim(among: segments + [usage(8, live: 25)], newest: 9, isSpaceShort: false) == 8)
+    }
+
     @Test func `a nearly full segment is never copied`() {
         #expect(policy.victim(among: [usage(1, live: 96)], newest: 2, isSpaceShort: true) == nil)
     }

@@ -151,6 +151,41 @@ import Testing
         log.close()
     }
 
+    @Test func `a part has a limited number of records, however well they compress`() throws {
+        let scratch = try ScratchDirectory()
+        let first = try OpenLog(scratch.data)
+        let marks = Array(repeating: LogRecord(slot: Slot(1), kind: 2, head: [1]), count: 1000)
+        let locations = try (0..<10).flatMap { _ in try first.append(marks) }
+        first.close()
+        let log = try OpenLog(scratch.data)
+        log.service.release(segment: 1, bytes: .max)
+        var offered: [LogLocation] = []
+        while offered.count < locations.count, case .clean(1, let part)? = log.inbox.next()?.completion {
+            #expect(part.count <= CleanerPolicy.partWorkMax)
+            offered += part.map(\.location)
+            log.service.cleaned(segment: 1, shard: 0)
+        }
+        #expect(offered == locations)
+        log.close()
+    }
+
+    @Test(arguments: [false, true])
+    func `one dead register does not make a segment of registers look dead`(restarts: Bool) throws {
+        let scratch = try ScratchDirectory()
+        var log = try OpenLog(scratch.data, segmentBytesMax: 30_000)
+        let register = LogRecord(slot: Slot(1), kind: LogFormat.registerKind, head: randomBytes(3000, seed: 1))
+        try #require(try log.append(Array(repeating: register, count: 21)).last?.segment == 3)
+        if restarts {
+            log.close()
+            log = try OpenLog(scratch.data)
+        }
+        log.service.release(segment: 1, bytes: 3000)
+        log.service.release(segment: 2, bytes: 30_000)
+        let victim: UInt32? = if case .clean(let segment, _)? = log.inbox.next()?.completion { segment } else { nil }
+        #expect(victim == 2)
+        log.close()
+    }
+
     /// A newer state may be logged lazily. The record that it replaces is deleted only after the newer one is synced.
     @Test func `a record is deleted only after its replacement is synced`() throws {
         let scratch = try ScratchDirectory()

@@ -34,6 +34,9 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
     private var isOutOfSpaceUntilDeleted: String?
     private var fakeSpace: DiskSpace?
     private var bytesRead = 0
+    private var heldPath: String?
+    private var waitingReads = 0
+    private var openFiles: Set<OpenFile> = []
 
     // MARK: Calls for tests
 
@@ -63,6 +66,19 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
     func waitForHeldSync() {
         #expect(eventually { locked { waitingSyncs > 0 } }, "no sync began")
     }
+
+    /// Blocks all reads of one file; `nil` lets them go.
+    func holdReads(of path: String?) {
+        locked {
+            heldPath = path
+            condition.broadcast()
+        }
+    }
+
+    var heldReads: Int { locked { waitingReads } }
+
+    /// The path of each open descriptor of a segment.
+    var openSegments: [String] { locked { openFiles.map(\.path).filter { $0.hasSuffix(".segment") } } }
 
     func failSyncs(_ error: StorageError) { locked { failingSync = error } }
 
@@ -100,17 +116,26 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
     func names(in directory: String) throws(StorageError) -> [String] { try system.names(in: directory) }
     func exists(_ path: String) -> Bool { system.exists(path) }
     func makeDirectory(_ path: String) throws(StorageError) { try system.makeDirectory(path) }
-    func close(_ file: OpenFile) { system.close(file) }
     func size(of file: OpenFile) throws(StorageError) -> Int { try system.size(of: file) }
 
     func cache(_ file: OpenFile, _ range: Range<Int>) throws(StorageError) -> Bool { try system.cache(file, range) }
 
     func open(_ path: String, _ mode: OpenMode) throws(StorageError) -> OpenFile {
-        try changing { () throws(StorageError) in try system.open(path, mode) }
+        try changing { () throws(StorageError) in openFiles.insert(try system.open(path, mode)).memberAfterInsert }
+    }
+
+    func close(_ file: OpenFile) {
+        locked { _ = openFiles.remove(file) }
+        system.close(file)
     }
 
     func read(_ file: OpenFile, at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(StorageError) -> Int
     {
+        locked {
+            waitingReads += 1
+            while heldPath == file.path { condition.wait() }
+            waitingReads -= 1
+        }
         let count = try system.read(file, at: offset, into: buffer)
         locked { bytesRead += count }
         return count

@@ -10,7 +10,7 @@ public struct CleanerPolicy: Equatable, Sendable {
     public struct Usage: Equatable, Sendable {
         /// The segment's number.
         public var segment: UInt32
-        /// The accounted size of its records, see ``LogFormat/accountedBytes(bodyBytes:)``.
+        /// The accounted size of its records, see ``LogFormat/accountedBytes(kind:headBytes:bodyBytes:)``.
         public var accountedBytes: Int
         /// The part of the accounted size that was reported dead.
         public var deadBytes: Int
@@ -39,6 +39,10 @@ public struct CleanerPolicy: Equatable, Sendable {
     /// The open segment may hold this many dead bytes before it is sealed early, whatever the rest of the log looks
     /// like.
     public var openDeadBytesMax: Int
+
+    /// A segment with at most this live share is cleaned however live the log is. Otherwise a large log would collect
+    /// gigabytes of dead records, which each start replays.
+    private static let sparseUtilisationMax = 0.25
 
     /// Creates a policy; the defaults are the design's figures.
     public init(
@@ -84,8 +88,9 @@ public struct CleanerPolicy: Equatable, Sendable {
         if let dead = segments.filter({ $0.liveBytes == 0 }).map(\.segment).min() { return dead }
         let total = segments.reduce(0) { $0 + $1.accountedBytes }
         let live = segments.reduce(0) { $0 + $1.liveBytes }
-        guard isSpaceShort || Double(live) < Double(total) * utilisationMax else { return nil }
-        let worthwhile = segments.filter { $0.utilisation <= victimUtilisationMax }
+        let needsSpace = isSpaceShort || Double(live) < Double(total) * utilisationMax
+        let limit = needsSpace ? victimUtilisationMax : min(CleanerPolicy.sparseUtilisationMax, utilisationMax)
+        let worthwhile = segments.filter { $0.utilisation <= limit }
         let best = worthwhile.max { left, right in
             let (leftGain, rightGain) = (gain(of: left, newest: newest), gain(of: right, newest: newest))
             return leftGain == rightGain ? left.segment > right.segment : leftGain < rightGain
@@ -95,6 +100,9 @@ public struct CleanerPolicy: Equatable, Sendable {
 
     /// The sizes of the parts in which a segment is cleaned, in bytes of its file.
     public static let partBytesRange = 16 * 1024...1024 * 1024
+
+    /// A part ends before the block with which its ``RecordBlock/cleaningWork`` would exceed this.
+    public static let partWorkMax = 4096
 
     /// The size of the next part of a segment. An event loop examines a part in one stretch, so parts are small until
     /// the cleaner falls behind. They then grow so that it passes five bytes for every four that the log writes.

@@ -24,6 +24,24 @@ public struct RecordBlock: Sendable {
     /// The approximate memory use, in bytes.
     public var memoryBytes: Int { payload.count + records.count * MemoryLayout<Extent>.stride + 96 }
 
+    /// The accounted size of its records, see ``LogFormat/accountedBytes(kind:headBytes:bodyBytes:)``.
+    public var accountedBytes: Int {
+        records.reduce(0) {
+            $0 + LogFormat.accountedBytes(kind: $1.kind, headBytes: $1.head.count, bodyBytes: $1.body.count)
+        }
+    }
+
+    /// An estimate of what cleaning this block costs an event loop: 1 for each record, each KiB, and each recipient of
+    /// a group's message. A recipient takes about 16 bytes of the head, and a record inside a bundle about 256.
+    public var cleaningWork: Int {
+        var work = records.count + payload.count / 1024
+        for record in records {
+            if LogFormat.isOfManySlots(kind: record.kind) { work += record.head.count / 16 }
+            if record.kind == LogFormat.bundleKind { work += record.body.count / 256 }
+        }
+        return work
+    }
+
     /// Parses a decoded payload.
     init(header: BlockHeader, payload: [UInt8]) throws(LogError) {
         self.header = header
@@ -43,7 +61,7 @@ public struct RecordBlock: Sendable {
         for _ in 0..<count {
             guard let slot = reader.slot(), let kind = reader.byte(),
                 let headBytes = reader.varint(limit: LogFormat.headBytesMax),
-                let bodyBytes = reader.varint(limit: MessageContent.bytesMax),
+                let bodyBytes = reader.varint(limit: LogFormat.longestBody(ofKind: kind)),
                 let head = reader.skip(headBytes), let body = reader.skip(bodyBytes)
             else { return nil }
             records.append(

@@ -8,7 +8,8 @@ public struct SegmentFooter: Equatable, Sendable {
         public let slot: Slot
         /// The number of its records.
         public internal(set) var records: Int
-        /// Their accounted size, see ``LogFormat/accountedBytes(bodyBytes:)``.
+        /// Their size by ``LogFormat/accountedBytes(bodyBytes:)``, even for registers. Only older releases use it, and
+        /// they count dead records that way.
         public internal(set) var accountedBytes: Int
     }
 
@@ -29,7 +30,7 @@ public struct SegmentFooter: Equatable, Sendable {
     /// The number of records in the segment.
     public var records: Int { slots.reduce(0) { $0 + $1.records } }
 
-    /// The accounted size of all records in the segment.
+    /// The sum of the slots' sizes.
     public var accountedBytes: Int { slots.reduce(0) { $0 + $1.accountedBytes } }
 
     init(indexOffsets: [Int], slots: [SlotUsage], nextLSN: UInt64) {

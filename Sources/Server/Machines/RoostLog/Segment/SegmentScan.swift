@@ -20,7 +20,7 @@ public struct SegmentScan: Equatable, Sendable {
     public private(set) var blocks = 0
     /// The number of records that were read.
     public private(set) var records = 0
-    /// The accounted size of these records, see ``LogFormat/accountedBytes(bodyBytes:)``.
+    /// The accounted size of these records, see ``LogFormat/accountedBytes(kind:headBytes:bodyBytes:)``.
     public private(set) var accountedBytes = 0
     /// The size of their payloads after decoding.
     public private(set) var decodedBytes = 0
@@ -149,12 +149,5 @@ public struct SegmentScan: Equatable, Sendable {
         left.header == right.header && left.footer == right.footer && left.validBytes == right.validBytes
             && left.tornBytes == right.tornBytes && left.corruptions == right.corruptions
             && left.records == right.records && left.nextLSN == right.nextLSN && left.isSealed == right.isSealed
-    }
-}
-
-extension RecordBlock {
-    /// The accounted size of its records, see ``LogFormat/accountedBytes(bodyBytes:)``.
-    public var accountedBytes: Int {
-        (0..<count).reduce(0) { $0 + LogFormat.accountedBytes(bodyBytes: bodyBytes(at: $1)) }
     }
 }

@@ -13,7 +13,7 @@ public struct SegmentWriter: ~Copyable {
     public private(set) var writtenBytes = 0
     /// The number of records in the segment, including the open block.
     public private(set) var records = 0
-    /// Their accounted size, see ``LogFormat/accountedBytes(bodyBytes:)``.
+    /// Their accounted size, see ``LogFormat/accountedBytes(kind:headBytes:bodyBytes:)``.
     public private(set) var accountedBytes = 0
     /// Whether the segment has been sealed.
     public private(set) var isSealed = false
@@ -21,6 +21,7 @@ public struct SegmentWriter: ~Copyable {
     private var pending = RawBytes(capacity: 2 * Limits.blockBytesMax)
     private var block = RawBytes(capacity: Limits.blockBytesMax)
     private var blockRecords = 0
+    private var blockHasBundle = false
     /// The open block's part of the index.
     private var blockIndex = RawBytes(capacity: 16 * 1024)
     private var index = RawBytes(capacity: indexBytesTarget)
@@ -68,7 +69,7 @@ public struct SegmentWriter: ~Copyable {
             let entry = held.entry(at: place)
             SegmentIndex.append(
                 slot: entry.slot, kind: entry.kind, head: entry.head, bodyBytes: entry.bodyBytes, to: &blockIndex)
-            count(entry.slot, kind: entry.kind, bodyBytes: entry.bodyBytes)
+            count(entry.slot, kind: entry.kind, headBytes: entry.head.count, bodyBytes: entry.bodyBytes)
         }
         addToIndex(offset: held.header.offset, records: held.count)
     }
@@ -84,7 +85,7 @@ public struct SegmentWriter: ~Copyable {
 
     /// Whether a record is within the format's limits.
     public static func accepts(_ record: LogRecord) -> Bool {
-        record.head.count <= LogFormat.headBytesMax && record.body.count <= MessageContent.bytesMax
+        record.head.count <= LogFormat.headBytesMax && record.body.count <= LogFormat.longestBody(ofKind: record.kind)
     }
 
     /// Appends a record, which must be within the limits, and returns its future location.
@@ -93,26 +94,28 @@ public struct SegmentWriter: ~Copyable {
         precondition(
             SegmentWriter.accepts(record), "a record of \(record.head.count) + \(record.body.count) bytes is too long")
         let recordBytesMax = record.head.count + record.body.count + 16
-        if block.count + recordBytesMax > Limits.blockBytesMax { finishBlock() }
+        let isBundle = record.kind == LogFormat.bundleKind
+        let blockBytesMax = isBundle || blockHasBundle ? LogFormat.bundleBlockBytesMax : Limits.blockBytesMax
+        if block.count + recordBytesMax > blockBytesMax { finishBlock() }
+        if isBundle { blockHasBundle = true }
         let location = LogLocation(segment: header.number, blockOffset: UInt32(length), index: UInt32(blockRecords))
         RecordBlock.append(record, to: &block)
         SegmentIndex.append(
             slot: record.slot, kind: record.kind, head: record.head, bodyBytes: record.body.count, to: &blockIndex)
-        count(record.slot, kind: record.kind, bodyBytes: record.body.count)
+        count(record.slot, kind: record.kind, headBytes: record.head.count, bodyBytes: record.body.count)
         blockRecords += 1
         return location
     }
 
-    private mutating func count(_ slot: Slot, kind: UInt8, bodyBytes: Int) {
+    private mutating func count(_ slot: Slot, kind: UInt8, headBytes: Int, bodyBytes: Int) {
         if LogFormat.isOfManySlots(kind: kind) { isOfManySlots = true }
-        let bytes = LogFormat.accountedBytes(bodyBytes: bodyBytes)
         let place = Int(slot.index)
         while usage.count <= place {
             usage.append(SegmentFooter.SlotUsage(slot: Slot(usage.count), records: 0, accountedBytes: 0))
         }
         usage[place].records += 1
-        usage[place].accountedBytes += bytes
-        accountedBytes += bytes
+        usage[place].accountedBytes += LogFormat.accountedBytes(bodyBytes: bodyBytes)
+        accountedBytes += LogFormat.accountedBytes(kind: kind, headBytes: headBytes, bodyBytes: bodyBytes)
         records += 1
     }
 
@@ -126,6 +129,7 @@ public struct SegmentWriter: ~Copyable {
         block.clear()
         let records = blockRecords
         blockRecords = 0
+        blockHasBundle = false
         addToIndex(offset: offset, records: records)
     }
 

@@ -9,7 +9,7 @@ public struct LogRecord: Equatable, Sendable {
     public var kind: UInt8
     /// Also stored in the segment's footer, so that it can be read without the body. At most 96 KiB.
     public var head: [UInt8]
-    /// Read by location. At most ``MessageContent/bytesMax`` bytes; can be empty.
+    /// Read by location. At most ``MessageContent/bytesMax`` bytes, except in a bundle; can be empty.
     public var body: [UInt8]
 
     /// Creates a record.

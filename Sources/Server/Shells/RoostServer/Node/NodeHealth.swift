@@ -43,9 +43,9 @@ final class NodeHealth: HealthService {
         state.withLock { $0.observer = observer }
     }
 
-    /// Notes that the start has read one more record of the log.
-    func recordReplayed() {
-        recordsReplayed.wrappingAdd(1, ordering: .relaxed)
+    /// Notes that the start has read more records of the log.
+    func replayed(records: Int) {
+        recordsReplayed.wrappingAdd(records, ordering: .relaxed)
     }
 
     /// The node's state for its supervisor.

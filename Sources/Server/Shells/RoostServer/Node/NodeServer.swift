@@ -109,7 +109,7 @@ public struct NodeServer: Sendable {
     ) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops, metricsDelegate: LoopPauses.Hook())
         let loops = Array(group.makeIterator())
-        let controlLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+        let controlLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook()).next()
         health.watch((loops + [controlLoop]).map { LoopLiveness(of: $0) })
         let local = MemberDescription(
             id: directory.nodeID, name: settings.name, zone: settings.zone, address: settings.advertise,
@@ -128,57 +128,22 @@ public struct NodeServer: Sendable {
         try await refuseToBeAClone(
             local, process: process, record: record, directory: directory, tls: keys.peers, loop: controlLoop)
 
-        var machines = loops.indices.map {
-            ShardMachine(
-                node: local.id, nodeName: local.name, shard: $0, shardCount: loops.count,
-                random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
-        }
-        for shard in machines.indices {
-            machines[shard].limitSends(
-                device: settings.rates.device, account: settings.rates.account,
-                unknownRecipients: settings.rates.requests.lookups)
-            machines[shard].setChangeWindows(settings.conversations.changeWindows)
-            machines[shard].setDeviceIdleDays(settings.deviceIdleDays)
-            machines[shard].watchWaiting(everybody: pushServices.webhook != nil)
-        }
+        let machines = ReplayedShards(count: loops.count) { makeMachine(shard: $0, of: loops.count, on: local) }
         let logRouter = LogCompletionRouter()
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, logger: logger)
-        var options = LogOptions(shardCount: machines.count, freeBytesMin: settings.freeBytesMin)
+        var options = LogOptions(shardCount: loops.count, freeBytesMin: settings.freeBytesMin)
         options.syncInterval = settings.syncInterval
         options.keyring = dataKey?.keyring
         options.onCorruption = { logRouter.damaged(repairs.damaged($0)) }
-        let log = try LogService.open(directory, options: options, logger: logger) { entry in
-            let isOfMany = LogFormat.isOfManySlots(kind: entry.kind)
-            let own = entry.slot.shard(of: machines.count)
-            health.recordReplayed()
-            for shard in machines.indices where isOfMany || shard == own {
-                do throws(ByteReaderError) {
-                    try machines[shard].replay(
-                        slot: entry.slot, kind: entry.kind, head: entry.head, bodyBytes: entry.bodyBytes,
-                        at: entry.location)
-                } catch ReplicaRecord.unknownKind {
-                    // A newer version wrote this record, and only that version can use the directory.
-                    throw ReplicaRecord.unknownKind
-                } catch {
-                    throw UnreadableRecord(reason: "\(error)")
-                }
-            }
-        } completions: { shard, completions in
-            logRouter.deliver(completions, to: shard)
-        }
+        options.onProgress = { health.replayed(records: $0) }
+        let log = try machines.openLog(in: directory, options: options, router: logRouter, logger: logger)
         let address = Array(local.address.utf8)
         if try directory.read(AddressFile.name) != address { try directory.write(AddressFile.name, address) }
-        RegisterCheck.report(machines, to: logger)
         let identityGuard = SharedIdentityGuard(
             node: local.id, boot: local.boot, process: process, memory: memory(in: directory), log: log,
             offer: settings.offer)
         repairs.connect(log)
-        if !log.report.corruptions.isEmpty {
-            let slots = repairs.damaged(log.report.corruptions)
-            var actions: [ShardAction] = []
-            // Without a ring, the shards only record the damage.
-            for shard in machines.indices { machines[shard].slotsDamaged(slots, now: Clock.now, into: &actions) }
-        }
+        if !log.report.corruptions.isEmpty { machines.note(repairs.damaged(log.report.corruptions)) }
         try await serve(
             group: group, controlLoop: controlLoop, machines: machines, logRouter: logRouter, log: log,
             repairs: repairs, keys: keys, dataKey: dataKey,
@@ -187,8 +152,22 @@ public struct NodeServer: Sendable {
             operators: operators, registry: registry)
     }
 
+    private func makeMachine(shard: Int, of count: Int, on local: MemberDescription) -> ShardMachine {
+        var machine = ShardMachine(
+            node: local.id, nodeName: local.name, shard: shard, shardCount: count,
+            random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
+        machine.limitSends(
+            device: settings.rates.device, account: settings.rates.account,
+            unknownRecipients: settings.rates.requests.lookups)
+        machine.setChangeWindows(settings.conversations.changeWindows)
+        machine.setDeviceIdleDays(settings.deviceIdleDays)
+        machine.watchWaiting(everybody: pushServices.webhook != nil)
+        machine.setCache(settings.cachePolicy)
+        return machine
+    }
+
     private func serve(
-        group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop, machines: [ShardMachine],
+        group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop, machines: ReplayedShards,
         logRouter: LogCompletionRouter, log: LogService, repairs: LogRepairs, keys: TransportKeys, dataKey: DataKey?,
         identityGuard: SharedIdentityGuard, directory: DataDirectory, local: MemberDescription,
         record: EpochRecord?, vote: EpochVote?, health: NodeHealth, operators: AdminPort,
@@ -196,9 +175,7 @@ public struct NodeServer: Sendable {
     ) async throws {
         let loops = Array(group.makeIterator())
         let counters = NodeCounters()
-        let shards = zip(machines, loops).map {
-            ShardShell(machine: $0, loop: $1, log: log, counters: counters)
-        }
+        let shards = machines.moveToShells(on: loops, log: log, counters: counters)
         let peers = shards.map { ShardPeers(shard: $0, identityGuard: identityGuard, tls: keys.peers, logger: logger) }
         let machine = ControlMachine(
             local: local, record: record, vote: vote, seeds: settings.seeds, offer: settings.offer,
@@ -287,6 +264,8 @@ public struct NodeServer: Sendable {
         try await push.stop()
         try await peerListener.close().get()
         try await gossip.close().get()
+        // Shards use each other's links, so all of them send their last messages first.
+        for shard in shards { try await shard.caughtUp().get() }
         for shard in shards { try await shard.loop.submit { shard.closeLinks() }.get() }
         try await media.close()
         let refusal = try await controlLoop.submit {

@@ -116,6 +116,19 @@ public struct LogInspection: Codable, Equatable, Sendable {
         }
     }
 
+    /// Opens the log of a data directory for reading single bodies. It changes nothing and takes no lock.
+    public static func bodies(
+        of dataDirectory: String, keyring: Keyring? = nil, files: any FileSystem = SystemFiles()
+    ) throws(StorageError) -> ReplayBodies {
+        let directory = DataDirectory.logPath(in: dataDirectory)
+        var segments: [SegmentState] = []
+        for name in try LogRecovery.names(in: directory, files) where files.exists(directory + "/" + name.fileName) {
+            let keys = try LogRecovery.keys(of: [name], in: directory, keyring, files)
+            segments.append(SegmentState(name: name, key: keys[0]))
+        }
+        return ReplayBodies(directory: directory, segments: segments, files: files)
+    }
+
     /// Reports bytes of a segment as dead, like ``LogService/release(segment:bytes:isLast:)`` for a running log.
     public mutating func release(segment: UInt32, bytes: UInt32) {
         guard let place = segments.firstIndex(where: { $0.number == segment }) else { return }

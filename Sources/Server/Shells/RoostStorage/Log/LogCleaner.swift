@@ -17,7 +17,7 @@ struct LogCleaner {
     private enum State {
         /// Can become ``offering``.
         case idle
-        /// The reader thread prepares a part for the shards. Can become ``waiting`` or ``idle``.
+        /// A reader thread prepares a part for the shards. Can become ``waiting`` or ``idle``.
         case offering(UInt32)
         /// The shards have a part, and some have not answered. Can become ``offering`` or ``idle``.
         case waiting(UInt32, shards: [Int], next: Int?, since: Instant)

@@ -1,5 +1,6 @@
 import Glibc
 import Logging
+import NIOCore
 import RoostCore
 import RoostLog
 import RoostServerCore
@@ -28,6 +29,10 @@ public struct LogOptions: Sendable {
     public var keyring: Keyring?
     /// Whether to reserve disk space.
     public var reservesSpace = true
+    /// The number of threads for small reads. As many again serve large reads and the cleaner.
+    public var readersPerLane = min(max(System.coreCount / 2, 2), 16)
+    /// Told during the start, on any thread, how many more heads were read. Each is read two or three times.
+    public var onProgress: @Sendable (Int) -> Void = { _ in }
     /// Receives unreadable parts of a segment, all that are known at once, on a thread of the log.
     public var onCorruption: (@Sendable ([LogCorruption]) -> Void)?
     /// Called on the log's thread when the log cannot continue. By default, the process logs the error and exits with

@@ -7,7 +7,7 @@ import Synchronization
 /// A node's log. It stores records from the shards, acknowledges them when they are on stable storage, reads bodies
 /// back, and cleans segments whose records are mostly dead.
 ///
-/// Calls are allowed from any thread and return at once. The log keeps the order of each shard's calls. Its own threads
+/// Calls can come from any thread and return at once. The log keeps the order of each shard's writes. Its own threads
 /// deliver results to `completions`, many at a time. The unsolicited ones, `clean` and `diskFull`, never come before
 /// the first call.
 public final class LogService: Sendable {
@@ -19,10 +19,9 @@ public final class LogService: Sendable {
     private let status: LogStatus
     private let keys: LogKeys
     private let writing: CommandQueue<LogCommand>
-    private let reading: CommandQueue<ReadCommand>
-    private let completions: @Sendable (Int, [LogCompletion]) -> Void
+    private let reading: ReaderPool
     private let logger: Logger
-    private let threads: Mutex<[SystemThread]>
+    private let writerThread: Mutex<SystemThread?>
 
     /// Reads the log of `directory` and begins a new segment.
     /// - Parameters:
@@ -39,32 +38,37 @@ public final class LogService: Sendable {
         replay: (ReplayedRecord) throws -> Void,
         completions: @escaping @Sendable (_ shard: Int, [LogCompletion]) -> Void
     ) throws(StorageError) -> LogService {
+        try recover(directory, options, logger, completions) { log throws(StorageError) in try log.run(replay) }
+    }
+
+    /// Opens the log like ``open(_:options:logger:replay:completions:)``, but replays it into shards on all cores.
+    public static func open(
+        _ directory: DataDirectory, options: LogOptions, logger: Logger, shards: inout [some ReplayTarget],
+        completions: @escaping @Sendable (_ shard: Int, [LogCompletion]) -> Void
+    ) throws(StorageError) -> LogService {
+        precondition(shards.count == options.shardCount, "\(shards.count) shards for a log of \(options.shardCount)")
+        return try recover(directory, options, logger, completions) { log throws(StorageError) in
+            try log.run(into: &shards)
+        }
+    }
+
+    private static func recover(
+        _ directory: DataDirectory, _ options: LogOptions, _ logger: Logger,
+        _ completions: @escaping @Sendable (Int, [LogCompletion]) -> Void,
+        replay: (LogReplay) throws(StorageError) -> LogReplay.Unreadable
+    ) throws(StorageError) -> LogService {
         let files = directory.files
         let path = directory.logPath
         if !files.exists(path) {
             try files.makeDirectory(path)
             try files.syncDirectory(directory.path)
         }
-        let recovered = try recover(path, directory, options.keyring, replay)
+        let recovery = try LogRecovery(
+            directory: path, node: directory.nodeID, options: options, files: files, replay: replay)
         try directory.recordStart()
         return try LogService(
-            path: path, directory: directory, recovered: recovered, options: options, logger: logger,
+            path: path, directory: directory, recovered: recovery.log, options: options, logger: logger,
             completions: completions)
-    }
-
-    private static func recover(
-        _ path: String, _ directory: DataDirectory, _ keyring: Keyring?, _ replay: (ReplayedRecord) throws -> Void
-    ) throws(StorageError) -> RecoveredLog {
-        let outcome: Result<RecoveredLog, StorageError> = withoutActuallyEscaping(replay) { replay in
-            do throws(StorageError) {
-                let recovery = try LogRecovery(
-                    directory: path, node: directory.nodeID, keyring: keyring, files: directory.files, replay: replay)
-                return .success(recovery.log)
-            } catch {
-                return .failure(error)
-            }
-        }
-        return try outcome.get()
     }
 
     private init(
@@ -72,7 +76,9 @@ public final class LogService: Sendable {
         completions: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) throws(StorageError) {
         let writing = CommandQueue<LogCommand>(deferralMax: options.lazyWriteDelay, bytesMax: Limits.logQueueBytesMax)
-        let reading = CommandQueue<ReadCommand>(deferralMax: .milliseconds(0), bytesMax: Limits.logReadsQueuedMax)
+        let reading = ReaderPool(
+            log: writing, reader: LogReader(directory: path, segments: recovered.segments, files: directory.files),
+            options: options, logger: logger, deliver: completions)
         let status = LogStatus()
         let keys = LogKeys(options.keyring, segments: recovered.segments)
         let writer = try LogWriterThread(
@@ -81,20 +87,16 @@ public final class LogService: Sendable {
                 directory: directory.path, bytes: DataDirectory.startReserveBytes, files: directory.files),
             node: directory.nodeID, recovered: recovered, files: directory.files, options: options,
             logger: logger, status: status, keys: keys, queue: writing, reading: reading, deliver: completions)
-        let reader = LogReaderThread(
-            queue: reading, log: writing,
-            reader: LogReader(directory: path, segments: recovered.segments, files: directory.files),
-            options: options, logger: logger, deliver: completions)
         self.options = options
         self.logger = logger
         self.status = status
         self.keys = keys
         self.writing = writing
         self.reading = reading
-        self.completions = completions
         report = recovered.report
         recoveredPosition = recovered.nextLSN
-        threads = Mutex([try SystemThread { writer.run() }, try SystemThread { reader.run() }])
+        try reading.start()
+        writerThread = Mutex(try SystemThread { writer.run() })
     }
 
     /// A first call for a node that may have nothing to write: the log then watches the free space.
@@ -155,20 +157,17 @@ public final class LogService: Sendable {
     // MARK: Reading
 
     /// Reads bodies; the result is ``LogCompletion/read(token:bodies:)``, in the order of the locations. Only pass
-    /// locations that the log has acknowledged.
+    /// locations that the log has acknowledged. Reads complete in any order, and a later
+    /// ``cleaned(segment:shard:)`` does not make one fail.
     public func read(_ locations: [LogLocation], shard: Int, token: UInt64) {
         precondition(shard >= 0 && shard < options.shardCount, "shard \(shard) of \(options.shardCount)")
-        let isTaken = reading.push(
-            .read(locations, shard: shard, token: token), .urgent, bytes: locations.count)
-        if !isTaken {
-            completions(shard, [.read(token: token, bodies: Array(repeating: nil, count: locations.count))])
-        }
+        reading.read(locations, shard: shard, token: token)
     }
 
     // MARK: Space
 
-    /// Reports records of a segment as dead: pass the sum of their `LogFormat.accountedBytes(bodyBytes:)`. This is
-    /// only a hint. It decides when a segment is cleaned, never what is kept.
+    /// Reports records of a segment as dead: pass the sum of their `LogFormat.accountedBytes`. This is only a hint.
+    /// It decides when a segment is cleaned, never what is kept.
     public func release(segment: UInt32, bytes: UInt32, isLast: Bool = true) {
         writing.push(.release(segment: segment, bytes: Int(bytes)), .background, isLast: isLast)
     }
@@ -225,14 +224,9 @@ public final class LogService: Sendable {
     /// Writes and syncs all appended records, seals the segment and ends the threads. Blocks; a second call does
     /// nothing.
     public func close() {
-        let threads = threads.withLock { threads in
-            defer { threads = [] }
-            return threads
-        }
-        guard let writer = threads.first, let reader = threads.last else { return }
+        guard let writer = writerThread.withLock({ $0.take() }) else { return }
         writing.close()
         writer.join()
         reading.close()
-        reader.join()
     }
 }

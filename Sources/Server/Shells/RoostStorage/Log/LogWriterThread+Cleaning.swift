@@ -75,7 +75,7 @@ extension LogWriterThread {
             let bytes = CleanerPolicy.partBytes(
                 at: offset, writtenBytes: Int(written - writtenBeforeCleaning),
                 segmentBytesMax: options.segmentBytesMax)
-            reading.push(.clean(state.name, from: offset, bytes: bytes, skipsDamage: state.isRepaired), .urgent)
+            reading.offer(state.name, from: offset, bytes: bytes, skipsDamage: state.isRepaired)
         case .delete(let segment):
             deletions.append(segment)
             hasCleaned = true

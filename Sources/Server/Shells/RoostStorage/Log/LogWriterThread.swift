@@ -13,7 +13,7 @@ final class LogWriterThread {
     let logger: Logger
     let status: LogStatus
     let keys: LogKeys
-    let reading: CommandQueue<ReadCommand>
+    let reading: ReaderPool
     private let directory: String
     private let node: NodeID
     private let queue: CommandQueue<LogCommand>
@@ -64,7 +64,7 @@ final class LogWriterThread {
     init(
         directory: String, startReserve: SpaceReserve, node: NodeID, recovered: RecoveredLog, files: any FileSystem,
         options: LogOptions, logger: Logger, status: LogStatus, keys: LogKeys, queue: CommandQueue<LogCommand>,
-        reading: CommandQueue<ReadCommand>, deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
+        reading: ReaderPool, deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) throws(StorageError) {
         self.directory = directory
         self.startReserve = startReserve
@@ -260,7 +260,7 @@ final class LogWriterThread {
         // The owners of a slot get the same records. Without jitter they would all clean at the same moment.
         let jitter = TimeSpan(nanoseconds: .random(in: 0...options.sealPause.nanoseconds / 2))
         nextSeal = MonotonicClock.now + options.sealPause + jitter
-        reading.push(.added(segment.header.name, segment.key), .deferred)
+        reading.reader.add(segment.header.name, key: segment.key)
     }
 
     /// Writes the list of segments, without those that are about to be deleted. On a full disk it retries later. If a
@@ -314,11 +314,11 @@ final class LogWriterThread {
         var released: [MasterKey.ID?] = []
         for number in deletions {
             guard let state = table[number] else { continue }
+            try reading.reader.remove(number)
             try files.delete(directory + "/" + state.name.fileName)
             status.bytesOnDisk.subtract(state.fileBytes, ordering: .relaxed)
             table.remove(number)
             released.append(state.key?.id)
-            reading.push(.removed(number), .urgent)
             logger.debug("deleted a segment", metadata: ["segment": "\(number)", "bytes": "\(state.fileBytes)"])
         }
         deletions.removeAll()

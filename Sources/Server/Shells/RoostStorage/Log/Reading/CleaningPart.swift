@@ -2,7 +2,7 @@ import RoostCore
 import RoostLog
 import RoostServerCore
 
-/// A part of a segment that is being cleaned: as many complete blocks as fit into one piece.
+/// A part of a segment that is being cleaned: as many complete blocks as fit into one piece and one short step.
 struct CleaningPart {
     private(set) var records: [StoredRecord] = []
     /// The offset of the next part; `nil` after the last.
@@ -28,9 +28,15 @@ struct CleaningPart {
         let bytes = try segment.files.read(segment.file, in: start..<end)
         let damaged = bytes.withUnsafeBytes { bytes -> Bool in
             var walk = BlockWalk(bytes, at: start, of: segment.name, key: segment.key, isLastPiece: end == fileBytes)
+            var work = 0
             while true {
                 switch walk.next() {
                 case .records(let block):
+                    work += block.cleaningWork
+                    guard records.isEmpty || work <= CleanerPolicy.partWorkMax else {
+                        next = block.header.offset
+                        return false
+                    }
                     for place in 0..<block.count {
                         records.append(block.stored(at: place, in: segment.name.number))
                     }

@@ -1,62 +1,132 @@
 import RoostCore
 import RoostLog
 import RoostServerCore
+import Synchronization
 
-/// Reads records by location. Only one thread uses it. Blocks are verified each time they are read from disk.
-final class LogReader {
+/// Reads records by location, on any thread. Blocks are verified each time they are read from disk.
+final class LogReader: Sendable {
+    /// The segments at one moment, by number. They stay readable for whoever holds this, even after their deletion.
+    typealias Snapshot = [UInt32: Segment]
+
+    /// A segment, with its file if that is open.
+    final class Segment: Sendable {
+        fileprivate let name: SegmentName
+        fileprivate let key: SegmentKey?
+        fileprivate let state = Mutex<(handle: Handle?, isDeleted: Bool)>((nil, false))
+
+        fileprivate init(_ name: SegmentName, key: SegmentKey?) {
+            self.name = name
+            self.key = key
+        }
+    }
+
+    /// Closes a file after its last use.
+    fileprivate final class Handle: Sendable {
+        let file: SegmentFile
+
+        init(_ file: SegmentFile) {
+            self.file = file
+        }
+
+        deinit {
+            file.close()
+        }
+    }
+
     private let directory: String
     private let files: any FileSystem
-    private var segments: [UInt32: (name: SegmentName, key: SegmentKey?)]
-    private var open: [UInt32: SegmentFile] = [:]
-    private var openOrder: [UInt32] = []
-    private var cache = BlockCache(bytesMax: Limits.logCacheBytesMax)
+    /// Event loops take this lock, so nobody holds it during I/O.
+    private let segments = Mutex<Snapshot>([:])
+    /// The segments with an open file, in the order of their opening.
+    private let opened = Mutex<[UInt32]>([])
+    private let cache = Mutex(BlockCache(bytesMax: Limits.logCacheBytesMax))
 
     init(directory: String, segments: [SegmentState], files: any FileSystem) {
         self.directory = directory
         self.files = files
-        self.segments = Dictionary(uniqueKeysWithValues: segments.map { ($0.name.number, ($0.name, $0.key)) })
+        for segment in segments { add(segment.name, key: segment.key) }
     }
 
-    deinit {
-        for segment in open.values { segment.close() }
-    }
+    var snapshot: Snapshot { segments.withLock { $0 } }
 
     func add(_ name: SegmentName, key: SegmentKey?) {
-        segments[name.number] = (name, key)
+        segments.withLock { $0[name.number] = Segment(name, key: key) }
     }
 
-    /// The segment's file was deleted: an open descriptor would keep its disk space allocated.
-    func remove(_ number: UInt32) {
-        segments.removeValue(forKey: number)
-        open.removeValue(forKey: number)?.close()
-        openOrder.removeAll { $0 == number }
+    /// Forgets a segment before its file is deleted. The file stays open until the last earlier snapshot is gone. If it
+    /// cannot be opened, this throws and the segment stays.
+    func remove(_ number: UInt32) throws(StorageError) {
+        guard let segment = snapshot[number] else { return }
+        let handle = try handle(of: segment)
+        segment.state.withLock { $0 = (handle, true) }
+        segments.withLock { $0[number] = nil }
+        opened.withLock { $0.removeAll { $0 == number } }
     }
 
-    func body(at location: LogLocation) throws(StorageError) -> [UInt8] {
+    /// Closes all files. No thread may read any more.
+    func close() {
+        _ = segments.withLock { exchange(&$0, with: [:]) }
+    }
+
+    func body(at location: LogLocation, in snapshot: Snapshot) throws(StorageError) -> [UInt8] {
         let key = BlockCache.Key(segment: location.segment, offset: location.blockOffset)
         let block: RecordBlock
-        if let cached = cache.block(key) {
+        if let cached = cache.withLock({ $0.block(key) }) {
             block = cached
         } else {
-            block = try segment(location.segment).records(at: Int(location.blockOffset))
-            cache.insert(block, key)
+            block = try withFile(of: location.segment, in: snapshot) { file throws(StorageError) in
+                try file.records(at: Int(location.blockOffset))
+            }
+            cache.withLock { $0.insert(block, key) }
         }
         do throws(LogError) {
             return try block.body(at: location.index)
         } catch {
-            throw .log(try segment(location.segment).name, error)
+            guard let segment = snapshot[location.segment] else { throw .noSuchSegment(number: location.segment) }
+            throw .log(segment.name, error)
         }
     }
 
-    func segment(_ number: UInt32) throws(StorageError) -> SegmentFile {
-        if let segment = open[number] { return segment }
-        guard let (name, key) = segments[number] else { throw .noSuchSegment(number: number) }
-        if openOrder.count >= Limits.logOpenSegmentsMax {
-            open.removeValue(forKey: openOrder.removeFirst())?.close()
+    /// Scans a segment for all its damage after a read has failed. If that does not explain the failure, any slot may
+    /// have lost data at `offset`.
+    func corruptions(of number: UInt32, unreadableAt offset: Int) -> [LogCorruption] {
+        let anybodys = LogCorruption(segment: number, range: offset..<offset + LogFormat.blockHeaderBytes, slots: .all)
+        do throws(StorageError) {
+            let scan = try withFile(of: number, in: snapshot) { file throws(StorageError) in
+                try file.scan(isLast: false) { _ in }
+            }
+            return scan.isSealed && !scan.corruptions.isEmpty ? scan.corruptions : [anybodys]
+        } catch {
+            return [anybodys]
         }
-        let segment = try SegmentFile(name, key: key, in: directory, files)
-        open[number] = segment
-        openOrder.append(number)
-        return segment
+    }
+
+    func withFile<Output>(
+        of number: UInt32, in snapshot: Snapshot, _ body: (SegmentFile) throws(StorageError) -> Output
+    ) throws(StorageError) -> Output {
+        guard let segment = snapshot[number] else { throw .noSuchSegment(number: number) }
+        let handle = try handle(of: segment)
+        defer { withExtendedLifetime(handle) {} }
+        return try body(handle.file)
+    }
+
+    private func handle(of segment: Segment) throws(StorageError) -> Handle {
+        let (handle, isNew) = try segment.state.withLock { state throws(StorageError) -> (Handle, Bool) in
+            if let handle = state.handle { return (handle, false) }
+            let handle = Handle(try SegmentFile(segment.name, key: segment.key, in: directory, files))
+            state.handle = handle
+            return (handle, true)
+        }
+        guard isNew else { return handle }
+        let oldest = opened.withLock { opened -> UInt32? in
+            opened.append(segment.name.number)
+            return opened.count > Limits.logOpenSegmentsMax ? opened.removeFirst() : nil
+        }
+        if let oldest, let surplus = snapshot[oldest] {
+            surplus.state.withLock { state in
+                if !state.isDeleted { state.handle = nil }
+            }
+        }
+        return handle
     }
 }

@@ -12,13 +12,11 @@ struct SegmentFile {
     /// The size of the first read of a block. Most blocks are small and fit completely.
     private static let firstReadBytes = 4096
 
-    init(_ name: SegmentName, key: SegmentKey?, in directory: String, _ files: any FileSystem, mode: OpenMode = .read)
-        throws(StorageError)
-    {
+    init(_ name: SegmentName, key: SegmentKey?, in directory: String, _ files: any FileSystem) throws(StorageError) {
         self.name = name
         self.key = key
         self.files = files
-        file = try files.open(directory + "/" + name.fileName, mode)
+        file = try files.open(directory + "/" + name.fileName, .read)
     }
 
     func close() {

@@ -22,35 +22,38 @@ struct LogRecovery {
     private let directory: String
     private let node: NodeID
     private let files: any FileSystem
-    private let replay: (ReplayedRecord) throws -> Void
     /// The recovered log.
     private(set) var log = RecoveredLog()
 
-    /// Reads the log in `directory` and passes each record to `replay`, in log order.
+    /// Reads the log in `directory` and lets `replay` run through it. Files change only after that has succeeded.
     init(
-        directory: String, node: NodeID, keyring: Keyring?, files: any FileSystem,
-        replay: @escaping (ReplayedRecord) throws -> Void
+        directory: String, node: NodeID, options: LogOptions, files: any FileSystem,
+        replay: (LogReplay) throws(StorageError) -> LogReplay.Unreadable
     ) throws(StorageError) {
         self.directory = directory
         self.node = node
         self.files = files
-        self.replay = replay
         let names = try LogRecovery.names(in: directory, files)
         for (name, next) in zip(names, names.dropFirst()) where name.number == next.number {
             throw .segmentTwice(number: name.number)
         }
         noteLost(try SegmentList(directory: directory, files: files).read(), beside: names)
-        let keys = try LogRecovery.keys(of: names, in: directory, keyring, files)
-        for (name, key) in zip(names, keys) {
-            log.nextNumber = max(log.nextNumber, name.number + 1)
-            let isLast = name == names.last
-            let segment = try SegmentFile(name, key: key, in: directory, files, mode: isLast ? .update : .read)
-            defer { segment.close() }
-            if let sealed = try sealed(segment) {
-                try replaySealed(segment, sealed.footer, sealed.indexes)
-            } else {
-                try replayScanned(segment, isLast: isLast)
-            }
+        let surveys = try survey(names, options)
+        let bodies = ReplayBodies(
+            directory: directory, segments: surveys.map { SegmentState(name: $0.name, key: $0.key) }, files: files)
+        let unreadable = try replay(
+            LogReplay(
+                directory: directory, files: files, pieces: surveys.flatMap(\.pieces), bodies: bodies,
+                onProgress: options.onProgress))
+        var damage = try bodies.damage()
+        for (location, slots) in unreadable.sorted(by: { $0.key < $1.key }) {
+            let start = Int(location.blockOffset)
+            let range = start..<start + LogFormat.blockHeaderBytes
+            let corruption = LogCorruption(segment: location.segment, range: range, slots: slots)
+            damage[location.segment, default: []].append(corruption)
+        }
+        for survey in surveys {
+            try adopt(survey, unreadable: damage[survey.name.number] ?? [], isLast: survey.name == names.last)
         }
     }
 
@@ -82,124 +85,71 @@ struct LogRecovery {
         }
     }
 
-    // MARK: Sealed segments
-
-    /// Reads a sealed segment from its footer and indexes; `nil` if any part is missing or damaged. The blocks are then
-    /// scanned.
-    private func sealed(
-        _ segment: SegmentFile
-    ) throws(StorageError) -> (footer: SegmentFooter, indexes: [SegmentIndex])? {
-        do throws(StorageError) {
-            try check(try segment.header())
-            let footer = try segment.footer()
-            var indexes: [SegmentIndex] = []
-            for offset in footer.indexOffsets { indexes.append(try segment.index(at: offset)) }
-            let entries = indexes.reduce(0) { $0 + $1.blocks.reduce(0) { $0 + $1.entries.count } }
-            return entries == footer.records ? (footer, indexes) : nil
-        } catch .log(_, .versionUnknown(let version)) {
-            throw .log(segment.name, .versionUnknown(version))
-        } catch .log {
-            return nil
+    /// Surveys sealed segments on all cores, and the others one by one: a scan holds a whole segment in memory.
+    private func survey(_ names: [SegmentName], _ options: LogOptions) throws(StorageError) -> [SegmentSurvey] {
+        let keyed = Array(zip(names, try LogRecovery.keys(of: names, in: directory, options.keyring, files)))
+        let sealed = keyed.mapOnAllCores { name, key in
+            Result { () throws(StorageError) -> SegmentSurvey? in
+                let segment = try SegmentFile(name, key: key, in: directory, files)
+                defer { segment.close() }
+                let survey = try SegmentSurvey.sealed(segment, of: node)
+                options.onProgress(survey?.records ?? 0)
+                return survey
+            }
+        }
+        return try keyed.indices.map { place throws(StorageError) in
+            if let survey = try sealed[place].get() { return survey }
+            let (name, key) = keyed[place]
+            let segment = try SegmentFile(name, key: key, in: directory, files)
+            defer { segment.close() }
+            let survey = try SegmentSurvey.scanned(segment, of: node, isLast: name == names.last)
+            options.onProgress(survey.records)
+            return survey
         }
     }
 
-    private mutating func replaySealed(
-        _ segment: SegmentFile, _ footer: SegmentFooter, _ indexes: [SegmentIndex]
+    private mutating func adopt(
+        _ survey: SegmentSurvey, unreadable: [LogCorruption], isLast: Bool
     ) throws(StorageError) {
-        log.nextLSN = max(log.nextLSN, footer.nextLSN)
-        guard footer.records > 0 else { return log.obsoleteFiles.append(segment.file.path) }
-        let damageBefore = log.report.corruptions.count
-        for block in indexes.lazy.flatMap(\.blocks) {
-            for (place, entry) in block.entries.enumerated() {
-                let location = LogLocation(
-                    segment: segment.name.number, blockOffset: UInt32(block.offset), index: UInt32(place))
-                try replayEntry(entry, at: location)
-            }
+        let corruptions = unreadable + survey.corruptions
+        log.nextNumber = max(log.nextNumber, survey.name.number + 1)
+        log.nextLSN = max(log.nextLSN, survey.nextLSN)
+        log.report.records += survey.records
+        log.report.tornBytes += survey.tornBytes
+        log.report.corruptions += corruptions
+        if survey.records == 0, corruptions.isEmpty, isLast || !survey.isScanned {
+            return log.obsoleteFiles.append(directory + "/" + survey.name.fileName)
         }
+        let fileBytes = try isLast && survey.isScanned ? repairEnd(of: survey) : survey.validBytes
         log.report.segments += 1
+        if survey.isScanned { log.report.segmentsScanned += 1 }
         log.segments.append(
             SegmentState(
-                name: segment.name, key: segment.key, fileBytes: try files.size(of: segment.file),
-                accountedBytes: footer.accountedBytes, isDamaged: log.report.corruptions.count > damageBefore))
+                name: survey.name, key: survey.key, fileBytes: fileBytes, accountedBytes: survey.accountedBytes,
+                isDamaged: !corruptions.isEmpty))
     }
 
-    // MARK: Other segments
-
-    private mutating func replayScanned(_ segment: SegmentFile, isLast: Bool) throws(StorageError) {
-        var blocks: [RecordBlock] = []
-        let scan = try segment.scan(isLast: isLast) { blocks.append($0) }
-        if let header = scan.header { try check(header) }
-        let damageBefore = log.report.corruptions.count
-        for block in blocks {
-            for place in 0..<block.count {
-                try replayEntry(block.entry(at: place), at: block.location(of: place, in: segment.name.number))
-            }
-        }
-        log.nextLSN = max(log.nextLSN, scan.nextLSN, scan.footer?.nextLSN ?? 0)
-        log.report.tornBytes += scan.tornBytes
-        log.report.corruptions += scan.corruptions
-        var fileBytes = scan.validBytes
-        if isLast {
-            guard scan.records > 0 || !scan.corruptions.isEmpty else {
-                return log.obsoleteFiles.append(segment.file.path)
-            }
-            // Other nodes are told that the replayed records are durable, so sync them first.
-            try files.syncData(segment.file)
-            if scan.tornBytes > 0 { try cut(segment, to: scan.validBytes) }
-            if let header = scan.header, scan.corruptions.isEmpty {
-                fileBytes = try seal(segment, header, at: scan.validBytes, blocks)
-            }
-        }
-        log.report.segments += 1
-        log.report.segmentsScanned += 1
-        log.segments.append(
-            SegmentState(
-                name: segment.name, key: segment.key, fileBytes: fileBytes, accountedBytes: scan.accountedBytes,
-                isDamaged: log.report.corruptions.count > damageBefore))
-    }
-
-    private func cut(_ segment: SegmentFile, to bytes: Int) throws(StorageError) {
-        try files.truncate(segment.file, to: bytes)
-        try files.syncData(segment.file)
-    }
-
-    /// Seals the newest segment of the previous run and returns its new length. On a full disk, it stays unsealed.
-    private func seal(
-        _ segment: SegmentFile, _ header: SegmentHeader, at length: Int, _ blocks: [RecordBlock]
-    ) throws(StorageError) -> Int {
-        var writer = SegmentWriter(resuming: header, at: length, encryption: segment.key?.encryption)
-        for block in blocks { writer.adopt(block) }
-        writer.seal()
+    /// Cuts and seals the newest segment of the previous run, and returns its length. A full disk leaves it unsealed.
+    private func repairEnd(of survey: SegmentSurvey) throws(StorageError) -> Int {
+        let file = try files.open(directory + "/" + survey.name.fileName, .update)
+        defer { files.close(file) }
+        let length = survey.validBytes
+        // Other nodes are told that the replayed records are durable, so sync them first.
+        try files.syncData(file)
+        if survey.tornBytes > 0 { try cut(file, to: length) }
+        guard !survey.ending.isEmpty else { return length }
         do throws(StorageError) {
-            try writer.withPendingBytes { bytes throws(StorageError) in
-                try files.write(segment.file, at: length, bytes)
-            }
-            try files.syncData(segment.file)
+            try survey.ending.reading { bytes throws(StorageError) in try files.write(file, at: length, bytes) }
+            try files.syncData(file)
         } catch .noSpace {
-            try cut(segment, to: length)
+            try cut(file, to: length)
             return length
         }
-        return writer.length
+        return length + survey.ending.count
     }
 
-    // MARK: All segments
-
-    private func check(_ header: SegmentHeader) throws(StorageError) {
-        guard header.node == node else { throw .foreignSegment(header.name, node: header.node) }
-    }
-
-    private mutating func replayEntry(_ entry: LogEntry, at location: LogLocation) throws(StorageError) {
-        log.report.records += 1
-        do {
-            try replay(ReplayedRecord(entry, at: location))
-        } catch is UnreadableRecord {
-            let start = Int(location.blockOffset)
-            log.report.corruptions.append(
-                LogCorruption(
-                    segment: location.segment, range: start..<start + LogFormat.blockHeaderBytes,
-                    slots: LogFormat.isOfManySlots(kind: entry.kind) ? .all : .these([entry.slot])))
-        } catch {
-            throw .replayRefused(at: location, reason: "\(error)")
-        }
+    private func cut(_ file: OpenFile, to bytes: Int) throws(StorageError) {
+        try files.truncate(file, to: bytes)
+        try files.syncData(file)
     }
 }
