@@ -5,6 +5,8 @@
 run_dir=$(realpath -m "${ROOST_CLUSTER_DIR:-$root/cluster/.run}")
 first_port=${ROOST_CLUSTER_PORT:-7400}
 nodes_max=50
+# More options for the nodes that `launch` starts.
+node_options=()
 # The network and subnet of a cluster with simulated hosts (./cluster/up --hosts); empty for nodes on loopback.
 network=""
 subnet=""
@@ -144,7 +146,7 @@ launch() {
     [[ -e $run_dir/cluster.key ]] || "$roost" key new "$run_dir/cluster.key" >/dev/null
     detach "$directory" "${command[@]}" node --name "n$number" --data "$directory/data" \
         --listen "$listen:$(client_port "$number")" --peer-listen "$listen:$(($(client_port "$number") + 1))" \
-        --cluster-key "$run_dir/cluster.key" --seeds "$(seeds "$@")"
+        --cluster-key "$run_dir/cluster.key" --seeds "$(seeds "$@")" "${node_options[@]}"
 }
 
 # detach DIRECTORY COMMAND…: starts a roost whose data is in DIRECTORY/data. It gets a new session, so that Ctrl-C does

@@ -29,7 +29,8 @@ struct ChaosCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let incidents = try Incident.kills(kills, of: cluster.addresses(), downSeconds: down, seed: mixed.seed)
+        let incidents = try Incident.kills(
+            kills, of: cluster.addresses(), downSeconds: down, seed: mixed.seed, scripts: ClusterScripts())
         try await mixed.run("chaos", cluster: cluster, incidents: incidents, output: output)
     }
 }

@@ -25,9 +25,8 @@ struct IncidentRecord: Codable, Sendable {
 extension Incident {
     /// Kills random nodes one after the other, and restarts each after some seconds. The seed determines the nodes.
     static func kills(
-        _ count: Int, of nodes: [NodeAddress], downSeconds: Double, seed: UInt64
-    ) throws -> [Incident] {
-        let scripts = try ClusterScripts()
+        _ count: Int, of nodes: [NodeAddress], downSeconds: Double, seed: UInt64, scripts: ClusterScripts
+    ) -> [Incident] {
         var random = SeededRandom(seed: seed)
         var last: Int?
         return (0..<count).map { index in
@@ -50,13 +49,12 @@ extension Incident {
     }
 
     /// Adds a node, and removes it again.
-    static func joinAndLeave() throws -> [Incident] {
-        let scripts = try ClusterScripts()
+    static func joinAndLeave(scripts: ClusterScripts) -> [Incident] {
         let joined = NameOfNode()
         return [
             Incident(name: "a node joins", share: 0.15) {
                 let text = try await scripts.run("add")
-                guard let name = text.firstMatch(of: /(n\d+) takes clients/)?.output.1 else {
+                guard let name = text.firstMatch(of: /(n\d+) serves clients/)?.output.1 else {
                     throw BenchFailure("cluster/add did not print the name of the new node:\n\(text)")
                 }
                 await joined.set(String(name))

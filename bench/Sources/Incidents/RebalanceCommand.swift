@@ -15,6 +15,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     @OptionGroup var output: OutputOptions
 
     func run() async throws {
-        try await mixed.run("rebalance", cluster: cluster, incidents: Incident.joinAndLeave(), output: output)
+        let incidents = try Incident.joinAndLeave(scripts: ClusterScripts())
+        try await mixed.run("rebalance", cluster: cluster, incidents: incidents, output: output)
     }
 }

@@ -18,11 +18,11 @@ struct NodeMetrics: Sendable {
             throw BenchFailure(
                 "no metrics for \(node): it must run on this machine, as the same user")
         }
-        let text = String(decoding: try await local.access.resources.get("/metrics"), as: UTF8.self)
+        let page = try await MetricsPage(of: local.access)
         return NodeMetrics(
-            pendingMessages: sum(of: "roost_mailbox_pending_messages", in: text),
-            logBytes: sum(of: "roost_log_bytes", in: text),
-            logWrittenBytes: sum(of: "roost_log_written_bytes", in: text))
+            pendingMessages: Int(page.sums["roost_mailbox_pending_messages"] ?? 0),
+            logBytes: Int(page.sums["roost_log_bytes"] ?? 0),
+            logWrittenBytes: Int(page.sums["roost_log_written_bytes"] ?? 0))
     }
 
     /// The same; `nil` if the node does not answer.
@@ -44,11 +44,5 @@ struct NodeMetrics: Sendable {
             total.logWrittenBytes += metrics.logWrittenBytes
         }
         return total
-    }
-
-    /// The sum over all labels of a metric.
-    private static func sum(of metric: String, in text: String) -> Int {
-        text.split(separator: "\n").filter { $0.hasPrefix("\(metric) ") || $0.hasPrefix("\(metric){") }
-            .reduce(0) { $0 + (Double($1.split(separator: " ").last ?? "").map { Int($0) } ?? 0) }
     }
 }

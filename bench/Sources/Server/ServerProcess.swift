@@ -44,6 +44,9 @@ struct ServerProcess: Sendable {
         return number
     }
 
+    /// The resident memory without the pages of files, which come and go.
+    func anonymousBytes() throws -> Int { try status("RssAnon") }
+
     private func status(_ key: String) throws -> Int {
         let line = try ServerProcess.text("/proc/\(pid)/status").split(separator: "\n")
             .first { $0.hasPrefix("\(key):") }
