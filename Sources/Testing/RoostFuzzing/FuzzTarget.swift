@@ -8,7 +8,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case gossip
     /// Client frames in both encodings, for the session machine inside the shard machine.
     case client
-    /// Log records, replayed by a starting shard machine.
+    /// Log records, replayed by a starting shard machine. A bundle is also loaded, moved and written again.
     case record
     /// Ring records, which are decoded, changed, advanced and adopted.
     case ring
@@ -44,7 +44,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
         case .peer: fixture.peerSeeds.map { $0.encode() }
         case .gossip: fixture.gossipSeeds.map { $0.encode() }
         case .client: fixture.clientSeeds.map { $0.encode() }
-        case .record: fixture.records.all.map { [$0.choice] + $0.sample.bytes }
+        case .record: fixture.records.all.map { [$0.choice] + $0.sample.bytes } + fixture.sharingSeeds
         case .ring: fixture.rings
         case .register: fixture.registers
         case .segment: SegmentInput.seeds

@@ -60,6 +60,8 @@ extension Simulation {
     enum Fault {
         case changeRing
         case changeSettings
+        case finalizeUpgrade
+        case away(person: Int, Bool)
         case crash(node: Int?)
         case pause(node: Int)
         case resume(node: Int, incarnation: Int)
@@ -175,6 +177,8 @@ extension Simulation {
         switch fault {
         case .changeRing: changeRing()
         case .changeSettings: changeSettings()
+        case .finalizeUpgrade: finalizeUpgrade()
+        case .away(let person, let isAway): setAway(person, isAway)
         case .crash(let node): crash(node.map(occupant(for:)))
         case .pause(let node): pause(occupant(for: node))
         case .resume(let node, let incarnation): resume(node, incarnation: incarnation)

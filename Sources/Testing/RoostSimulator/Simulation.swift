@@ -38,6 +38,10 @@ public struct Simulation {
         public var refused: Int
         /// Messages about presence and typing between nodes.
         public var presenceMessages: Int
+        /// How often a node has read an idle account back into memory.
+        public var loads: Int
+        /// How often an account has left a node's memory.
+        public var evictions: Int
         /// The violated rules; empty for a good run.
         public var violations: [Violation]
     }
@@ -89,6 +93,8 @@ public struct Simulation {
     var chainLoad = ChainLoad()
     var hostileClients: [HostileClient] = []
     var guests = Guests()
+    /// `nil` unless a study measures the steps.
+    var stepCost: StepCost?
     /// The person who requested to link a device, by the operation on the account.
     var linkings: [Int: Int] = [:]
     /// The device to remove from an account, by the operation on the account.
@@ -161,7 +167,9 @@ public struct Simulation {
             sent: people.reduce(0) { $0 + $1.sentCount }, delivered: people.reduce(0) { $0 + $1.receivedCount },
             repeated: repeated, ordered: groupLoad.groups.reduce(0) { $0 + $1.order.count },
             lost: record.excused.values.reduce(0) { $0 + $1.count },
-            refused: record.refused, presenceMessages: record.presenceMessages, violations: violations)
+            refused: record.refused, presenceMessages: record.presenceMessages,
+            loads: nodes.reduce(record.loads) { $0 + $1.shard.counts.loads },
+            evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, violations: violations)
     }
 
     /// The slot of a name in this run's ring.
@@ -205,11 +213,13 @@ public struct Simulation {
         guard let slotCount = SlotCount(options.slots) else {
             return violate(.liveness, "\(options.slots) slots are no ring")
         }
+        if options.upgrade > 0 { offerFormerVersion() }
         control(0) { [count = options.nodes] machine, now, actions in
             machine.initRequested(token: 1, expected: count, slotCount: slotCount, now: now, into: &actions)
         }
         for _ in 0..<240 where !isCluster { step(until: now + .milliseconds(500)) }
         guard isCluster else { return violate(.liveness, "the nodes did not become a cluster") }
+        if options.upgrade > 0, isUpgraded { return violate(.epochChain, "the first ring has the new version") }
         // The links between all nodes are open a moment after the ring exists.
         step(until: now + .seconds(2))
         register()

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostNode
 
 /// The shape of one run, derived from its seed: the size of the cluster, and the number of each fault. Every option is
 /// a number, so that a run can be written as one line and parsed again, see ``description`` and ``init(_:)``.
@@ -118,6 +119,18 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
     public var restores = 0
     /// Copies of data directories that are started on another machine, next to the original or while it is down.
     public var clones = 0
+    /// How many accounts a node keeps in memory besides those with a session.
+    public var cacheAccounts: Int = CachePolicy().accountsMax
+    /// How long the others stay there after their last use.
+    public var idleMilliseconds: Int = 2000
+    /// How many bytes of messages go into a bundle. It refers to the others.
+    public var insideBytes: Int = CachePolicy().insideBytesMax
+    /// Times that a person stays away for a part of the safety phase.
+    public var absences: Int = 0
+    /// Whether the cluster begins at the version before bundles, which an operator raises in the safety phase.
+    public var upgrade: Int = 0
+    /// Whether datagrams travel without their encoding and cipher, which saves time.
+    public var plainGossip: Int = 0
 
     /// A run without faults.
     public init() {}
@@ -164,6 +177,7 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
         drawMailboxes(seed: seed)
         drawRestrictions(seed: seed)
         drawChains(seed: seed)
+        drawCache(seed: seed)
         guard nodes >= 3 else { return }
         if random.below(5) == 0 { wipes = 1 + random.below(2) }
         if random.below(4) == 0 { bitRots = 1 + random.below(4) }
@@ -285,6 +299,8 @@ extension SimulationOptions {
         ("setting-changes", \.settingChanges), ("wipes", \.wipes),
         ("lost-majorities", \.lostMajorities), ("bit-rots", \.bitRots), ("restores", \.restores),
         ("clones", \.clones), ("gap-seconds", \.gapSeconds), ("loss-story", \.lossStory),
+        ("cache", \.cacheAccounts), ("idle-ms", \.idleMilliseconds), ("inside-bytes", \.insideBytes),
+        ("absences", \.absences), ("upgrade", \.upgrade), ("plain-gossip", \.plainGossip),
     ]
 
     /// One line with all options that differ from a run without faults, as `name=number`.

@@ -10,11 +10,19 @@ struct SeedRunner: Sendable {
     var scenario: Scenario?
     /// The options for all runs; `nil` for those of each seed.
     var options: SimulationOptions?
+    /// The size of the cache in all runs; `nil` for that of the options.
+    var cache: Int?
+    /// Whether the runs are shortened.
+    var isShort: Bool = false
     /// The number of parallel runs.
     var jobs = 2
 
     /// Runs one seed.
     func run(_ seed: UInt64, isPrinting: Bool = false) -> Simulation.Report {
+        var options: SimulationOptions =
+            self.options ?? scenario?.options(seed: seed) ?? mutant?.options(seed: seed) ?? .init(seed: seed)
+        if let cache { options.useCache(of: cache, seed: seed) }
+        if isShort { options.shorten() }
         guard let scenario else {
             var simulation = Simulation(seed: seed, options: options, mutant: mutant, isPrinting: isPrinting)
             return simulation.run()

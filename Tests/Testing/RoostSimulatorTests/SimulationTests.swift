@@ -37,6 +37,20 @@ struct SimulationTests {
         #expect(refused >= 12)
     }
 
+    @Test func `without a cache, accounts leave and return, and nothing is lost`() {
+        var loads: Int = 0
+        for seed in 1...UInt64(16) {
+            var options = SimulationOptions(seed: seed)
+            options.useCache(of: 0, seed: seed)
+            options.shorten()
+            var simulation = Simulation(seed: seed, options: options)
+            let report = simulation.run()
+            #expect(report.violations.isEmpty, "roost-sim --cache 0 --short --seed \(seed) --trace")
+            loads += report.loads
+        }
+        #expect(loads > 160)
+    }
+
     @Test(arguments: [3, 11, 29]) func `a seed always gives the same run`(seed: Int) {
         var first = Simulation(seed: UInt64(seed))
         var second = Simulation(seed: UInt64(seed))

@@ -30,11 +30,14 @@ public struct FuzzFixture: Sendable {
         + "partitions=2 unreadable-percent=5 bit-rots=1 wipes=1"
     /// A single node is its own majority, so a message goes all the way to its recipient in one machine.
     private static let singleNode = "nodes=1 mailbox-messages=40 lagging-messages=8"
+    /// Accounts leave the memory and return.
+    private static let idle: String =
+        "nodes=2 safety-seconds=12 cache=0 idle-ms=20 inside-bytes=300 absences=8 crashes=4"
 
     /// Runs simulations and captures events of every kind.
     public init(seed: UInt64 = 1) {
         let recorder = Recorder()
-        for shape in [FuzzFixture.cluster, FuzzFixture.singleNode] {
+        for shape in [FuzzFixture.cluster, FuzzFixture.singleNode, FuzzFixture.idle] {
             var simulation = Simulation(seed: seed, options: SimulationOptions("\(FuzzFixture.load) \(shape)"))
             simulation.observer = { recorder.fixture.record($0) }
             _ = simulation.run()
@@ -65,7 +68,8 @@ public struct FuzzFixture: Sendable {
             clients.add(.init(event: event, otherSessions: others), of: FuzzFixture.kind(of: frame))
             sessions = [session] + others.prefix(3)
         case .record(_, let record, at: _, _, now: _):
-            records.add(.init(event: event, bytes: [record.kind] + record.head), of: [record.kind])
+            let body: [UInt8] = record.kind == ReplicaRecord.Kind.bundle.rawValue ? record.body : []
+            records.add(.init(event: event, bytes: [record.kind] + record.head + body), of: [record.kind])
         }
     }
 

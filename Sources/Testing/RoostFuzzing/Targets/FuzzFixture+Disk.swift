@@ -11,11 +11,13 @@ import RoostSimulator
 extension FuzzFixture {
     /// Runs a byte that chooses the moment, the kind of a log record, and the record's head.
     func replay(_ input: [UInt8]) -> Bool {
+        if input.dropFirst().first == ReplicaRecord.Kind.sharing.rawValue { return replaySharing(input) }
         guard let choice = input.first,
             let sample = records.sample(of: Array(input.dropFirst().prefix(1)), choice: choice),
             case .record(var shard, let record, let location, let ring, let now) = sample.event
         else { return false }
         let head = Array(input.dropFirst(2))
+        if record.kind == ReplicaRecord.Kind.bundle.rawValue { return replayBundle(head, in: ring, now: now) }
         do throws(ByteReaderError) {
             for _ in 0..<2 {
                 try shard.replay(

@@ -71,6 +71,9 @@ extension FuzzFixture {
             let status = NodeStatus(
                 name: "a", id: peer, boot: 1, address: "a:1", clientAddress: "a:2", zone: "", state: .serving)
             others.append(.control(.status(token: 1, status)))
+            var withUsage: NodeStatus = status
+            withUsage.usage = NodeUsage()
+            others.append(.control(.status(token: 0, withUsage)))
             others.append(.hello(identity.hello(to: shard.node, cluster: control.cluster, position: 6)))
         }
         var seeds = frames.all.map { FrameSequence(moment: $0.choice, [$0.sample.bytes]) }
@@ -81,7 +84,7 @@ extension FuzzFixture {
                 seeds.append(seed)
             }
         }
-        return seeds + others.map { FrameSequence([FuzzFixture.encoded($0)]) } + MediaInput.seeds
+        return seeds + bundlePageSeeds + others.map { FrameSequence([FuzzFixture.encoded($0)]) } + MediaInput.seeds
     }
 
     /// The bytes at the start of a frame that identify its kind. Messages about presence have a third one.

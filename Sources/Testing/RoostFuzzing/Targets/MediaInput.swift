@@ -51,6 +51,7 @@ struct MediaInput {
             _ = other.isPart(other.partCount - 1, [0])
             file.merge(other)
         case .readUpload, .find, .read: break
+        case .compare(let digests): return .matches(digests.map(FileIndex().matches))
         }
         return .file(file)
     }
@@ -69,11 +70,12 @@ struct MediaInput {
             ],
             [.begin(token, terms), .readUpload(token, offset: 0, count: 1), .abandon(token, by: user)],
             [.copy(id, file), .find(id), .read(id, offset: 0, count: 1), .delete(id, by: user, at: now)],
+            [.compare([.places(16..<32, 1), .file(id, 2)])],
         ]
         let others: [MediaFrame] = [
             .hello(MediaHello(cluster: node, from: node, to: node)), .answer(1, .file(file)),
             .answer(1, .upload(UploadStatus(terms: terms, offset: 1, isStored: false))),
-            .answer(1, .refused(.wrongOffset(has: 1))),
+            .answer(1, .refused(.wrongOffset(has: 1))), .answer(1, .matches([true, false])),
         ]
         return requests.map { FrameSequence($0.map { head(of: .request(1, $0)) }, .secondFormat) }
             + others.map { FrameSequence([head(of: $0)], .secondFormat) }

@@ -18,6 +18,14 @@ struct FenceCheck: Sendable {
         return "n\(index) asks under versions \(known.version) and \(request.version) as one operation: \(request.kind)"
     }
 
+    /// Checks the confirmation of messages, which may have waited for their account while the ring changed.
+    func confirmed(_ reply: GatewayReply, by node: SimulatedNode) -> String? {
+        guard case .replicated = reply.kind, let request = requests[reply.token],
+            node.table?.version(of: request.slot) != request.version
+        else { return nil }
+        return "n\(node.index) confirms messages under the former version \(request.version) of slot \(request.slot)"
+    }
+
     /// Checks what a replica does with a request. One with another version must change nothing and get no answer that
     /// counts. Returns what is wrong; `nil` if nothing is.
     static func served(
@@ -49,7 +57,7 @@ extension ReplicaRequest {
         switch kind {
         case .prepareRegister(_, _, let ballot), .acceptRegister(_, _, let ballot, _): ballot
         case .replicate, .ask, .askUnread, .askRequests, .askReaders, .fetch, .readRegister, .subscribe, .unsubscribe,
-            .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .compare, .confirm, .collect, .finish,
+            .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .pullChanges, .compare, .confirm, .collect, .finish,
             .accountCheck, .erase, .closeGap:
             nil
         }
@@ -68,7 +76,9 @@ extension ReplicaRequest {
         case .accountCheck(let accountCheck): accountCheck.token
         case .erase(let erase): erase.token
         case .closeGap(let close): close.isFinal ? nil : close.token
-        case .subscribe, .unsubscribe, .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .compare, .confirm: nil
+        case .subscribe, .unsubscribe, .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .pullChanges, .compare,
+            .confirm:
+            nil
         }
     }
 }

@@ -35,4 +35,7 @@ struct RunRecord {
     var reportedLost: [Stream: Set<StreamNumber>] = [:]
     /// How often a data directory was refused.
     var refused = 0
+    /// The loads and evictions of the processes before the current ones.
+    var loads: Int = 0
+    var evictions: Int = 0
 }

@@ -13,7 +13,7 @@ extension Simulation {
                     : node.incarnation == 0 || node.isRemoved || node.isLost || node.foreignDirectory == .clone
             } && untoldEnd == nil && groupLoad.open.isEmpty && !relations.isWaiting
             && !handleLoad.isBusy && !chainLoad.isBusy && unfinishedGroup == nil && unequalCopies == nil
-            && uncleanDisk == nil
+            && uncleanDisk == nil && isUpgraded
     }
 
     private func isDone(_ person: Person) -> Bool {
@@ -94,6 +94,7 @@ extension Simulation {
         if let untoldEnd { violate(.expiry, untoldEnd) }
         if let missingOnDevice { violate(.liveness, missingOnDevice) }
         if let unfinishedRing { violate(.liveness, unfinishedRing) }
+        if !isUpgraded { violate(.liveness, "the upgrade never became final") }
         if let unequalCopies { violate(.copies, unequalCopies) }
         if let uncleanDisk { violate(.diskUse, uncleanDisk) }
         if accounts.isWaiting { violate(.liveness, "an account operation was never answered") }

@@ -17,10 +17,11 @@ extension Simulation {
     /// A client never gets more unacknowledged messages than its window allows.
     mutating func checkWindow(of person: Int) {
         let window = people[person].window == 0 ? Limits.windowDefault : people[person].window
-        check(people[person].inFlight, limit: window, "messages in flight to \(people[person].name)")
+        let user: Address = people[person].user
+        check(people[person].inFlight, limit: window, "messages in flight to \(user)")
     }
 
-    private mutating func check(_ value: Int, limit: Int, _ what: String) {
-        if value > limit { violate(.limits, "\(value) \(what), at most \(limit) are allowed") }
+    private mutating func check(_ value: Int, limit: Int, _ what: @autoclosure () -> String) {
+        if value > limit { violate(.limits, "\(value) \(what()), at most \(limit) are allowed") }
     }
 }

@@ -72,15 +72,15 @@ extension Simulation {
         return devices(of: reader).allSatisfy { isDone(message.key, message.number, device: $0) }
     }
 
-    /// A segment was deleted: no needed record may have been only in it.
-    mutating func checkDeletion(lost registers: [Address], on index: Int) {
+    /// Records were deleted, or superseded by a bundle: none of them may have been the only one of something needed.
+    mutating func checkRemoval(lost registers: [Address], on index: Int, _ deed: String) {
         let node = nodes[index]
         let owned = registers.filter { key in
             node.table.map { $0.owners(of: $0.slot(of: key)).isCurrent(node.id) } ?? false
         }
         if let key = owned.first {
-            violate(.syncBeforeAnswer, "n\(index) deleted the only record of register \(key)")
+            violate(.syncBeforeAnswer, "n\(index) \(deed), and lost the only record of register \(key)")
         }
-        checkKept("n\(index) deleted a segment")
+        checkKept("n\(index) \(deed)")
     }
 }

@@ -7,26 +7,24 @@ import RoostServerCore
 extension Simulation {
     /// Checks the records that a replica is about to log.
     mutating func checkWatermarks(_ records: [LogRecord], on index: Int) {
-        for record in records where record.kind == ReplicaRecord.Kind.watermark.rawValue {
-            do throws(ByteReaderError) {
-                guard case .watermark(let watermark) = try ReplicaRecord(kind: record.kind, head: record.head) else {
-                    continue
-                }
-                if case .missed(let device) = watermark.reader { noteMissed(watermark, by: device, on: index) }
-                if watermark.reader == .person { checkSeen(watermark, on: index) }
-                if watermark.reader == .deleted { checkFloor(watermark, on: index) }
-                guard
-                    let device = watermark.reader.device,
-                    let place = people.firstIndex(where: { $0.user == watermark.user && $0.device == device }),
-                    case let person = people[place], !isDone(watermark.key, watermark.upTo, device: place)
-                else { continue }
-                let stored = person.watermarks[watermark.key] ?? 0
-                violate(
-                    .watermark, "n\(index) logs that \(person.name) has stored \(watermark.upTo), it has \(stored)")
-            } catch {
-                violate(.log, "n\(index) logs a record that it cannot read: \(error)")
+        for record in records where record.kind == ReplicaRecord.Kind.watermark.rawValue || record.isBundle {
+            guard let (first, items) = record.contents else {
+                return violate(.log, "n\(index) logs a record that it cannot read")
             }
+            for case .watermark(let mark) in [first] + items.map(\.record) { checkWatermark(mark, on: index) }
         }
+    }
+
+    private mutating func checkWatermark(_ mark: ReplicaRequest.Acknowledge, on index: Int) {
+        if case .missed(let device) = mark.reader { noteMissed(mark, by: device, on: index) }
+        if mark.reader == .person { checkSeen(mark, on: index) }
+        if mark.reader == .deleted { checkFloor(mark, on: index) }
+        guard let device = mark.reader.device,
+            let place = people.firstIndex(where: { $0.user == mark.user && $0.device == device }),
+            !isDone(mark.key, mark.upTo, device: place)
+        else { return }
+        let stored = people[place].watermarks[mark.key] ?? 0
+        violate(.watermark, "n\(index) logs that \(people[place].name) has stored \(mark.upTo), it has \(stored)")
     }
 
     private mutating func checkSeen(_ mark: ReplicaRequest.Acknowledge, on index: Int) {

@@ -26,6 +26,8 @@ extension Simulation {
         planHostileClients()
         planRingChanges()
         planDirectoryFaults()
+        planAbsences()
+        if options.upgrade > 0 { eventQueue.add(.fault(.finalizeUpgrade), at: min(moment(), moment())) }
     }
 
     /// A random time in the safety phase.

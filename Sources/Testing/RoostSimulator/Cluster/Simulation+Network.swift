@@ -17,16 +17,9 @@ extension Simulation {
 
     mutating func sendDatagram(_ datagram: GossipDatagram, from: Int, to target: GossipTarget) {
         guard let host = SimulatedNode.host(of: target), let to = process(at: host), to != from else { return }
-        let bytes = datagram.encode()
-        checkDatagramLimit(bytes.count, from: from)
-        let sealed = nodes[from].gossipCipher.seal(bytes, with: SimulatedNode.keyring)
-        guard !network.isCut(Route(from, to)), !percent(options.datagramLossPercent) else { return }
-        let arriving: GossipDatagram
-        do {
-            arriving = try GossipDatagram(decoding: nodes[to].gossipCipher.open(sealed, with: SimulatedNode.keyring))
-        } catch {
-            return violate(.wire, "a datagram of n\(from) is not readable: \(error)")
-        }
+        guard let arriving = options.plainGossip > 0 ? datagram : roundTrip(datagram, from: from, to: to),
+            !network.isCut(Route(from, to)), !percent(options.datagramLossPercent)
+        else { return }
         // Duplicates bypass the replay window: a restart empties it, so the machines must cope with them.
         for _ in 0..<(percent(options.datagramTwicePercent) ? 2 : 1) {
             var delay = latency()
@@ -37,11 +30,22 @@ extension Simulation {
         }
     }
 
+    private mutating func roundTrip(_ datagram: GossipDatagram, from: Int, to: Int) -> GossipDatagram? {
+        let bytes = datagram.encode()
+        checkDatagramLimit(bytes.count, from: from)
+        let sealed = nodes[from].gossipCipher.seal(bytes, with: SimulatedNode.keyring)
+        do {
+            return try GossipDatagram(decoding: nodes[to].gossipCipher.open(sealed, with: SimulatedNode.keyring))
+        } catch {
+            violate(.wire, "a datagram of n\(from) is not readable: \(error)")
+            return nil
+        }
+    }
+
     mutating func datagramArrived(from: Int, to: Int, _ datagram: GossipDatagram) {
         guard nodes[to].isUp else { return }
-        trace.note(
-            now, .gossip, UInt64(from), UInt64(to), UInt64(CRC32C.checksum(datagram.encode())),
-            saying: "n\(from) → n\(to) gossip")
+        let checksum: UInt64 = options.plainGossip > 0 ? 0 : UInt64(CRC32C.checksum(datagram.encode()))
+        trace.note(now, .gossip, UInt64(from), UInt64(to), checksum, saying: "n\(from) → n\(to) gossip")
         let sender = SimulatedNode.endpoint(nodes[from].host)
         observer?(.datagram(nodes[to].control, from: sender, bytes: datagram.encode(), now: clock(to)))
         control(to) { machine, now, actions in

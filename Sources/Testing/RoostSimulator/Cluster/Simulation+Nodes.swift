@@ -37,9 +37,12 @@ extension Simulation {
         node.disk.address = address
         node.isUp = true
         var random = SeededRandom(seed: self.random.next())
+        record.loads += node.shard.counts.loads
+        record.evictions += node.shard.counts.evictions
         node.shard = ShardMachine(
             node: node.id, nodeName: "n\(index)", shard: 0, random: SeededRandom(seed: random.next()))
         node.shard.setMailboxLimits(tamper(with: options.mailboxLimits))
+        node.shard.setCache(options.cachePolicy)
         // A simulated loop has no load, so each start draws its state. The copy leaves later draws as they are.
         var load = random
         node.shard.setLoopIdle(load.below(4) == 0)
@@ -64,7 +67,7 @@ extension Simulation {
         trace.note(
             now, .start, UInt64(index), node.disk.boot.rawValue, UInt64(node.disk.log.recordCount),
             saying: "n\(index) starts, incarnation \(node.disk.boot), \(node.disk.log.recordCount) records")
-        shard(index) { machine, now, actions in machine.replayed(into: &actions) }
+        shard(index) { machine, now, actions in machine.replayed(readBundle: node.disk.log.body, into: &actions) }
         reportDamage(corruptions, of: ring?.slots.count ?? 0, on: index)
         control(index) { machine, now, actions in machine.start(now: now, into: &actions) }
     }
@@ -139,6 +142,7 @@ extension Simulation {
         guard nodes[index].isRunning else { return }
         var actions = shardActions
         shardActions = []
+        let work: Int? = stepCost == nil ? nil : nodes[index].shard.work
         event(&self, &actions)
         // A node takes messages to itself in the same step, as in production.
         var place = 0
@@ -158,6 +162,7 @@ extension Simulation {
                 carryOut(action, on: index)
             }
         }
+        if let work, case let node = nodes[index] { stepCost?.add(actions, work: node.shard.work - work) }
         actions.removeAll(keepingCapacity: true)
         shardActions = actions
         schedule(index)
@@ -188,6 +193,7 @@ extension Simulation {
             }
         case .reply(let reply):
             checkSynced(reply, by: index)
+            if let wrong = fence.confirmed(reply, by: nodes[index]) { violate(.fence, wrong) }
         case .presence:
             if peer != nodes[index].id { record.presenceMessages += 1 }
         case .fanOut(let fanOut):
@@ -284,12 +290,16 @@ extension Simulation {
         trace.note(
             now, .adopted, UInt64(index), record.number.rawValue, saying: "n\(index) adopts epoch \(record.number)")
         let table = RingTable(record)
-        nodes[index].table = table
+        let former: RingTable = exchange(&nodes[index].table, with: table) ?? table
         let node = nodes[index].id
-        nodes[index].disk.index.giveUp { !table.owners(of: table.slot(of: $0)).contains(node) }
+        nodes[index].disk.index.giveUp { key in
+            let slot: Slot = table.slot(of: key)
+            return !table.owners(of: slot).contains(node) || !former.owners(of: slot).contains(node)
+        }
         nodes[index].identityGuard.keep(only: nodes[index].control.members.map(\.description.id))
         checkAdoption(of: record, table, on: index)
-        shard(index) { machine, now, actions in machine.ringAdopted(table, now: now, into: &actions) }
+        let seen: RingTable = tamper(with: table, of: record)
+        shard(index) { machine, now, actions in machine.ringAdopted(seen, now: now, into: &actions) }
         tamperWithMerges(table, on: index)
         tamperWithOldCopies(table, of: record, on: index)
     }

@@ -29,6 +29,7 @@ extension Simulation {
         let node = nodes[index]
         // Also if the log refuses them: the replica already acts on these marks.
         checkWatermarks(records, on: index)
+        checkFormats(records, on: index)
         guard !percent(options.refusedAppendsPercent) else {
             if !tamperWithRefusal(isDurable: isDurable, records: records.count, token: token, on: index) {
                 // The refusal is reported at once, as in production, before the shard takes the next event.
@@ -36,7 +37,7 @@ extension Simulation {
             }
             return
         }
-        let locations = node.disk.log.write(records)
+        let locations = node.disk.log.write(mutant == nil ? records : records.map { tamper(with: $0) })
         trace.note(
             now, .written, UInt64(index), token, UInt64(records.count),
             saying: "n\(index) logs \(records.map(Simulation.text)) at \(locations.map(\.segment))")
@@ -58,24 +59,27 @@ extension Simulation {
     }
 
     private static func text(_ record: LogRecord) -> String {
-        do throws(ByteReaderError) {
-            return "\(try ReplicaRecord(kind: record.kind, head: record.head))"
-        } catch {
-            return "what cannot be read"
-        }
+        guard let (first, items) = record.contents else { return "what cannot be read" }
+        return items.isEmpty ? "\(first)" : "\(first) with \(items)"
     }
 
     private mutating func sync(_ position: VirtualLog.Position, on index: Int) {
-        for stored in nodes[index].disk.log.sync(position) { takeIntoIndex(stored, on: index) }
+        for stored in nodes[index].disk.log.sync(position) {
+            let lost: [Address] = takeIntoIndex(stored, on: index)
+            if stored.record.isBundle { checkRemoval(lost: lost, on: index, "synced a bundle") }
+        }
     }
 
-    private mutating func takeIntoIndex(_ stored: VirtualLog.Stored, on index: Int) {
-        do throws(ByteReaderError) {
-            let record = try ReplicaRecord(kind: stored.record.kind, head: stored.record.head)
-            nodes[index].disk.index.add(record, segment: stored.location.segment)
-        } catch {
-            violate(.log, "n\(index) logged a record that it cannot read: \(error)")
+    /// Returns the registers that the record sets back.
+    @discardableResult
+    private mutating func takeIntoIndex(_ stored: VirtualLog.Stored, on index: Int) -> [Address] {
+        guard let (record, items) = stored.record.contents else {
+            violate(.log, "n\(index) logged a record that it cannot read")
+            return []
         }
+        if case .bundle(let head) = record { return nodes[index].disk.index.add(head, items, at: stored.location) }
+        nodes[index].disk.index.add(record, at: stored.location)
+        return []
     }
 
     mutating func synced(
@@ -186,23 +190,31 @@ extension Simulation {
             violate(.log, "n\(index) treats a torn write as damage: \(corruption)")
         }
         if !corruptions.isEmpty { node.disk.index = DiskIndex() }
-        for stored in stored {
-            takeIntoIndex(stored, on: index)
-            if mutant == .votesForgotten, stored.record.kind == ReplicaRecord.Kind.register.rawValue { continue }
-            if isForgotten(stored.record) { continue }
-            if let observer, let ring = ring(on: index) {
-                observer(.record(node.shard, stored.record, at: stored.location, ring, now: clock(index)))
+        node.disk.index.beginReplay()
+        do throws(ByteReaderError) {
+            for bundle in stored where bundle.record.isBundle {
+                try node.shard.preview(
+                    slot: bundle.record.slot, kind: bundle.record.kind, head: bundle.record.head,
+                    bodyBytes: bundle.record.body.count, at: bundle.location)
             }
-            do throws(ByteReaderError) {
-                try node.shard.replay(
-                    slot: stored.record.slot, kind: stored.record.kind, head: stored.record.head,
-                    bodyBytes: stored.record.body.count,
-                    at: stored.location)
-            } catch {
-                violate(.log, "n\(index) cannot read its own log: \(error)")
-            }
+            for stored in stored { try replay(stored, on: index) }
+        } catch {
+            violate(.log, "n\(index) cannot read its own log: \(error)")
         }
         return corruptions
+    }
+
+    private mutating func replay(_ stored: VirtualLog.Stored, on index: Int) throws(ByteReaderError) {
+        let (node, record) = (nodes[index], stored.record)
+        takeIntoIndex(stored, on: index)
+        if mutant == .votesForgotten, record.kind == ReplicaRecord.Kind.register.rawValue { return }
+        guard !isForgotten(record), !isHiddenByBundle(record, on: index) else { return }
+        if let observer, let ring = ring(on: index) {
+            observer(.record(node.shard, record, at: stored.location, ring, now: clock(index)))
+        }
+        try node.shard.replay(
+            slot: record.slot, kind: record.kind, head: record.head, bodyBytes: record.body.count, at: stored.location,
+            readBundle: node.disk.log.body)
     }
 
     // MARK: Cleaning
@@ -222,11 +234,10 @@ extension Simulation {
         if mutant == .cleanWithoutMoving {
             return delete(victim.name.number, on: index)
         }
-        var actions: [ShardAction] = []
-        node.shard.clean(
-            segment: victim.name.number, victim.records.map { StoredRecord($0.record, at: $0.location) },
-            into: &actions)
-        shard(index) { (simulation: inout Simulation, output: inout [ShardAction]) in output += actions }
+        let records: [StoredRecord] = victim.records.compactMap {
+            isOverlooked($0.record, on: index) ? nil : StoredRecord($0.record, at: $0.location)
+        }
+        shard(index) { machine, _, actions in machine.clean(segment: victim.name.number, records, into: &actions) }
     }
 
     /// The shard needs nothing in a segment any more. It is deleted once all records written so far are on stable
@@ -251,6 +262,6 @@ extension Simulation {
         nodes[index].disk.cleaning = nil
         nodes[index].disk.log.delete(segment: segment)
         eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
-        checkDeletion(lost: nodes[index].disk.index.remove(segment: segment), on: index)
+        checkRemoval(lost: nodes[index].disk.index.remove(segment: segment), on: index, "deleted a segment")
     }
 }

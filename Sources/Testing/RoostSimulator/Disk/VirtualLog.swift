@@ -1,6 +1,5 @@
 import RoostCore
 import RoostLog
-import RoostNode
 import RoostServerCore
 
 /// A node's log on its virtual disk: segment files, byte for byte in the format of the log. When the node dies,
@@ -113,7 +112,7 @@ final class VirtualLog {
         for (location, record) in zip(locations, records) {
             nextLSN += 1
             segments[last].records.append(Stored(location: location, record: record, end: end, next: nextLSN))
-            segments[last].accountedBytes += LogFormat.accountedBytes(bodyBytes: record.body.count)
+            segments[last].accountedBytes += record.countedBytes
         }
         segments[last].unanswered += records.count
         if segments[last].records.count >= segmentRecords {
@@ -191,7 +190,7 @@ final class VirtualLog {
                         location: block.location(of: place, in: name.number), record: block.record(at: place),
                         end: block.header.end, next: block.header.lsn + UInt64(place) + 1)
                     records.append(stored)
-                    accountedBytes += LogFormat.accountedBytes(bodyBytes: stored.record.body.count)
+                    accountedBytes += stored.record.countedBytes
                     visit(stored)
                 }
             }
@@ -265,19 +264,13 @@ final class VirtualLog {
         segments.removeAll { $0.name.number == segment }
     }
 
-    private static let messageKinds: [UInt8] = [
-        ReplicaRecord.Kind.message, .fanOut,
-    ].map(\.rawValue)
-
     /// The bytes in full segments, and how many of them are messages.
     var sealedBytes: (messages: Int, all: Int) {
         var messages = 0
         var all = 0
         for segment in segments where segment.isSealed && !segment.isDamaged {
             all += segment.accountedBytes
-            for stored in segment.records where VirtualLog.messageKinds.contains(stored.record.kind) {
-                messages += LogFormat.accountedBytes(bodyBytes: stored.record.body.count)
-            }
+            for stored in segment.records { messages += stored.record.messageBytes }
         }
         return (messages, all)
     }

@@ -5,7 +5,11 @@ extension Mutant {
     /// The shape of this mutant's run, derived from its seed.
     public func options(seed: UInt64) -> SimulationOptions {
         var options = SimulationOptions(seed: seed)
+        options.dropCache()
         switch self {
+        case .bundleWithoutMessages, .bundleNotMoved, .referenceNotKept, .bundleHidesLater, .bundleNotCopied,
+            .bundleBeforeUpgrade:
+            options = idleOptions(seed: seed)
         case .answerBeforeSync, .refusalIsDurable, .minorityCounts, .votesForgotten, .promiseBroken,
             .readFromOne, .watermarkAbove, .noHoldForPredecessor, .retryNotMarked,
             .gapNotRepaired, .unreadableIsEmpty, .cleanWithoutMoving, .wrongSession, .receiptAbove,
@@ -200,6 +204,22 @@ extension Mutant {
             options.people = 2
             options.messages = 2
             options.accountOperations = 0
+        }
+        return options
+    }
+
+    /// Accounts are idle most of the time, on a single node whose errors no other one repairs.
+    private func idleOptions(seed: UInt64) -> SimulationOptions {
+        var options = SimulationOptions()
+        (options.nodes, options.slots, options.segmentRecords) = (1, 8, 8)
+        (options.safetySeconds, options.livenessSeconds) = (12, 100)
+        options.useCache(of: 0, seed: seed)
+        switch self {
+        case .referenceNotKept: options.insideBytes = 0
+        case .bundleHidesLater: (options.crashes, options.downMilliseconds, options.segmentRecords) = (8, 300, 4096)
+        case .bundleNotCopied: (options.spares, options.ringChanges) = (2, 4)
+        case .bundleBeforeUpgrade: options.upgrade = 1
+        default: break
         }
         return options
     }

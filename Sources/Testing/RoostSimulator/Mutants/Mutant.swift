@@ -132,4 +132,16 @@ public enum Mutant: String, CaseIterable, Sendable {
     case authorForgotten = "author-forgotten"
     /// Strangers can fill all of a mailbox's space for groups.
     case oneShareForGroups = "one-share-for-groups"
+    /// An account leaves the memory without its waiting messages.
+    case bundleWithoutMessages = "bundle-without-messages"
+    /// The cleaner takes the bundles of idle accounts for dead.
+    case bundleNotMoved = "bundle-not-moved"
+    /// The cleaner drops the messages that a bundle refers to.
+    case referenceNotKept = "reference-not-kept"
+    /// A start lets a bundle supersede later messages too.
+    case bundleHidesLater = "bundle-hides-later"
+    /// The copy of a slot leaves out idle accounts.
+    case bundleNotCopied = "bundle-not-copied"
+    /// A node logs bundles while the cluster may still go back to the former release.
+    case bundleBeforeUpgrade = "bundle-before-upgrade"
 }

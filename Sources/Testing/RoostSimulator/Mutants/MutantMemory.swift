@@ -32,8 +32,9 @@ struct MutantMemory: Sendable {
 
     /// Notes a request that a node sends.
     mutating func sent(_ request: ReplicaRequest) {
-        guard case .pull(let token, _) = request.kind else { return }
-        pulls[token] = VersionedSlot(slot: request.slot, version: request.version)
+        let slot = VersionedSlot(slot: request.slot, version: request.version)
+        if case .pull(let token, _) = request.kind { pulls[token] = slot }
+        if case .pullChanges(let pull) = request.kind { pulls[pull.token] = slot }
     }
 
     /// The slot that is copied with this token.

@@ -157,6 +157,8 @@ extension Simulation {
             guard case .ask(let question) = fence.request(reply.token)?.kind, question.mailbox.isGroup else { break }
             (facts.watermark, facts.deliveredUpTo) = (0, 0)
             tampered.kind = .facts(facts)
+        case (.bundleNotCopied, .page(let page)):
+            tampered.kind = .page(CopyPage(items: page.items, next: page.next))
         case (.numbersNotReported, .announce):
             return []
         case (.receiptAbove, .receipt(let slot, var receipt)):

@@ -46,7 +46,7 @@ extension Simulation {
         }
     }
 
-    private mutating func ask(_ change: RingChange, at index: Int) {
+    mutating func ask(_ change: RingChange, at index: Int) {
         nextChange += 1
         trace.note(now, .change, UInt64(index), nextChange, saying: "n\(index) is asked for a change: \(change)")
         control(index) { [nextChange] machine, now, actions in
@@ -54,12 +54,12 @@ extension Simulation {
         }
     }
 
-    private mutating func operatorsNode() -> Int? {
+    mutating func operatorsNode() -> Int? {
         let able = nodes.indices.filter { nodes[$0].isRunning && nodes[$0].table != nil && !nodes[$0].isRemoved }
         return able.isEmpty ? nil : able[random.below(able.count)]
     }
 
-    private func member(_ node: SimulatedNode) -> Member {
+    func member(_ node: SimulatedNode) -> Member {
         Member(
             id: node.id, name: "n\(node.index)", zone: SimulatedNode.zone(node.host),
             address: SimulatedNode.address(node.host), clientAddress: "c\(node.host):1")

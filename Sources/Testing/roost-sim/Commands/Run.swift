@@ -18,6 +18,12 @@ struct Run: AsyncParsableCommand {
     var scenario: Scenario?
     @Option(help: "Options that replace those of the seed, as printed by a run.")
     var options: String?
+    @Option(help: "Accounts that each node keeps in memory. With 0, they leave and return all the time.")
+    var cache: UInt16?
+
+    @Flag(help: "Shorter runs: a quarter of the time and load, with half of the faults of each kind.")
+    var short: Bool = false
+
     @Option(help: "Rule to break; see 'roost-sim mutants'.")
     var mutant: Mutant?
     @Flag(help: "With --seed: print every event.")
@@ -30,9 +36,8 @@ struct Run: AsyncParsableCommand {
     var keep: String?
 
     func run() async throws {
-        let options = try parsedOptions()
         if let seed {
-            let runner = SeedRunner(seeds: seed...seed, mutant: mutant, scenario: scenario, options: options)
+            let runner = try makeRunner(seeds: seed...seed)
             let report = runner.run(seed, isPrinting: trace)
             show(report, isLong: true)
             if !report.violations.isEmpty { throw ExitCode.failure }
@@ -40,9 +45,22 @@ struct Run: AsyncParsableCommand {
         }
         let range = try ClosedRange(seeds: seeds)
         let last = seconds == nil ? range.upperBound : UInt64.max
-        var runner = SeedRunner(seeds: range.lowerBound...last, mutant: mutant, scenario: scenario, options: options)
-        runner.jobs = max(1, jobs)
-        try await run(runner)
+        try await run(makeRunner(seeds: range.lowerBound...last))
+    }
+
+    private func makeRunner(seeds: ClosedRange<UInt64>) throws -> SeedRunner {
+        SeedRunner(
+            seeds: seeds, mutant: mutant, scenario: scenario, options: try parsedOptions(),
+            cache: cache.map { Int($0) }, isShort: short, jobs: max(1, jobs))
+    }
+
+    /// The arguments that a run needs besides its seed, each with a space after it.
+    private var shape: String {
+        let words: [String?] = [
+            scenario.map { "--scenario \($0.name) " }, options.map { "--options '\($0)' " },
+            mutant.map { "--mutant \($0.rawValue) " }, cache.map { "--cache \($0) " }, short ? "--short " : nil,
+        ]
+        return words.compactMap { $0 }.joined()
     }
 
     private func run(_ runner: SeedRunner) async throws {
@@ -72,12 +90,13 @@ struct Run: AsyncParsableCommand {
             \(totals.runs) seeds, \(totals.events / max(1, totals.runs)) events and \(totals.sent / max(1, totals.runs)) \
             messages sent a seed, \((milliseconds * 10).rounded() / 10) ms of a core a seed
             """)
+        Output.line("\(totals.evictions) evictions and \(totals.loads) loads of accounts in all")
         guard totals.failed.isEmpty else {
             let failed = totals.failed.sorted()
             Output.line(
                 """
                 violations in \(failed.count) seeds: \(failed.prefix(50).map(String.init).joined(separator: ", "))
-                see one: roost-sim \(scenario.map { "--scenario \($0.name) " } ?? "")--seed \(failed[0]) --trace
+                see one: roost-sim \(shape)--seed \(failed[0]) --trace
                 """)
             throw ExitCode.failure
         }
@@ -88,12 +107,16 @@ struct Run: AsyncParsableCommand {
         var runs = 0
         var events = 0
         var sent = 0
+        var loads: Int = 0
+        var evictions: Int = 0
         var failed: [UInt64] = []
 
         mutating func add(_ report: Simulation.Report) {
             runs += 1
             events += report.events
             sent += report.sent
+            loads += report.loads
+            evictions += report.evictions
             if !report.violations.isEmpty { failed.append(report.seed) }
         }
     }

@@ -42,7 +42,8 @@ struct ShardHandoffTests {
             now = max(now, shard.nextDeadline)
             shard.timerFired(now: now, wallTime: 0, into: &actions)
             for case .send(_, .request(let request)) in actions {
-                guard case .pull(let token, _) = request.kind else { continue }
+                guard case .pullChanges(let pull) = request.kind else { continue }
+                let token: GatewayToken = pull.token
                 if request.slot == slot { return token }
                 // All other slots are empty.
                 let emitted = hears(.page(CopyPage(items: [], next: nil)), token: token)

@@ -180,7 +180,7 @@ struct ShardLossTests {
             now = max(now, shard.nextDeadline)
             shard.timerFired(now: now, wallTime: 0, into: &actions)
             for case .send(peer, .request(let request)) in actions {
-                if case .pull(let token, _) = request.kind { pull = token }
+                if case .pullChanges(let changes) = request.kind { pull = changes.token }
             }
         }
         let copy = StreamCopy(key: key, sender: alice, watermarks: [], lost: [.init(from: 1, upTo: 3)], pending: [4])

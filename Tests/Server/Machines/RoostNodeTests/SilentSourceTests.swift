@@ -41,7 +41,7 @@ import Testing
         }
         var slots: Set<Slot> = []
         for case .send(_, .request(let request)) in actions {
-            if case .pull = request.kind { slots.insert(request.slot) }
+            if case .pullChanges = request.kind { slots.insert(request.slot) }
         }
         return slots
     }

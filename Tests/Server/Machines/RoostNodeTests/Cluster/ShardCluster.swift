@@ -52,12 +52,18 @@ struct ShardCluster {
     private var hangingAppends: [(records: [LogRecord], token: UInt64, place: Place)] = []
     /// Nodes whose messages are delayed.
     /// `nil` while reads are answered at once.
-    private var hangingReads: [(bodies: [[UInt8]], token: UInt64, place: Place)]?
+    private var hangingReads: [(bodies: [[UInt8]?], token: UInt64, place: Place)]?
     private var slow: Set<Int> = []
     private var waiting: [(from: Int, to: Place, PeerMessage)] = []
     private var queue: [(from: Int, to: Place, PeerMessage)] = []
     /// The bodies of all records, by the index of their location.
-    private var bodies: [[UInt8]] = []
+    private var bodies: [[UInt8]?] = []
+    /// The segment that all logs write. Each record has a block of its own.
+    private var segment: UInt32 = 2
+    private var cache = CachePolicy()
+    var areReadsFailing: Bool = false
+    /// How many segments the nodes have deleted.
+    private(set) var cleanings: Int = 0
     private(set) var ring: RingTable
 
     /// Makes nodes that wait for ``begin()``, so that records can be put into their logs first.
@@ -128,9 +134,15 @@ struct ShardCluster {
     /// Restarts a node from its log. Its clients are gone.
     mutating func restart(_ node: Int) throws {
         var shard = ShardMachine(node: ids[node], nodeName: "n", shard: 0, random: SeededRandom(seed: 9999))
+        shard.setCache(cache)
+        for (record, location) in logs[node] ?? [] {
+            try shard.preview(
+                slot: record.slot, kind: record.kind, head: record.head, bodyBytes: record.body.count, at: location)
+        }
         for (record, location) in logs[node] ?? [] {
             try shard.replay(
-                slot: record.slot, kind: record.kind, head: record.head, bodyBytes: record.body.count, at: location)
+                slot: record.slot, kind: record.kind, head: record.head, bodyBytes: record.body.count, at: location,
+                readBundle: { bodies[Int($0.index)] })
         }
         restart(node, as: [shard], damage: [])
         let id = ids[node]
@@ -155,10 +167,11 @@ struct ShardCluster {
     }
 
     private mutating func start(_ node: Int, damage: [SlotDamage] = []) {
+        let bodies: [[UInt8]?] = bodies
         for shard in 0..<shardCount {
             step(Place(node: node, shard: shard)) { machine, now, actions, ring in
                 if !damage.isEmpty { machine.slotsDamaged(damage, now: now, into: &actions) }
-                machine.replayed(into: &actions)
+                machine.replayed(readBundle: { bodies[Int($0.index)] }, into: &actions)
                 machine.ringAdopted(ring, now: now, into: &actions)
             }
         }
@@ -200,6 +213,43 @@ struct ShardCluster {
             step(place) { machine, now, actions, _ in machine.read(token, bodies: bodies, now: now, into: &actions) }
         }
         deliver()
+    }
+
+    /// Sets the cache of all nodes, also for their restarts.
+    mutating func setCache(_ policy: CachePolicy) {
+        cache = policy
+        for node in ids.indices { machines[node][0].setCache(policy) }
+    }
+
+    /// Begins a new segment, and lets a node empty the former one.
+    mutating func clean(_ node: Int) {
+        let old: UInt32 = segment
+        segment += 1
+        let records = logs[node, default: []].filter { $1.segment == old }.map { StoredRecord($0, at: $1) }
+        act(at: node) { $0.clean(segment: old, records, into: &$2) }
+    }
+
+    /// Makes a slot's bundles unreadable, and tells the node.
+    mutating func damageBundles(of slot: Slot, on node: Int) {
+        let lost = removeRecords(on: node) { record, _ in
+            record.slot == slot && record.kind == ReplicaRecord.Kind.bundle.rawValue
+        }
+        let parts = lost.map { DamagedBytes(segment: $0.segment, from: $0.blockOffset, upTo: $0.blockOffset + 1) }
+        act(at: node) { $0.slotsDamaged([SlotDamage(slot: slot, parts: parts)], now: $1, into: &$2) }
+    }
+
+    /// Restarts a node with an empty log.
+    mutating func wipe(_ node: Int) throws {
+        (logs[node], logged[node]) = ([], [])
+        try restart(node)
+    }
+
+    @discardableResult
+    private mutating func removeRecords(on node: Int, where isGone: (LogRecord, LogLocation) -> Bool) -> [LogLocation] {
+        let gone: [LogLocation] = logs[node, default: []].filter { isGone($0, $1) }.map(\.location)
+        logs[node]?.removeAll { gone.contains($0.location) }
+        for location in gone { bodies[Int(location.index)] = nil }
+        return gone
     }
 
     // MARK: Time
@@ -286,13 +336,16 @@ struct ShardCluster {
                     machines[place.node][place.shard].appendRefused(token, now: clock(place.node), into: &actions)
                 }
             case .read(let locations, let token):
-                let read = locations.map { bodies[Int($0.index)] }
+                let read = locations.map { areReadsFailing ? nil : bodies[Int($0.index)] }
                 if hangingReads?.append((read, token, place)) != nil { continue }
                 machines[place.node][place.shard].read(token, bodies: read, now: clock(place.node), into: &actions)
             case .close(let token, let code): closed[token] = code
             case .registerAnswer(let token, let answer): registerAnswers[token] = answer
             case .mailboxAnswer(let token, let answer): mailboxAnswers[token] = answer
-            case .freed, .cleaned, .merged, .restored, .lost: break
+            case .cleaned(let segment):
+                cleanings += 1
+                removeRecords(on: place.node) { $1.segment == segment }
+            case .freed, .merged, .restored, .lost: break
             }
         }
     }
@@ -308,10 +361,10 @@ struct ShardCluster {
             }
         }
         let locations = records.indices.map {
-            LogLocation(segment: 2, blockOffset: 0, index: UInt32(bodies.count + $0))
+            LogLocation(segment: segment, blockOffset: UInt32(bodies.count + $0), index: UInt32(bodies.count + $0))
         }
         logs[place.node, default: []] += zip(records, locations).map { ($0, $1) }
-        bodies += records.map(\.body)
+        for record in records { bodies.append(record.body) }
         machines[place.node][place.shard].appended(token, locations: locations, now: clock(place.node), into: &actions)
     }
 
