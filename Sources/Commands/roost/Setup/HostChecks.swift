@@ -103,11 +103,8 @@ struct HostChecks {
                 headers: ["User-Agent": "roost/\(RoostVersion.text)"])
             let terms: String? = try JSONDecoder().decode(Directory.self, from: Data(answer.body)).meta?.termsOfService
             let finding = Finding(.ok, "authority", "\(host) answers\(terms.map { "; using it accepts \($0)" } ?? "")")
-            let format = DateFormatter()
-            format.locale = Locale(identifier: "en_US_POSIX")
-            format.dateFormat = "EEE, dd MMM yyyy HH:mm:ss zzz"
-            guard let date = format.date(from: answer.headers.first(name: "Date") ?? "") else { return [finding] }
-            return [finding, clock(lead: -date.timeIntervalSinceNow, over: "the authority")]
+            guard let time = WallTime(httpDate: answer.headers.first(name: "Date") ?? "") else { return [finding] }
+            return [finding, clock(lead: Date().timeIntervalSince1970 - Double(time.seconds), over: "the authority")]
         } catch is DecodingError {
             return [wrong]
         } catch {

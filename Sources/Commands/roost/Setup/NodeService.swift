@@ -58,7 +58,9 @@ struct NodeService {
     /// Returns when the node answers. A running service is restarted only for changed settings.
     func start(within limit: Duration) async throws {
         let wasRunning: Bool = await isRunning()
-        let isStale: Bool = try wasRunning && modified(files.settings) > modified("\(data)/\(NodePorts.fileName)")
+        let isStale: Bool =
+            try wasRunning
+            && Date(modificationOf: files.settings) > Date(modificationOf: "\(data)/\(NodePorts.fileName)")
         if isManaged {
             try systemctl("enable")
             if !wasRunning || isStale {
@@ -91,9 +93,5 @@ struct NodeService {
             print(Output.capture(["journalctl", "--unit", NodeService.unit, "-n", "10", "-o", "cat"]).text)
         }
         return Refused("\(text)\nThe settings and keys stay. Run this command again to continue.")
-    }
-
-    private func modified(_ path: String) throws -> Date {
-        try FileManager.default.attributesOfItem(atPath: path)[.modificationDate] as? Date ?? .distantPast
     }
 }

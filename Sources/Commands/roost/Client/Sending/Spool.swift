@@ -50,17 +50,16 @@ struct Spool: Sendable {
     func tidy() throws {
         for name in try allNames() where name.hasPrefix(".") {
             // A new entry has no lock for a moment.
-            guard try age(of: self[name].url) > 60 else { continue }
+            guard age(of: self[name].url) > 60 else { continue }
             if self[name].sender != .waiting { try self[name].remove() }
         }
     }
 
-    /// The seconds since a change; 0 if another process has moved the entry away.
-    private func age(of url: URL) throws -> TimeInterval {
+    /// The seconds since a change; 0 if the entry cannot be read, as when another process is moving it away.
+    private func age(of url: URL) -> TimeInterval {
         do {
-            let modified = try FileManager.default.attributesOfItem(atPath: url.path)[.modificationDate] as? Date
-            return -(modified?.timeIntervalSinceNow ?? 0)
-        } catch CocoaError.fileReadNoSuchFile, CocoaError.fileNoSuchFile {
+            return try -Date(modificationOf: url.path).timeIntervalSinceNow
+        } catch {
             return 0
         }
     }

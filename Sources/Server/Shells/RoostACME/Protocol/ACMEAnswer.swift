@@ -1,5 +1,5 @@
 import Foundation
-import Glibc
+import RoostCore
 
 /// An HTTP response of an authority.
 public struct ACMEAnswer: Sendable {
@@ -59,15 +59,5 @@ public struct ACMEAnswer: Sendable {
         return value
     }
 
-    /// Reads a date such as `Sat, 03 Jan 1970 08:49:37 GMT`, the only form that a server may send.
-    private static func time(_ text: String) -> Int? {
-        let months: [Substring] = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(separator: " ")
-        let words: [Substring] = text.split { $0 == " " || $0 == ":" }
-        let numbers: [Int32] = words.compactMap { UInt16($0) }.map { Int32($0) }
-        guard words.count == 8, numbers.count == 5, let month = months.firstIndex(of: words[2]) else { return nil }
-        var parts = tm()
-        (parts.tm_mday, parts.tm_mon, parts.tm_year) = (numbers[0], Int32(month), numbers[1] - 1900)
-        (parts.tm_hour, parts.tm_min, parts.tm_sec) = (numbers[2], numbers[3], numbers[4])
-        return timegm(&parts)
-    }
+    private static func time(_ text: String) -> Int? { WallTime(httpDate: text).map { Int($0.seconds) } }
 }

@@ -1,4 +1,3 @@
-import Foundation
 import NIOHTTP1
 import RoostCore
 import RoostPush
@@ -29,12 +28,6 @@ struct HTTPAnswer: Sendable {
     func retryAfter(wallTime: WallTime) -> TimeSpan? {
         guard let text = head.headers.first(name: "retry-after"), text.utf8.count < 40 else { return nil }
         if let seconds = UInt32(text) { return .seconds(UInt64(seconds)) }
-        let format = DateFormatter()
-        format.locale = Locale(identifier: "en_US_POSIX")
-        format.timeZone = .gmt
-        format.dateFormat = "EEE, dd MMM yyyy HH:mm:ss 'GMT'"
-        guard let date = format.date(from: text) else { return nil }
-        let seconds = date.timeIntervalSince1970 - Double(wallTime.seconds)
-        return .seconds(UInt64(min(max(seconds, 0), Double(UInt32.max))))
+        return WallTime(httpDate: text).map { min($0.since(wallTime), .seconds(UInt64(UInt32.max))) }
     }
 }
