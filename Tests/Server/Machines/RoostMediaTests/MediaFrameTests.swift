@@ -18,11 +18,13 @@ import Testing
         .readUpload(token(5), offset: 7, count: MediaRequest.bodyBytesMax), .abandon(token(6), by: user("bob")),
         .find(file([2])), .read(file([3]), offset: 0, count: 1),
         .delete(file([4]), by: user("carol"), at: 1_798_000_000_000), .copy(file([5]), stored),
+        .compare([.places(FileIndex.places, .max), .places(16..<32, 0), .file(file([6]), 7)]),
     ]
 
     private static let answers: [MediaAnswer] =
         [
             .upload(UploadStatus(terms: terms(), offset: 100, isStored: true)), .file(stored), .bytes, .done,
+            .matches([true, false]),
         ]
         + [
             .gone, .ended, .takenOver(by: 12), .wrongOffset(has: 13), .tooLong, .wrongHash, .tooLarge(limit: 14),
@@ -59,6 +61,14 @@ import Testing
         writer.writeVarint(UInt64(1) << 63)
         writer.writeVarint(1)
         #expect(throws: ByteReaderError.self) { try MediaFrame(head: writer.bytes) }
+    }
+
+    @Test func `digests beyond the ring, and too many of them, are refused`() {
+        let many = [FileDigest](repeating: .places(0..<1, 0), count: FileDigest.countMax + 1)
+        for digests in [[FileDigest.places(1..<FileIndex.places.count + 1, 0)], many] {
+            let bytes = MediaFrame.request(1, .compare(digests)).encode(bodyBytes: 0)
+            #expect(throws: ByteReaderError.self) { try MediaFrame(head: Array(bytes[MediaFrame.prefixBytes...])) }
+        }
     }
 
     @Test func `a media connection cannot be taken for one with messages`() {

@@ -192,6 +192,42 @@ import Testing
         store.close()
     }
 
+    @Test func `the index follows each change, and a restart builds the same one`() async throws {
+        var store = try open()
+        for number in UInt8(1)...3 { _ = await upload([number, 0], UInt64(number), to: store) }
+        _ = await upload([1, 0], 4, by: "bob", to: store)
+        _ = await store.ask(.delete(Self.id([2, 0]), by: alice, at: clock.now))
+        let listed = try #require(await store.listing(of: Self.id([3, 0])))
+        store.remove(listed.file, listedAs: listed.record)
+        store.close()
+        let entries = store.withIndex { $0.files(in: FileIndex.places) }
+        #expect(entries.count == 2)
+        let sum: UInt64 = entries.reduce(0) { $0 &+ $1.digest }
+        let request = MediaRequest.compare([.places(FileIndex.places, sum), .file(listed.file, 1)])
+
+        store = try open()
+        #expect(await store.ask(request) == .refused(.busy))
+        await store.survey()
+        _ = files.takeBytesRead()
+        await store.survey()
+        #expect(await store.ask(request) == .matches([true, false]))
+        #expect(store.usage == MediaUsage(files: 1, bytes: 2))
+        #expect(files.takeBytesRead() == 0)
+        store.close()
+    }
+
+    @Test func `after one file has vanished from the disk, a survey finds the other losses`() async throws {
+        let store = try open()
+        await store.survey()
+        for number in UInt8(1)...3 { _ = await upload([number], UInt64(number), to: store) }
+        for path in try scratch.mediaFiles() { try FileManager.default.removeItem(atPath: path) }
+        #expect(await store.listing(of: Self.id([1])) == nil)
+        #expect(store.usage.files == 2)
+        await store.survey()
+        #expect(store.usage.files == 0)
+        store.close()
+    }
+
     @Test func `a failed sync is no confirmation`() async throws {
         let store = try open()
         _ = await store.ask(.begin(token(1), terms()))
@@ -435,7 +471,11 @@ extension MediaStore {
     }
 
     fileprivate func files(in folder: Int) async -> [MediaListing] {
-        await withCheckedContinuation { continuation in list(folder: folder) { continuation.resume(returning: $0) } }
+        var listings: [MediaListing] = []
+        for file in await files(inFolder: folder) {
+            if let listing = await listing(of: file) { listings.append(listing) }
+        }
+        return listings
     }
 
     fileprivate func put(_ part: Int, _ bytes: [UInt8], _ file: FileID, _ record: StoredFile) async -> MediaAnswer {

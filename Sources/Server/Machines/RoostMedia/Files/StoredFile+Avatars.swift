@@ -27,7 +27,11 @@ extension StoredFile {
 
     /// The profiles and groups that show the file, or did so, and whose hold ends before this time.
     public func avatarOwners(endingBefore end: WallTime) -> [Address] {
-        holds.filter { $0.until < end && $0.account.text.hasSuffix("/\(StoredFile.avatarPart)") }
-            .compactMap { Address(String($0.account.placeText)) }
+        avatarHolds.filter { $0.until < end }.compactMap { Address(String($0.account.placeText)) }
     }
+
+    /// When the first hold of a profile or a group ends.
+    var firstAvatarEnd: WallTime { avatarHolds.map(\.until).min() ?? .highest }
+
+    private var avatarHolds: [Hold] { holds.filter { $0.account.text.hasSuffix("/\(StoredFile.avatarPart)") } }
 }

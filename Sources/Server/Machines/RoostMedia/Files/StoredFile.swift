@@ -71,16 +71,17 @@ public struct StoredFile: Equatable, Sendable {
     }
 
     /// Whether nothing of the record is needed any more, deletions included.
-    public func isOver(at now: WallTime) -> Bool {
-        othersUntil <= now && holds.allSatisfy { $0.until <= now }
-    }
+    public func isOver(at now: WallTime) -> Bool { overAt <= now }
 
-    /// Adds what is known of an account. Its latest change counts; of two at the same time, the deletion.
+    var overAt: WallTime { holds.reduce(othersUntil) { max($0, $1.until) } }
+
+    /// Adds what is known of an account. Its latest change counts; of two at the same time, the deletion, and then
+    /// the longer one. So all owners reach the same record, which their digests need.
     public mutating func merge(_ hold: Hold) {
         if let index = holds.firstIndex(where: { $0.account == hold.account }) {
             let known = holds[index]
             let isNewer =
-                (hold.since, hold.isDeleted ? 1 : 0) > (known.since, known.isDeleted ? 1 : 0)
+                (hold.since, hold.isDeleted ? 1 : 0, hold.until) > (known.since, known.isDeleted ? 1 : 0, known.until)
             if isNewer { holds[index] = hold }
             return
         }

@@ -13,6 +13,7 @@ extension MediaRequest {
         case read = 8
         case delete = 9
         case copy = 10
+        case compare = 11
     }
 
     func write(to writer: inout ByteWriter) {
@@ -61,6 +62,10 @@ extension MediaRequest {
             writer.write(Kind.copy.rawValue)
             writer.writeRaw(file.bytes)
             record.write(to: &writer)
+        case .compare(let digests):
+            writer.write(Kind.compare.rawValue)
+            writer.writeCount(digests.count)
+            for digest in digests { digest.write(to: &writer) }
         }
     }
 
@@ -87,6 +92,12 @@ extension MediaRequest {
             self = .delete(
                 try reader.readFileID(), by: try reader.readUserName(), at: try reader.readWallTime())
         case .copy: self = .copy(try reader.readFileID(), try StoredFile(from: &reader))
+        case .compare:
+            var digests: [FileDigest] = []
+            for _ in 0..<(try reader.readCount(limit: FileDigest.countMax)) {
+                digests.append(try FileDigest(from: &reader))
+            }
+            self = .compare(digests)
         }
     }
 }
@@ -98,6 +109,7 @@ extension MediaAnswer {
         case bytes = 3
         case done = 4
         case refused = 5
+        case matches = 6
     }
 
     func write(to writer: inout ByteWriter) {
@@ -114,6 +126,10 @@ extension MediaAnswer {
             writer.write(Kind.bytes.rawValue)
         case .done:
             writer.write(Kind.done.rawValue)
+        case .matches(let matches):
+            writer.write(Kind.matches.rawValue)
+            writer.writeCount(matches.count)
+            for isMatch in matches { writer.write(isMatch) }
         case .refused(let refusal):
             writer.write(Kind.refused.rawValue)
             refusal.write(to: &writer)
@@ -131,6 +147,10 @@ extension MediaAnswer {
         case .file: self = .file(try StoredFile(from: &reader))
         case .bytes: self = .bytes
         case .done: self = .done
+        case .matches:
+            var matches: [Bool] = []
+            for _ in 0..<(try reader.readCount(limit: FileDigest.countMax)) { matches.append(try reader.readBool()) }
+            self = .matches(matches)
         case .refused: self = .refused(try MediaRefusal(from: &reader))
         }
     }
@@ -178,7 +198,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    fileprivate mutating func readFileID() throws(ByteReaderError) -> FileID {
+    mutating func readFileID() throws(ByteReaderError) -> FileID {
         guard let file = FileID(try readRaw(SHA256.digestBytes)) else { throw .invalidValue(field: "file id") }
         return file
     }

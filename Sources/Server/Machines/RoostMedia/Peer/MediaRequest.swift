@@ -22,16 +22,20 @@ public enum MediaRequest: Equatable, Sendable {
     case read(FileID, offset: Int, count: Int)
     /// Delete a file, unless another account keeps it. Answered by `done`.
     case delete(FileID, by: UserName, at: WallTime)
-    /// This owner should have the file: if not, copy it from another one. Answered by `done` at once.
+    /// This owner should have the file. Answered at once: by `done` if it has, by `gone` if it will copy the file from
+    /// the sender, and by `busy` if too many copies wait.
     case copy(FileID, StoredFile)
+    /// Compare these digests with this owner's files. Answered by `matches`. It needs cluster version 7.
+    case compare([FileDigest])
 
-    /// The file that the request is about.
-    public var file: FileID {
+    /// The file that the request is about; `nil` if it is about many.
+    public var file: FileID? {
         switch self {
         case .begin(let token, _), .claim(let token, _, _), .append(let token, _, _), .sync(let token, _),
             .readUpload(let token, _, _), .abandon(let token, _):
             token.file
         case .find(let file), .read(let file, _, _), .delete(let file, _, _), .copy(let file, _): file
+        case .compare: nil
         }
     }
 
@@ -49,6 +53,8 @@ public enum MediaAnswer: Equatable, Sendable {
     case bytes
     /// The request is carried out.
     case done
+    /// For each digest, whether the owner has the same.
+    case matches([Bool])
     /// The request is not carried out.
     case refused(MediaRefusal)
 

@@ -1,9 +1,11 @@
 import Logging
 import NIOCore
 import RoostCore
+import RoostFiles
 import RoostMedia
 import RoostRing
 import RoostStorage
+import RoostTransport
 
 /// The last task of a node that has left the ring: offers each file until a majority of its owners have it.
 ///
@@ -19,19 +21,18 @@ struct FileHandoff {
 
     /// Returns true when all files are safe, or false if the task is cancelled first.
     func run() async -> Bool {
-        var folders = Array(0..<256)
+        var pending: [FileID] = []
+        for folder in 0..<256 { pending += await store.files(inFolder: folder) }
         var logAt = ContinuousClock.now
         while true {
-            var pending: [(folder: Int, files: Int)] = []
-            for folder in folders { pending.append((folder, await offer(folder))) }
-            folders = pending.filter { $0.files > 0 }.map(\.folder)
+            pending = await offer(pending)
             // The store of a stopping node lists no files.
-            if folders.isEmpty { return !Task.isCancelled }
+            if pending.isEmpty { return !Task.isCancelled }
             if logAt <= .now {
                 logAt = .now + FileHandoff.logInterval
                 logger.notice(
                     "waiting for other nodes to copy files: keep this node running",
-                    metadata: ["files": "\(pending.reduce(0) { $0 + $1.files })"])
+                    metadata: ["files": "\(pending.count)"])
             }
             do {
                 try await Task.sleep(for: FileHandoff.retryInterval)
@@ -41,20 +42,22 @@ struct FileHandoff {
         }
     }
 
-    /// Offers the files of a folder. Returns how many are not on a majority yet.
-    private func offer(_ folder: Int) async -> Int {
-        let listings = await withCheckedContinuation { continuation in
-            store.list(folder: folder) { continuation.resume(returning: $0) }
-        }
-        var pending = 0
-        for listing in listings where !Task.isCancelled {
+    /// Offers files until an owner is busy. Returns those that may not be on a majority yet.
+    private func offer(_ files: [FileID]) async -> [FileID] {
+        var pending: [FileID] = []
+        for (position, file) in files.enumerated() {
+            guard let listing = await store.listing(of: file) else { continue }
             // If the bytes are in a bucket, the owners still need the record.
             guard listing.hasBytes || gateway.filesMove, listing.record.isKept(at: Clock.wallTime)
             else { continue }
             let result = await gateway.ask(
                 .copy(listing.file, listing.record), body: ByteBuffer(), goal: .quorum, without: [],
                 timeout: MediaKeeper.timeout)
-            if result.end != .reached { pending += 1 }
+            guard result.end != .reached else { continue }
+            if result.refused.contains(where: { $0.answer.answer == .refused(.busy) }) {
+                return Array(files[position...]) + pending
+            }
+            pending.append(file)
         }
         return pending
     }

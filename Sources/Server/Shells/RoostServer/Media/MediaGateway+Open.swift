@@ -1,4 +1,5 @@
 import Logging
+import Metrics
 import NIOPosix
 import RoostCore
 import RoostMedia
@@ -6,7 +7,7 @@ import RoostStorage
 import RoostTransport
 
 extension MediaGateway {
-    /// New files that wait to be offered to their other owners. Beyond this, the next round offers them.
+    /// New files that wait to be offered to their other owners. Beyond this, the next comparison finds them.
     private static let uploadedMax = 4096
 
     /// Opens the media of a node.
@@ -24,9 +25,11 @@ extension MediaGateway {
         let (uploaded, announce) = AsyncStream.makeStream(
             of: MediaKeeper.Upload.self, bufferingPolicy: .bufferingNewest(MediaGateway.uploadedMax))
         options.onStored = { announce.yield(MediaKeeper.Upload(file: $0, at: .now)) }
+        let reads = Counter(label: "roost_media_record_reads_total")
+        options.onRecordRead = { reads.increment() }
         let path = settings.directory.isEmpty ? directory.path + "/media" : settings.directory
         let store = try MediaStore.open(path, options: options, logger: logger)
-        let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+        let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook()).next()
         let gateway = MediaGateway(
             node: node, store: store, bucket: bucket, limits: options.limits, loop: loop, tls: tls, counters: counters,
             logger: logger)

@@ -27,8 +27,6 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     /// Calls that can be open at once. Each holds at most `MediaRequest.bodyBytesMax`.
     private static let callsMax = 1024
     private static let textLengthMax = 200
-    /// Files that wait to be copied. Others are offered again later.
-    private static let missingMax = 1024
 
     let limits: MediaLimits
     let tls: PeerTLS?
@@ -43,10 +41,13 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private let logger: Logger
     private let keeper = Mutex<Task<Void, Never>?>(nil)
     private let accounts = Mutex<(any RegisterService)?>(nil)
-    /// Receives files that this node should have.
-    private let missing: AsyncStream<MissingFile>.Continuation
-    /// Files that this node should have, from other owners.
-    let missingFiles: AsyncStream<MissingFile>
+    /// When files are compared with other nodes. This node stands for the slots that it does not own.
+    let comparisons = Mutex(ComparisonSchedule())
+    /// Files that other owners have offered, and that this node lacks.
+    let missing = Mutex(MissingFiles())
+    /// The files of ``missing`` in the order of their offers. That table limits their number.
+    let missingFiles: AsyncStream<FileID>
+    private let newMissingFiles: AsyncStream<FileID>.Continuation
     private var calls = Calls(retryInterval: MediaGateway.retryInterval, callsMax: MediaGateway.callsMax)
     private var ring: RingTable?
     /// Files follow a new ring later than messages do.
@@ -55,7 +56,6 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private var sources: Set<NodeID> = []
     private var addresses: [(node: NodeID, address: String)] = []
     private var links: [NodeID: MediaLink] = [:]
-    private var arrivals = 0
     private var repeated = RepeatedMessageFilter()
     private var timer: Scheduled<Void>?
     private var timerDeadline = Instant.distantFuture
@@ -72,7 +72,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         self.tls = tls
         self.counters = counters
         self.logger = logger
-        (missingFiles, missing) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(MediaGateway.missingMax))
+        (missingFiles, newMissingFiles) = AsyncStream.makeStream()
     }
 
     // MARK: Cluster
@@ -83,6 +83,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         bucket?.use(cluster)
         loop.execute { [self] in
             if let previous = self.ring { former.adopt(ring, after: previous) }
+            if ring.epoch != self.ring?.epoch { comparisons.withLock { $0.adopt(ring.members.map(\.id) + [node]) } }
             self.ring = ring
             updateLinks()
             step { calls, actions in calls.adopt(ring, now: Clock.now, into: &actions) }
@@ -172,22 +173,23 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     func ask(
         _ request: MediaRequest, body: ByteBuffer, goal: CallGoal, without excluded: [NodeID], timeout: TimeSpan
     ) async -> CallResult<MediaReply> {
+        guard let file = request.file else { preconditionFailure("only a file has owners") }
         let result = await call { [self] calls, caller, actions in
-            let slot = ring?.slotCount.slot(of: request.file.description) ?? Slot(0)
+            let slot = ring?.slotCount.slot(of: file.description) ?? Slot(0)
             calls.start(
                 Request(head: request, body: body), slot: slot, goal: goal, for: caller, without: excluded,
                 preferring: node, timeout: timeout, now: Clock.now, into: &actions)
         }
-        if case .delete(let file, _, _) = request, result.end == .reached { bucket?.add(.delete(file, expired: nil)) }
+        if case .delete = request, result.end == .reached { bucket?.add(.delete(file, expired: nil)) }
         // After a change of the ring, the bytes may still be with the previous owners.
         if case .claim = request {
-            guard let nodes = await formerOwners(of: request.file) else { return result }
+            guard let nodes = await formerOwners(of: file) else { return result }
             let former = await ask(
                 request, of: nodes, goal: .answers(grace: .milliseconds(100)), timeout: min(timeout, .seconds(1)))
             return result.adding(former)
         }
         guard result.end == .refused, request.isForReaders else { return result }
-        guard let nodes = await formerOwners(of: request.file) else { return result }
+        guard let nodes = await formerOwners(of: file) else { return result }
         let former = await ask(request, of: nodes, timeout: timeout)
         return former.end == .reached ? former : result
     }
@@ -209,30 +211,16 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         }
     }
 
-    /// A snapshot of the ring and the connections. After it changes, other nodes may lack files.
-    struct Surroundings: Equatable, Sendable {
-        /// The epoch of the current ring; 0 for none.
-        var epoch: Epoch = 0
-        /// How often another node has become reachable.
-        var arrivals = 0
-    }
-
-    /// The current ring and the connections.
-    func surroundings() async -> Surroundings {
+    /// The current ring.
+    func currentRing() async -> RingTable? {
         await withCheckedContinuation { continuation in
-            loop.execute { [self] in
-                continuation.resume(returning: Surroundings(epoch: ring?.epoch ?? 0, arrivals: arrivals))
-            }
+            loop.execute { [self] in continuation.resume(returning: ring) }
         }
     }
 
     /// The owners of a file; `nil` without a ring.
     func owners(of file: FileID) async -> Owners? {
-        await withCheckedContinuation { continuation in
-            loop.execute { [self] in
-                continuation.resume(returning: ring.map { $0.owners(of: $0.slotCount.slot(of: "\(file)")) })
-            }
-        }
+        await currentRing().map { $0.owners(of: $0.slotCount.slot(of: "\(file)")) }
     }
 
     /// The latest nodes that owned a file earlier and do not own it now.
@@ -316,7 +304,10 @@ extension MediaGateway: MediaLinkDelegate {
     }
 
     func mediaLinkUp(to peer: NodeID) {
-        arrivals += 1
+        comparisons.withLock {
+            $0.reopenAll(with: peer)
+            $0.reopenAll(with: node)
+        }
         step { calls, actions in calls.reachable(peer, now: Clock.now, into: &actions) }
     }
 }
@@ -336,7 +327,11 @@ extension MediaGateway: MediaPortDelegate {
         store.perform(request, body: body) { [self] answer, bytes in
             if case .copy(let file, let record) = request, answer == .refused(.gone) {
                 loop.execute { [self] in link(toSource: peer) }
-                missing.yield(MissingFile(file: file, record: record, source: peer))
+                switch missing.withLock({ $0.add(file, record, from: peer) }) {
+                case .new: newMissingFiles.yield(file)
+                case .known: break
+                case .full: return reply(.refused(.busy), bytes)
+                }
             }
             reply(answer, bytes)
         }
@@ -353,20 +348,12 @@ extension MediaGateway: MediaPortDelegate {
     }
 }
 
-/// A file that this node should have.
-struct MissingFile: Sendable {
-    let file: FileID
-    let record: StoredFile
-    /// A node that has the file.
-    let source: NodeID
-}
-
 extension MediaRequest {
     /// Whether the request reads bytes, which any node may have.
     fileprivate var isForReaders: Bool {
         switch self {
         case .find, .read, .readUpload: true
-        case .begin, .claim, .append, .sync, .abandon, .delete, .copy: false
+        case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .compare: false
         }
     }
 }

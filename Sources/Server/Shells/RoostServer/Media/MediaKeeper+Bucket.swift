@@ -97,7 +97,7 @@ extension MediaKeeper {
     // MARK: Disk
 
     /// The record of a file that somebody keeps.
-    private func record(of file: FileID) async -> StoredFile? {
+    func record(of file: FileID) async -> StoredFile? {
         await withCheckedContinuation { continuation in
             store.perform(.find(file)) { answer, _ in
                 if case .file(let record) = answer {

@@ -7,14 +7,16 @@ import RoostRing
 import RoostStorage
 import RoostTransport
 
-/// Looks after the files on this node's disk, at a low rate: deletes expired ones, offers each file to its other
-/// owners, hands over files that this node no longer owns, and repairs damaged parts.
+/// Looks after the files on this node's disk, at a low rate: deletes expired ones, offers other owners what they lack,
+/// hands over files that this node no longer owns, and repairs damaged parts.
 ///
 /// So files follow a change of the ring without being part of it, and an owner that was away catches up.
 struct MediaKeeper: Sendable {
-    /// The pause between two of the 256 folders. A round takes about an hour.
+    /// The places of the index between two pauses of a round.
+    private static let placesInStep = 256
+    /// With this pause a round takes about an hour.
     private static let pause = Duration.seconds(14)
-    /// The pause after a change of the ring, or when a node has become reachable.
+    /// The pause in the first round, which does what became due while the node was stopped.
     private static let shortPause = Duration.milliseconds(100)
     /// Each round compares one file in this many with its hashes: all of them in about three days.
     private static let checkInterval = 64
@@ -42,33 +44,48 @@ struct MediaKeeper: Sendable {
         await withTaskGroup(of: Void.self) { tasks in
             tasks.addTask { await copyMissing() }
             tasks.addTask { await offerUploaded() }
-            tasks.addTask { await walk() }
             if let bucket = gateway.bucket { tasks.addTask { await serve(bucket) } }
+            await store.survey()
+            tasks.addTask { await walk() }
+            tasks.addTask { await compareWhenDue() }
         }
     }
 
     // MARK: Rounds
 
+    /// Walks through the index, and reads only the records of files that need work.
     private func walk() async {
-        /// The other nodes to which all files have been offered.
-        var offered = MediaGateway.Surroundings()
-        for round in 0... {
-            let current = await gateway.surroundings()
+        // Counted from 0, a node that restarts every day would always check the same files.
+        let first = Int(Clock.wallTime.seconds / 3600)
+        for round in first... {
             var deleted = DeletedHolders()
-            for folder in 0..<256 {
+            for start in stride(from: 0, to: FileIndex.places.count, by: MediaKeeper.placesInStep) {
                 store.expireUploads()
-                // While files follow a change of the ring, checks would only delay them.
-                let mayCheck = await gateway.surroundings() == offered
-                for listing in await list(folder) {
-                    guard await !endHolds(in: listing, of: &deleted) else { continue }
-                    let isDue = (round + Int(listing.file.bytes[2])) % MediaKeeper.checkInterval == 0
-                    if await tend(listing), mayCheck, isDue { await check(listing) }
+                for entry in entries(in: start..<start + MediaKeeper.placesInStep) where !Task.isCancelled {
+                    let isChecked = round > first && entry.hasTurn(inRound: round, of: MediaKeeper.checkInterval)
+                    await visit(entry, isChecked: isChecked, &deleted)
                 }
-                let isUnchanged = await gateway.surroundings() == offered
-                guard await sleep(isUnchanged ? MediaKeeper.pause : MediaKeeper.shortPause) else { return }
+                guard await sleep(round == first ? MediaKeeper.shortPause : MediaKeeper.pause) else { return }
             }
-            offered = current
+            await store.survey()
         }
+    }
+
+    /// The files in some places. The index is locked for a few places at a time.
+    func entries(in places: Range<Int>) -> some Sequence<IndexedFile> {
+        stride(from: places.lowerBound, to: places.upperBound, by: 16).lazy.flatMap { start -> [IndexedFile] in
+            store.withIndex { $0.files(in: start..<min(start + 16, places.upperBound)) }
+        }
+    }
+
+    private func visit(_ entry: IndexedFile, isChecked: Bool, _ deleted: inout DeletedHolders) async {
+        var needsWork: Bool = isChecked || entry.dueAt <= Clock.wallTime
+        if let registers = gateway.registers {
+            for name in entry.holders where !needsWork { needsWork = await deleted.contains(name, asking: registers) }
+        }
+        guard needsWork, let listing = await store.listing(of: entry.file) else { return }
+        guard await !endHolds(in: listing, of: &deleted) else { return }
+        if await tend(listing), isChecked { await check(listing) }
     }
 
     /// Returns false if the node stops.
@@ -88,12 +105,12 @@ struct MediaKeeper: Sendable {
         let record = await deleted.removed(from: listing.record, asking: registers, at: Clock.wallTime)
         guard record != listing.record else { return false }
         store.perform(.copy(file, record)) { _, _ in }
-        if let owners = await gateway.owners(of: file) { _ = await offer(file, record, to: owners) }
+        await announce(file, record)
         if !record.isKept(at: Clock.wallTime) { gateway.bucket?.add(.delete(file, expired: nil)) }
         return true
     }
 
-    /// Returns whether the file belongs here.
+    /// Does what is due. Returns whether the bytes are here and still needed.
     private func tend(_ listing: MediaListing) async -> Bool {
         let now = Clock.wallTime
         let (file, record) = (listing.file, listing.record)
@@ -109,15 +126,8 @@ struct MediaKeeper: Sendable {
             }
             return false
         }
-        // The bytes move to the bucket before anything else can delete them here.
-        let isMoving = gateway.bucket != nil && listing.hasBytes && isKept
-        if isMoving { gateway.bucket?.add(.move(file)) }
-        guard let owners = await gateway.owners(of: file) else { return false }
-        let isEverywhere = await offer(file, record, to: owners)
-        guard owners.contains(node) else {
-            if isEverywhere, !isMoving { store.remove(file, listedAs: record) }
-            return false
-        }
+        if listing.hasBytes, isKept { gateway.bucket?.add(.move(file)) }
+        await prolong(record, of: file)
         return listing.hasBytes && isKept
     }
 
@@ -142,25 +152,15 @@ struct MediaKeeper: Sendable {
         }
     }
 
-    /// Extends the holds of profiles and groups that still show the file. Saves and returns the new record.
-    private func prolonged(_ record: StoredFile, of file: FileID) async -> StoredFile {
-        guard let registers = gateway.registers else { return record }
+    /// Extends the holds of profiles and groups that still show the file.
+    private func prolong(_ record: StoredFile, of file: FileID) async {
+        guard let registers = gateway.registers else { return }
         let prolonged = await registers.prolonged(
             record, of: file, lifetime: .days(gateway.limits.days),
             at: Clock.wallTime)
-        if prolonged != record { store.perform(.copy(file, prolonged)) { _, _ in } }
-        return prolonged
-    }
-
-    /// Tells the other owners of a file. Returns whether all of them have it.
-    private func offer(_ file: FileID, _ record: StoredFile, to owners: Owners) async -> Bool {
-        var isEverywhere = true
-        let record = await prolonged(record, of: file)
-        for owner in owners where owner != node {
-            let answer = await gateway.ask(.copy(file, record), of: Owners([owner]), timeout: MediaKeeper.timeout)
-            if answer.end != .reached { isEverywhere = false }
-        }
-        return isEverywhere
+        guard prolonged != record else { return }
+        store.perform(.copy(file, prolonged)) { _, _ in }
+        await announce(file, prolonged)
     }
 
     /// Offers new files soon: an owner that was slow or away during the upload has no copy yet.
@@ -169,17 +169,7 @@ struct MediaKeeper: Sendable {
             guard await sleep(upload.at + MediaKeeper.uploadPause - .now) else { return }
             let file = upload.file
             gateway.bucket?.add(.move(file))
-            let answer = await withCheckedContinuation { continuation in
-                store.perform(.find(file)) { answer, _ in continuation.resume(returning: answer) }
-            }
-            guard case .file(let record) = answer, let owners = await gateway.owners(of: file) else { continue }
-            _ = await offer(file, record, to: owners)
-        }
-    }
-
-    private func list(_ folder: Int) async -> [MediaListing] {
-        await withCheckedContinuation { continuation in
-            store.list(folder: folder) { continuation.resume(returning: $0) }
+            if let record = await record(of: file) { await announce(file, record) }
         }
     }
 
@@ -187,68 +177,5 @@ struct MediaKeeper: Sendable {
         await withCheckedContinuation { continuation in
             store.verify(part: part, of: file) { continuation.resume(returning: $0) }
         }
-    }
-
-    // MARK: Copies
-
-    /// Copies the files that other owners offer, one after the other.
-    private func copyMissing() async {
-        for await missing in gateway.missingFiles where await isMissing(missing) {
-            if await hasMoved(missing.file, missing.record) {
-                store.adopt(missing.file, missing.record)
-                continue
-            }
-            if await copyParts(of: missing) {
-                // If the first owner missed the upload, the file would otherwise wait for a round: up to an hour.
-                gateway.bucket?.add(.move(missing.file))
-            } else {
-                store.endCopy(of: missing.file)
-            }
-        }
-    }
-
-    /// Copies a file. Returns false if that is impossible now; the file is offered again later.
-    private func copyParts(of missing: MissingFile) async -> Bool {
-        for part in 0..<missing.record.partCount {
-            let start = ContinuousClock.now
-            guard let answer = await copy(part, of: missing.file, missing.record, from: missing.source) else {
-                return false
-            }
-            if answer == .done { return true }
-            // At most half of the time, so that users' requests come first.
-            guard await sleep(.now - start) else { return false }
-        }
-        return true
-    }
-
-    /// Whether a file is still missing. Several owners may have offered it.
-    private func isMissing(_ missing: MissingFile) async -> Bool {
-        await withCheckedContinuation { continuation in
-            store.perform(.copy(missing.file, missing.record)) { answer, _ in
-                continuation.resume(returning: answer == .refused(.gone))
-            }
-        }
-    }
-
-    /// Copies one part. Returns `nil` if that is impossible now.
-    private func copy(
-        _ part: Int, of file: FileID, _ record: StoredFile, from source: NodeID
-    ) async -> MediaAnswer? {
-        let start = part * FileID.partBytes
-        let end = min(start + FileID.partBytes, record.length)
-        var bytes = ByteBuffer()
-        while start + bytes.readableBytes < end {
-            let offset = start + bytes.readableBytes
-            let request = MediaRequest.read(
-                file, offset: offset, count: min(MediaRequest.bodyBytesMax, end - offset))
-            let result = await gateway.ask(request, of: Owners([source]), timeout: MediaKeeper.timeout)
-            guard let body = result.accepted.first?.answer.body, body.readableBytes > 0 else { return nil }
-            bytes.writeImmutableBuffer(body)
-        }
-        let whole = bytes
-        let answer = await withCheckedContinuation { continuation in
-            store.put(part: part, whole, of: file, record) { continuation.resume(returning: $0) }
-        }
-        return answer.isAccepted ? answer : nil
     }
 }

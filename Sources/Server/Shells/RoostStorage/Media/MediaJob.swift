@@ -13,7 +13,9 @@ struct MediaJob: Sendable {
         /// Read bytes of an open file into the system's cache.
         case load(Range<Int>, OpenFile, @Sendable (Bool) -> Void)
         /// List the files in one of the 256 folders.
-        case list(Int, @Sendable ([MediaListing]) -> Void)
+        case list(Int, @Sendable ([FileID]) -> Void)
+        /// Read the records of files, and correct the index.
+        case inspect([FileID], @Sendable ([MediaListing]) -> Void)
         /// Read one part of a file and compare it with its hash.
         case verify(Int, FileID, @Sendable (Bool) -> Void)
         /// Compare a file with its hashes, and calculate the hash of all bytes.

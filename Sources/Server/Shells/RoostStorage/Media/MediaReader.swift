@@ -2,6 +2,7 @@ import NIOCore
 import RoostCore
 import RoostFiles
 import RoostMedia
+import Synchronization
 
 /// A thread that reads media.
 final class MediaReader {
@@ -25,7 +26,7 @@ final class MediaReader {
         case .list(let index, let reply): reply(list(index))
         case .verify(let part, let file, let reply): reply(isDamaged(part, of: file))
         case .digest(let file, let reply): reply(digest(of: file))
-        case .put, .endCopy, .remove, .adopt, .release, .end:
+        case .inspect, .put, .endCopy, .remove, .adopt, .release, .end:
             preconditionFailure("\(work) is for a thread that writes")
         }
     }
@@ -46,6 +47,10 @@ final class MediaReader {
             let bytes = try read(isStored ? shelf.folder.path(of: token.file) : part, at: offset, count)
             guard bytes.readableBytes > 0 else { throw .gone }
             return (.bytes, bytes)
+        case .compare(let digests):
+            // An incomplete index would make the other owner offer files that are here.
+            guard shelf.isIndexed.load(ordering: .acquiring) else { throw .busy }
+            return (.matches(digests.map { digest in shelf.withIndex { $0.matches(digest) } }), ByteBuffer())
         case .begin, .claim, .append, .sync, .abandon, .delete, .copy:
             preconditionFailure("\(request) is for a thread that writes")
         }
@@ -71,21 +76,13 @@ final class MediaReader {
         }
     }
 
-    /// Lists a folder, and counts its files for ``MediaStore/usage``.
-    private func list(_ index: Int) -> [MediaListing] {
-        var listings: [MediaListing] = []
+    private func list(_ index: Int) -> [FileID] {
         do throws(MediaRefusal) {
-            for file in try shelf.disk({ () throws(StorageError) in try shelf.folder.listing(index) }) {
-                guard let record = try shelf.record(of: file) else { continue }
-                let hasBytes = shelf.folder.files.exists(shelf.folder.path(of: file))
-                listings.append(MediaListing(file: file, record: record, hasBytes: hasBytes))
-            }
+            return try shelf.disk { () throws(StorageError) in try shelf.folder.listing(index) }
         } catch {
-            // The failure is logged. The next round tries again.
+            shelf.doubtIndex()
             return []
         }
-        shelf.count(folder: index, listings)
-        return listings
     }
 
     private func isDamaged(_ part: Int, of file: FileID) -> Bool {

@@ -8,8 +8,12 @@ import Synchronization
 final class MediaShelf: Sendable {
     let folder: MediaFolder
     private let table: Mutex<UploadTable>
-    /// The files and bytes in each folder, when it was last listed.
-    private let counts = Mutex([MediaUsage](repeating: MediaUsage(), count: 256))
+    /// Only the thread that writes a file changes its entry. So an older state never replaces a newer one.
+    private let index = Mutex(FileIndex())
+    /// Whether all records were read once.
+    let isIndexed = Atomic<Bool>(false)
+    /// Whether the disk may differ from the index.
+    let needsSurvey = Atomic<Bool>(true)
     /// Files that are open for downloads.
     private let openFiles = Mutex(0)
     private let options: MediaOptions
@@ -54,29 +58,36 @@ final class MediaShelf: Sendable {
 
     /// The files on this disk.
     var usage: MediaUsage {
-        var usage = counts.withLock { $0 }.reduce(into: MediaUsage()) { sum, folder in
-            sum.files += folder.files
-            sum.bytes += folder.bytes
-        }
+        var usage = withIndex { MediaUsage(files: $0.storedFiles, bytes: $0.storedBytes) }
         usage.uploads = withTable { $0.count }
         return usage
     }
 
-    /// Counts a file whose bytes were stored or deleted.
-    func count(_ file: FileID, length: Int, isStored: Bool) {
-        counts.withLock { counts in
-            // After a start, a file may be deleted before its folder has been counted.
-            let index = Int(file.bytes[0])
-            counts[index].files = max(0, counts[index].files + (isStored ? 1 : -1))
-            counts[index].bytes = max(0, counts[index].bytes + (isStored ? length : -length))
-        }
+    /// Reads the index. Keep `body` short.
+    func withIndex<Result: Sendable>(_ body: (FileIndex) -> Result) -> Result {
+        index.withLock { body($0) }
     }
 
-    /// Notes what a folder holds. This corrects the counts, and begins them after a start.
-    func count(folder index: Int, _ listings: [MediaListing]) {
-        let present = listings.filter(\.hasBytes)
-        let usage = MediaUsage(files: present.count, bytes: present.reduce(0) { $0 + $1.record.length })
-        counts.withLock { $0[index] = usage }
+    /// Makes the next survey read all records.
+    func doubtIndex() { needsSurvey.store(true, ordering: .relaxed) }
+
+    /// Reads what the disk has of a file, and notes it in the index. Call it on the thread that writes the file.
+    /// Unless that thread `hasWritten`, a loss is somebody else's work, and other files may be lost too.
+    func inspect(_ file: FileID, hasWritten: Bool = false) throws(MediaRefusal) -> MediaListing? {
+        let stored: StoredFile?
+        do throws(MediaRefusal) {
+            stored = try record(of: file)
+        } catch {
+            doubtIndex()
+            throw error
+        }
+        let hasBytes: Bool = folder.files.exists(folder.path(of: file))
+        let entry: IndexedFile? = stored.map {
+            IndexedFile(file, $0, hasBytes: hasBytes, filesMove: filesMove, limits: options.limits, now: now)
+        }
+        let old: IndexedFile? = index.withLock { exchange(&$0[file], with: entry) }
+        if !hasWritten, let old, old.storedBytes != entry?.storedBytes { doubtIndex() }
+        return stored.map { MediaListing(file: file, record: $0, hasBytes: hasBytes) }
     }
 
     /// Reads or changes the table of uploads. Do not wait for the disk in `body`.
@@ -106,7 +117,8 @@ final class MediaShelf: Sendable {
 
     /// The record of a file. A damaged one counts as missing: an upload or another owner brings it back.
     func record(of file: FileID) throws(MediaRefusal) -> StoredFile? {
-        try disk { () throws(StorageError) in
+        options.onRecordRead()
+        return try disk { () throws(StorageError) in
             do throws(StorageError) {
                 return try folder.record(of: file)
             } catch .controlFileDamaged(let path) {

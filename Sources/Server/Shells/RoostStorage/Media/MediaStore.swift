@@ -19,11 +19,11 @@ public final class MediaStore: Sendable {
     /// The cost of a job without bytes, so that their number is limited too.
     private static let jobBytes = 1024
 
-    private let shelf: MediaShelf
-    private let writers: [CommandQueue<MediaJob>]
+    let shelf: MediaShelf
+    let writers: [CommandQueue<MediaJob>]
     private let readers: [CommandQueue<MediaJob>]
     /// For work that takes long and is not urgent.
-    private let checker: CommandQueue<MediaJob>
+    let checker: CommandQueue<MediaJob>
     private let threads: [SystemThread]
 
     /// Opens the media in a directory and starts the threads. The directory is created with the first upload.
@@ -64,7 +64,7 @@ public final class MediaStore: Sendable {
     ///   - reply: called once, with the answer.
     public func perform(_ request: MediaRequest, body: ByteBuffer = ByteBuffer(), reply: @escaping Reply) {
         let queues = request.isRead ? readers : writers
-        let queue = queues[Int(request.file.bytes[1]) % queues.count]
+        let queue = queues[Int(request.file?.bytes[1] ?? 0) % queues.count]
         if !push(.request(request, body, reply), to: queue, bytes: body.readableBytes) {
             reply(.refused(.busy), ByteBuffer())
         }
@@ -102,16 +102,8 @@ public final class MediaStore: Sendable {
 
     // MARK: Upkeep
 
-    /// The files on this disk. It is complete once all folders have been listed.
+    /// The files on this disk. It is complete after the first ``survey()``.
     public var usage: MediaUsage { shelf.usage }
-
-    /// Lists the files in one of 256 folders.
-    /// - Parameters:
-    ///   - index: the folder, 0 to 255.
-    ///   - reply: called once; empty if the folder cannot be read.
-    public func list(folder index: Int, reply: @escaping @Sendable ([MediaListing]) -> Void) {
-        if !push(.list(index, reply), to: checker) { reply([]) }
-    }
 
     /// Reads one part of a file and compares it with its hash. The caller sets the pace: checking a whole file at once
     /// would keep the disk from users.
@@ -176,12 +168,12 @@ public final class MediaStore: Sendable {
         if !over.isEmpty { push(.end(over), to: writers[0]) }
     }
 
-    private func writer(of file: FileID) -> CommandQueue<MediaJob> {
+    func writer(of file: FileID) -> CommandQueue<MediaJob> {
         writers[Int(file.bytes[1]) % writers.count]
     }
 
     @discardableResult
-    private func push(_ work: MediaJob.Work, to queue: CommandQueue<MediaJob>, bytes: Int = 0) -> Bool {
+    func push(_ work: MediaJob.Work, to queue: CommandQueue<MediaJob>, bytes: Int = 0) -> Bool {
         let bytes = bytes + MediaStore.jobBytes
         return queue.push(MediaJob(work: work, bytes: bytes), .urgent, bytes: bytes)
     }
@@ -199,6 +191,8 @@ public struct MediaOptions: Sendable {
     public var openFilesMax = 32
     /// Called for each file that an upload has completed, on any thread.
     public var onStored: @Sendable (FileID) -> Void = { _ in }
+    /// Called whenever a record is looked up on the disk, on any thread.
+    public var onRecordRead: @Sendable () -> Void = {}
     /// The time.
     public let wallTime: @Sendable () -> WallTime
 
@@ -212,7 +206,7 @@ extension MediaRequest {
     /// Whether the request changes nothing.
     fileprivate var isRead: Bool {
         switch self {
-        case .readUpload, .find, .read: true
+        case .readUpload, .find, .read, .compare: true
         case .begin, .claim, .append, .sync, .abandon, .delete, .copy: false
         }
     }

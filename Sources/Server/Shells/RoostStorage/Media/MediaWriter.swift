@@ -32,6 +32,8 @@ final class MediaWriter {
             reply(answer { () throws(MediaRefusal) in try carryOut(request, body) }, ByteBuffer())
         case .put(let part, let bytes, let file, let record, let reply):
             reply(answer { () throws(MediaRefusal) in try put(part, bytes, of: file, record) })
+        case .inspect(let files, let reply):
+            reply(files.compactMap { inspect($0, hasWritten: false) })
         case .remove(let file, let record):
             _ = answer { () throws(MediaRefusal) in try remove(file, record) }
         case .endCopy(let file):
@@ -91,7 +93,7 @@ final class MediaWriter {
             return try delete(file, by: account, at: time)
         case .copy(let file, let record):
             return try learn(record, of: file)
-        case .readUpload, .find, .read:
+        case .readUpload, .find, .read, .compare:
             preconditionFailure("\(request) is for a thread that reads")
         }
     }
@@ -234,6 +236,21 @@ final class MediaWriter {
 
     // MARK: Files
 
+    private func inspect(_ file: FileID, hasWritten: Bool) -> MediaListing? {
+        do throws(MediaRefusal) {
+            return try shelf.inspect(file, hasWritten: hasWritten)
+        } catch {
+            // The failure is logged, and the next survey tries again.
+            return nil
+        }
+    }
+
+    /// Changes the record or the bytes of a file. The index follows the disk, also if the change fails halfway.
+    private func change(_ file: FileID, _ body: () throws(StorageError) -> Void) throws(MediaRefusal) {
+        defer { _ = inspect(file, hasWritten: true) }
+        try shelf.disk(body)
+    }
+
     private func store(_ token: UploadToken, _ terms: UploadTerms) throws(MediaRefusal) {
         let file = token.file
         let hasher = try hasher(of: token, length: terms.length)
@@ -247,7 +264,7 @@ final class MediaWriter {
         record.keep(
             by: terms.account, until: terms.keptUntil,
             at: max(shelf.now, terms.begunAt))
-        try shelf.disk { () throws(StorageError) in
+        try change(file) { () throws(StorageError) in
             // The record first: bytes without one would never be deleted.
             try folder.write(record, of: file)
             let path = folder.path(of: file)
@@ -256,7 +273,6 @@ final class MediaWriter {
             } else {
                 try files.rename(folder.part(of: token), to: path)
                 try files.syncDirectory(folder.directory(of: file))
-                shelf.count(file, length: terms.length, isStored: true)
             }
         }
         hashes[token] = nil
@@ -277,12 +293,18 @@ final class MediaWriter {
     /// Merges another owner's record of a file into this one's, and deletes the bytes if nobody keeps the file. Throws
     /// `gone` if the file's bytes are missing here. Bytes in an object store count as present.
     private func learn(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> MediaAnswer {
-        let known = try shelf.record(of: file)
-        let record = try merged(other, of: file)
+        guard other.isRecord(of: file) else { throw .wrongHash }
+        let known = try shelf.inspect(file)?.record
+        var record = known ?? other
+        record.merge(other)
         let hasBytes = files.exists(folder.path(of: file))
         let isKept = record.isKept(at: shelf.now)
         let hasMoved = shelf.filesMove && known?.isKept(at: shelf.now) == true
-        guard hasBytes || hasMoved || !isKept else { throw .gone }
+        guard hasBytes || hasMoved || !isKept else {
+            // Otherwise each repeated offer would fetch a part in vain.
+            if !shelf.filesMove { try shelf.requireRoom(for: record.length) }
+            throw .gone
+        }
         if record != known || hasBytes && !isKept { try save(record, of: file) }
         return .done
     }
@@ -330,19 +352,18 @@ final class MediaWriter {
         }
         guard !isRepair else { return .done }
         guard part == record.partCount - 1 else { return .bytes }
-        try shelf.disk { () throws(StorageError) in
+        try change(file) { () throws(StorageError) in
             try folder.write(record, of: file)
             try files.rename(copy, to: path)
             try files.syncDirectory(folder.directory(of: file))
-            shelf.count(file, length: record.length, isStored: true)
         }
         return .done
     }
 
     private func remove(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) -> MediaAnswer {
         guard try shelf.record(of: file) == record else { return .done }
-        try shelf.disk { () throws(StorageError) in
-            try deleteBytes(of: file, length: record.length)
+        try change(file) { () throws(StorageError) in
+            try folder.delete(folder.path(of: file))
             try folder.deleteRecord(of: file)
         }
         return .done
@@ -350,22 +371,15 @@ final class MediaWriter {
 
     private func release(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) -> MediaAnswer {
         guard try shelf.record(of: file) == record else { return .done }
-        try shelf.disk { () throws(StorageError) in try deleteBytes(of: file, length: record.length) }
+        try change(file) { () throws(StorageError) in try folder.delete(folder.path(of: file)) }
         return .done
-    }
-
-    private func deleteBytes(of file: FileID, length: Int) throws(StorageError) {
-        let path = folder.path(of: file)
-        guard files.exists(path) else { return }
-        try files.delete(path)
-        shelf.count(file, length: length, isStored: false)
     }
 
     /// Writes a record, and deletes the bytes if nobody keeps the file.
     private func save(_ record: StoredFile, of file: FileID) throws(MediaRefusal) {
-        try shelf.disk { () throws(StorageError) in
+        try change(file) { () throws(StorageError) in
             try folder.write(record, of: file)
-            if !record.isKept(at: shelf.now) { try deleteBytes(of: file, length: record.length) }
+            if !record.isKept(at: shelf.now) { try folder.delete(folder.path(of: file)) }
         }
     }
 }

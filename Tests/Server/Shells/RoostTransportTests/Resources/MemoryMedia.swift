@@ -106,7 +106,7 @@ extension MediaRequest {
         switch self {
         case .claim: true
         case .find, .read, .readUpload: end == .refused
-        case .begin, .append, .sync, .abandon, .delete, .copy: false
+        case .begin, .append, .sync, .abandon, .delete, .copy, .compare: false
         }
     }
 }
@@ -168,6 +168,8 @@ extension MemoryMedia.Owner {
             guard files[file] != nil else { throw .gone }
             records[file] = record
             return MediaReply(.done)
+        case .compare:
+            throw .failed
         }
     }
 

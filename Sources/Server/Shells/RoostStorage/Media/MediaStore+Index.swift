@@ -1,0 +1,65 @@
+import RoostFiles
+import RoostMedia
+import Synchronization
+
+/// The index of the files. These calls wait while a thread's queue is full, and find nothing once their task is
+/// cancelled.
+extension MediaStore {
+    /// The records that one job reads. Uploads wait for the same threads.
+    private static let recordsInJob = 16
+
+    /// Reads the index. Keep `body` short: changes of files wait for it.
+    public func withIndex<Result: Sendable>(_ body: (FileIndex) -> Result) -> Result { shelf.withIndex(body) }
+
+    /// Reads all records into the index: at the first call, and if a read has failed or a file has vanished since.
+    public func survey() async {
+        guard shelf.needsSurvey.exchange(false, ordering: .relaxed) else { return }
+        // No folder lists the files that have vanished.
+        for start in stride(from: 0, to: FileIndex.places.count, by: 16) {
+            await inspect(withIndex { $0.files(in: start..<start + 16) }.map(\.file))
+        }
+        for folder in 0..<256 {
+            await inspect(files(inFolder: folder).filter { file in withIndex { $0[file] == nil } })
+        }
+        if !Task.isCancelled { shelf.isIndexed.store(true, ordering: .releasing) }
+    }
+
+    /// The files with a record in one of the 256 folders; none if it cannot be read.
+    public func files(inFolder index: Int) async -> [FileID] {
+        await results(from: checker) { .list(index, $0) }
+    }
+
+    /// Reads the record of a file, and corrects the index. Returns `nil` if there is none that can be read.
+    public func listing(of file: FileID) async -> MediaListing? {
+        let listings: [MediaListing] = await results(from: writer(of: file)) { .inspect([file], $0) }
+        return listings.first
+    }
+
+    private func inspect(_ files: [FileID]) async {
+        for queue in writers {
+            let own: [FileID] = files.filter { writer(of: $0) === queue }
+            for start in stride(from: 0, to: own.count, by: MediaStore.recordsInJob) {
+                let portion = Array(own[start...].prefix(MediaStore.recordsInJob))
+                let _: [MediaListing] = await results(from: queue) { .inspect(portion, $0) }
+            }
+        }
+    }
+
+    private func results<Element: Sendable>(
+        from queue: CommandQueue<MediaJob>, _ work: (@escaping @Sendable ([Element]) -> Void) -> MediaJob.Work
+    ) async -> [Element] {
+        while !Task.isCancelled {
+            let results: [Element]? = await withCheckedContinuation { continuation in
+                let job: MediaJob.Work = work { continuation.resume(returning: $0) }
+                if !push(job, to: queue) { continuation.resume(returning: nil) }
+            }
+            if let results { return results }
+            do {
+                try await Task.sleep(for: .milliseconds(100))
+            } catch {
+                break
+            }
+        }
+        return []
+    }
+}
