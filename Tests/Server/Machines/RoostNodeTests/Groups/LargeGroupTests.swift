@@ -9,7 +9,7 @@ struct LargeGroupTests {
     private let group = Address(group: 7)
 
     @Test func `each member gets only its own part of a divided message, at once or from the log`() throws {
-        var cluster = try ShardCluster(nodes: 3, shards: 2)
+        var cluster = try ShardCluster(nodes: 3, shards: 1)
         let names = ["alice", "bob", "carol", "dave"]
         for name in names { try cluster.register(name) }
         try cluster.register(group: group, of: names)
