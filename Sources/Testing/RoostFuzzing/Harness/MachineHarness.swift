@@ -25,6 +25,8 @@ struct MachineHarness<Machine: FuzzedMachine> {
 
     private(set) var machine: Machine
     var shell: FuzzShell
+    /// Whether the input has a bundle. The counts then include what its head claims, which takes no memory.
+    var hasClaimedEntries: Bool = false
 
     init(_ machine: Machine, now: Instant) {
         self.machine = machine
@@ -48,7 +50,9 @@ struct MachineHarness<Machine: FuzzedMachine> {
 
     /// Advances time, so that retries, timeouts and expiry happen.
     mutating func advanceTime(by pauses: [TimeSpan] = [100, 600, 2000, 6000, 31_000].map { .milliseconds($0) }) {
-        if machine.entryCount > Self.entriesMax { fatalError("the machine has grown to \(machine.entryCount) entries") }
+        if !hasClaimedEntries, machine.entryCount > Self.entriesMax {
+            fatalError("the machine has grown to \(machine.entryCount) entries")
+        }
         for pause in pauses {
             shell.now = shell.now + pause
             step { $0.timerFired(now: $1, into: &$2) }

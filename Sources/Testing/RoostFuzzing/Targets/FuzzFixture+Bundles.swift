@@ -43,6 +43,7 @@ extension FuzzFixture {
         for isLate in [false, true] {
             var harness = MachineHarness(shard, now: now)
             harness.shell = shell
+            harness.hasClaimedEntries = whole != nil
             harness.step { $0.replayed(readBundle: shell.body, into: &$2) }
             harness.step { $0.ringAdopted(RingTable(ring), now: $1, into: &$2) }
             if let whole { harness.step { _ = $0.load(whole, into: &$2) } }

@@ -25,6 +25,9 @@ extension FuzzFixture {
         var identity = FuzzFixture.identityGuard(of: shard.node, now: now)
 
         func receive(_ frame: PeerFrame, from peer: NodeID) {
+            if case .message(.reply(let reply)) = frame, case .page(let page) = reply.kind, !page.bundles.isEmpty {
+                shards.hasClaimedEntries = true
+            }
             switch frame {
             case .message(let message): shards.step { $0.peerSent(message, from: peer, now: $1, into: &$2) }
             case .control(let message):
