@@ -128,7 +128,10 @@ extension Mutant {
             options.syncMilliseconds = 300
             options.crashes = 6
         case .quarantineIgnored:
-            options.nodes = max(3, options.nodes)
+            // Messages wait long, and many are on only two disks.
+            options = SimulationOptions()
+            (options.slots, options.safetySeconds, options.downMilliseconds) = (8, 15, 500)
+            (options.awayMilliseconds, options.refusedAppendsPercent) = (20_000, 20)
             options.bitRots = 6
             options.segmentRecords = 8
             options.disconnects = 20
