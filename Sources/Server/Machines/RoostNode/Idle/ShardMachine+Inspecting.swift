@@ -6,7 +6,7 @@ extension ShardMachine {
     public func isLive(
         _ item: AccountBundle.Item, inBundleOf whole: Address, slot: Slot, at location: LogLocation
     ) -> Bool {
-        guard let row = replica.bundles[whole, in: slot], row.location == location else { return false }
+        guard let row = replica.bundle(of: whole, in: slot), row.location == location else { return false }
         guard !row.isIdle else { return true }
         switch item.body {
         case .none: return isLive(item.record, at: .inBundle())
