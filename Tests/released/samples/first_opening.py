@@ -129,6 +129,6 @@ class FirstCopy(Stage):
 
     def expect_no_damage(self) -> None:
         for node in self.nodes:
-            errors = [line for line in (node.folder / "log").read_text().splitlines() if " error " in line]
+            errors = [line for line in (node.folder / "log").read_text().splitlines() if " error: " in line]
             assert not errors, f"{node.folder.name} has logged {errors}"
             assert b"roost_registers_unreadable_total 0" in admin_request(node, "GET", "/metrics")[1]
