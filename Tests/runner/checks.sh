@@ -62,3 +62,9 @@ tiny_benchmarks() {
         "$bin/roost-bench" hostile --nodes "$url" --people 4 --rate 20 --seconds 2 --leaving 0 --accounts 2 \
             --strangers 4 --only "idle after,types to,slow head" --ratio-max 1000 "${accounts[@]}"
 }
+
+# Accounts that are only on disk must be whole after restarts, a join, a leave and the cleaner's work.
+tiny_population() {
+    ROOST_BIN=$roost "$bin/roost-bench" population --accounts 500 --people 5 --seconds 1 --rest 0 --sample 5 \
+        --slots 16 --port 20950 --directory "$(mktemp -d)" --phases restart,join,leave,check,cleaner
+}

@@ -97,7 +97,9 @@ waiting_checks() {
     check_with nodejs "Browser client with a real node" node Tests/web/with-node.js "$roost"
     check_with python3-pip "Encryption against the Python reference" \
         env "ROOST_BIN=$roost" Tests/encryption/run "${size[@]}"
+    check_with python3-pip "The first message to a large group" Tests/encryption/large-group "$roost" "${size[@]}"
     check "Every benchmark for a second" tiny_benchmarks
+    check_with iproute2 "A population of idle accounts" tiny_population
     check_with "webkit2gtk-driver xvfb python3-pip" "People use the browser client in WebKit" \
         in_own_network Tests/web/app/run --webkit "$roost"
     check_with "firefox-esr python3-pip" "A notification in Firefox without a tab" \
@@ -105,6 +107,7 @@ waiting_checks() {
     check_with "python3-pip curl" "Uploads by other clients while nodes are killed" \
         Tests/media/tus-clients "${size[@]}" "$roost"
     check_with "nginx haproxy" "Files with a faulty S3, proxies and the rules of TUS" Tests/media/run "$roost"
+    check "Files are compared by digests" Tests/media/upkeep "$roost"
     check_with python3-pip "Names of earlier releases" Tests/released/surface "$bin"
     check_with node-typescript "Browser client as it is served" node Tests/web/served.js "$roost"
     check_with strace "No message is sent before its sync" env "ROOST_BIN=$roost" Tests/synced-before-sent

@@ -13,8 +13,8 @@ extension ShardMachine {
         replica.preview(head, of: slot, bodyBytes: bodyBytes, at: location)
     }
 
-    /// The second pass, which needs all other records. `readBundle` returns the body of an earlier record. If it returns
-    /// `nil`, the shell must report that record as damaged.
+    /// The second pass, which needs all other records. `readBundle` returns the body of an earlier record. If it
+    /// returns `nil`, the shell must report that record as damaged.
     public mutating func replay(
         slot: Slot, kind: UInt8, head: [UInt8], bodyBytes: Int, at location: LogLocation,
         readBundle: (LogLocation) -> [UInt8]? = { _ in nil }
@@ -32,7 +32,7 @@ extension ShardMachine {
             record = .fanOut(fanOut)
         }
         replica.replay(record, of: slot, bodyBytes: bodyBytes, at: location, readBundle: readBundle)
-        if exchange(&replica.references.hasInvalidBundle, with: false) { throw .invalidValue(field: "bundle") }
+        if replica.takeInvalidBundle() { throw .invalidValue(field: "bundle") }
     }
 
     /// Finishes the replay and reports which log records are dead.

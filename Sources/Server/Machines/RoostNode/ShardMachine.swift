@@ -105,7 +105,7 @@ public struct ShardMachine: Sendable {
     ///   - actions: receives the resulting actions.
     public mutating func timerFired(now: Instant, wallTime: WallTime, into actions: inout [ShardAction]) {
         let wallTime = wallClocks.time(wallTime, now: now)
-        let appends = replica.appends.count
+        let appends = replica.pendingAppends
         for peer in wallClocks.tick(now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
         }
@@ -288,7 +288,7 @@ public struct ShardMachine: Sendable {
             let wallTime = wallClocks.ownTime(now: now)
             actions.append(.send(peer, .presence(.clockReply(token, asked: asked, answered: now, wallTime: wallTime))))
         case .presence(let message):
-            if replica.cache.isActive,
+            if replica.isCaching,
                 !replica.admit(.message(.presence(message), from: peer), about: message.subjects, into: &actions)
             {
                 break
@@ -337,7 +337,7 @@ public struct ShardMachine: Sendable {
             return handoff.answer(
                 digest, of: request.slot, from: peer, token: token, replica: &replica, now: now, into: &actions)
         }
-        guard !replica.cache.isActive || replica.admit(request, from: peer, into: &actions) else { return }
+        guard !replica.isCaching || replica.admit(request, from: peer, into: &actions) else { return }
         replica.handle(request, from: peer, into: &actions)
         for notice in replica.takeNotices() { gateway.forward(notice, into: &actions) }
         if case .subscribe(let subscribe) = request.kind {
@@ -353,7 +353,7 @@ public struct ShardMachine: Sendable {
             recipient.slot.shard(of: shardCount) != shard
                 || ring.map { $0.contains(recipient.slot) && $0.owners(of: recipient.slot).contains(node) } != true
         }
-        if replica.cache.isActive {
+        if replica.isCaching {
             let members = fanOut.recipients.map { Whole(of: $0.member, in: $0.slot) }
             guard replica.admit(.message(.fanOut(fanOut), from: peer), about: members, into: &actions) else { return }
         }
@@ -414,7 +414,7 @@ public struct ShardMachine: Sendable {
     public mutating func read(
         _ token: UInt64, bodies: [[UInt8]?], now: Instant, into actions: inout [ShardAction]
     ) {
-        let appends = replica.appends.count
+        let appends = replica.pendingAppends
         replica.read(token, bodies: bodies, into: &actions)
         reportLosses(into: &actions)
         resumeHeld(whileAppendsAre: appends, now: now, into: &actions)

@@ -69,7 +69,8 @@ import Testing
         ])
         #expect(shard.counts.pendingMessages == 0)
         #expect(shard.counts.fullyAckedMessages == 2, "the other owners are asked first")
-        #expect(actions == [.freed(segment: 1, bytes: 64)], "only the older state of the account")
+        let bytes = UInt32(account([1], round: 1).logRecord(slot: slot).head.count)
+        #expect(actions == [.freed(segment: 1, bytes: bytes)], "only the older state of the account")
     }
 
     @Test func `a new device starts after the deleted messages, even if reported after a restart`() throws {

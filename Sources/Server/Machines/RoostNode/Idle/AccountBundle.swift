@@ -8,6 +8,8 @@ public struct AccountBundle: Sendable {
     public static let bytesMax: Int = 152 * 1024
     /// Bounds the work of one load.
     static let itemsMax: Int = 4096
+    /// How many bytes a head takes over from the one before it.
+    private static let commonBytesMax: Int = 127
 
     /// A record of a bundle.
     public struct Item: Equatable, Sendable {
@@ -52,9 +54,7 @@ public struct AccountBundle: Sendable {
         var writer = ByteWriter(capacity: 8192)
         writer.writeCount(sections.count)
         for section in sections {
-            let start: Int = writer.count
             writer.write(section.address)
-            let addressBytes: Int = writer.count - start
             writer.writeCount(section.formerDevices.count)
             for device in section.formerDevices { writer.writeFixed(device) }
             writer.writeCount(section.uncounted.count)
@@ -63,11 +63,19 @@ public struct AccountBundle: Sendable {
                 writer.write(numbers)
             }
             writer.writeCount(section.items.count)
+            var previous: [UInt8] = []
             for item in section.items {
-                // Each head begins with the section's address.
+                // The heads of one stream begin alike.
                 let record: LogRecord = item.record.logRecord(slot: Slot(0))
                 writer.write(record.kind)
-                writer.writeBytes(Array(record.head.dropFirst(addressBytes)))
+                var common: Int = 0
+                let most: Int = min(previous.count, record.head.count, AccountBundle.commonBytesMax)
+                while common < most, previous[common] == record.head[common] {
+                    common += 1
+                }
+                writer.writeCount(common)
+                writer.writeBytes(Array(record.head.dropFirst(common)))
+                previous = record.head
                 guard case .message = item.record else { continue }
                 writer.write(item.author != nil)
                 if let author = item.author { writer.write(author) }
@@ -108,8 +116,9 @@ extension AccountBundle {
             for _ in 0..<(try reader.readCount(limit: AccountBundle.itemsMax)) {
                 section.uncounted.append((try reader.readStreamKey(), try reader.readNumberRuns()))
             }
+            var head: [UInt8] = []
             for _ in 0..<(try reader.readCount(limit: AccountBundle.itemsMax)) {
-                section.items.append(try AccountBundle.readItem(of: section.address, in: body, from: &reader))
+                section.items.append(try AccountBundle.readItem(of: section.address, in: body, &head, from: &reader))
             }
             sections.append(section)
         }
@@ -118,13 +127,13 @@ extension AccountBundle {
     }
 
     private static func readItem(
-        of address: Address, in body: [UInt8], from reader: inout ByteReader
+        of address: Address, in body: [UInt8], _ head: inout [UInt8], from reader: inout ByteReader
     ) throws(ByteReaderError) -> Item {
         let kind: UInt8 = try reader.readByte()
-        var head = ByteWriter(capacity: 128)
-        head.write(address)
-        head.writeRaw(try reader.readBytes(limit: bytesMax))
-        var item = Item(record: try ReplicaRecord(kind: kind, head: head.bytes))
+        let common: Int = try reader.readCount(limit: min(head.count, commonBytesMax))
+        head.removeLast(head.count - common)
+        head += try reader.readBytes(limit: bytesMax)
+        var item = Item(record: try ReplicaRecord(kind: kind, head: head))
         guard item.record.user == address else { throw .invalidValue(field: "record in a bundle") }
         guard case .message = item.record else { return item }
         if try reader.readBool() { item.author = try reader.readAddress() }

@@ -22,7 +22,7 @@ struct AccountCache: Sendable {
     /// Whether any account has ever been about to leave. Until then, messages skip the cache.
     var isActive: Bool = false
     /// The time of the last event.
-    var now: Instant = .zero
+    var time: Instant = .zero
     var nextDeadline: Instant = .distantFuture
     /// How many accounts are on their way out.
     var leaving: Int = 0
@@ -40,7 +40,7 @@ struct AccountCache: Sendable {
     @discardableResult
     mutating func use(_ whole: Address, for span: TimeSpan = TimeSpan(nanoseconds: 0)) -> Bool {
         guard let index = residents.index(forKey: whole) else { return false }
-        residents.values[index].usedAt = max(residents.values[index].usedAt, now + span)
+        residents.values[index].usedAt = max(residents.values[index].usedAt, time + span)
         residents.values[index].isUsed = true
         residents.values[index].eviction = nil
         return true
@@ -54,7 +54,7 @@ struct AccountCache: Sendable {
         guard !residents.isEmpty else { return nil }
         hand = (hand == 0 ? residents.count : min(hand, residents.count)) - 1
         guard !exchange(&residents.values[hand].isUsed, with: false), residents.values[hand].eviction == nil,
-            now >= residents.values[hand].usedAt + policy.idleTime
+            time >= residents.values[hand].usedAt + policy.idleTime
         else { return nil }
         return Whole(of: residents.keys[hand], in: residents.values[hand].slot)
     }

@@ -34,6 +34,9 @@ extension BundleHead {
             digest: try reader.readUInt64(), fullDigest: try reader.readUInt64(), messages: try reader.readUInt32(),
             messageBytes: try reader.readUInt32(), expiry: MessageExpiry(seconds: try reader.readUInt32()),
             addresses: try reader.readUInt16(), isAccount: try reader.readBool())
+        guard summary.messages <= AccountBundle.itemsMax, summary.addresses <= AccountBundle.itemsMax else {
+            throw .invalidValue(field: "counts of a bundle")
+        }
         var references: [LogLocation] = []
         for _ in 0..<(try reader.readCount(limit: AccountBundle.itemsMax)) {
             references.append(try reader.readLocation())

@@ -25,7 +25,7 @@ extension ReplicaMachine {
     var usesBundles: Bool { ring?.clusterVersion ?? 0 >= EpochRecord.scaleVersion }
 
     mutating func scheduleEvictions(now: Instant) {
-        cache.now = now
+        cache.time = now
         guard cache.nextDeadline == .distantFuture, cache.excess(sessions: sessionUsers.count) > 0, usesBundles else {
             return
         }
@@ -35,7 +35,7 @@ extension ReplicaMachine {
 
     /// Starts the next portion of evictions.
     mutating func evictSome(now: Instant, into actions: inout [ShardAction]) {
-        (cache.now, cache.nextDeadline) = (now, .distantFuture)
+        (cache.time, cache.nextDeadline) = (now, .distantFuture)
         var eviction = Eviction(number: newToken())
         var busy: Set<Address>?
         var items: Int = 0
@@ -157,7 +157,7 @@ extension ReplicaMachine {
                 registers[address].map({ $0.state == $0.durable }) ?? true
             else { return false }
             guard entries.values[index].mailbox.heldMessages > 0 else { continue }
-            let isRecent: Bool = cache.now < resident.usedAt + cache.policy.idleTime * ReplicaMachine.longStay
+            let isRecent: Bool = cache.time < resident.usedAt + cache.policy.idleTime * ReplicaMachine.longStay
             if address.isGroup || isRecent && isWatched(address) { return false }
         }
         return !loads.isNeeded(name) && !presence.changed.contains(name) && presence.typings.users[name] == nil

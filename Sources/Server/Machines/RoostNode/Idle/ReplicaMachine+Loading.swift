@@ -4,6 +4,24 @@ import RoostServerCore
 
 /// Brings idle accounts back into memory. Events wait for that, so all other code sees only ordinary entries.
 extension ReplicaMachine {
+    /// Whether events must be admitted. It is `mutating` to avoid a copy of the machine for each message.
+    var isCaching: Bool { mutating get { cache.isActive } }
+
+    var pendingAppends: Int { mutating get { appends.count } }
+
+    func bundle(of whole: Address, in slot: Slot) -> BundleIndex.Row? { bundles[whole, in: slot] }
+
+    mutating func keep(_ whole: Address, for span: TimeSpan) { cache.use(whole, for: span) }
+
+    /// The next held event whose accounts are loaded. Call ``resumed()`` when it is handled.
+    mutating func resume(now: Instant) -> (event: HeldEvent, hasFailed: Bool)? {
+        cache.time = now
+        loads.isResuming = loads.hasReady
+        return loads.takeReady()
+    }
+
+    mutating func resumed() { loads.isResuming = false }
+
     func isIdle(_ whole: Whole) -> Bool { bundles[whole.address, in: whole.slot]?.isIdle == true }
 
     /// Returns whether a request can be carried out now. Otherwise it comes again as a ``HeldEvent``.

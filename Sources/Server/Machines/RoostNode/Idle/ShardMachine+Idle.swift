@@ -6,13 +6,13 @@ extension ShardMachine {
     private static let resumedAtOnce: Int = 32
 
     /// Sets which accounts stay in memory. All do until the cluster has version 7.
-    public mutating func setCache(_ policy: CachePolicy) { replica.cache.policy = policy }
+    public mutating func setCache(_ policy: CachePolicy) { replica.setCache(policy) }
 
     /// Whether this shard has an account only on disk.
     public func isIdle(_ address: Address, in slot: Slot) -> Bool { replica.isIdle(Whole(of: address, in: slot)) }
 
     /// How many accounts and entries in memory the steps so far have visited.
-    public var work: Int { replica.work }
+    public var work: Int { replica.workDone }
 
     /// Returns whether an account can be inspected now. Otherwise it is being loaded, and then stays for a second.
     public mutating func load(_ user: Address, into actions: inout [ShardAction]) -> Bool {
@@ -27,11 +27,9 @@ extension ShardMachine {
     /// Handles events whose accounts are loaded now, until the step has appended something. The log may refuse that,
     /// and the machine must know before the next event. The timer continues.
     mutating func resumeHeld(whileAppendsAre count: Int, now: Instant, into actions: inout [ShardAction]) {
-        replica.cache.now = now
         for _ in 0..<ShardMachine.resumedAtOnce {
-            guard replica.appends.count == count, let (event, hasFailed) = replica.loads.takeReady() else { return }
-            replica.loads.isResuming = true
-            defer { replica.loads.isResuming = false }
+            guard replica.pendingAppends == count, let (event, hasFailed) = replica.resume(now: now) else { return }
+            defer { replica.resumed() }
             switch event {
             case .message(let message, let peer):
                 if !hasFailed { peerSent(message, from: peer, now: now, into: &actions) }
@@ -42,7 +40,7 @@ extension ShardMachine {
             case .expire(let user):
                 replica.expireSoon(in: user)
             case .inspect(let user):
-                replica.cache.use(user, for: .seconds(1))
+                replica.keep(user, for: .seconds(1))
             }
         }
     }

@@ -22,6 +22,10 @@ extension ReplicaMachine {
 
     mutating func setLimits(_ limits: MailboxLimits) { self.limits = limits }
 
+    mutating func setCache(_ policy: CachePolicy) { cache.policy = policy }
+
+    var workDone: Int { work }
+
     mutating func setDiskFull(_ isFull: Bool) { isDiskFull = isFull }
 
     func queue(of user: Address) -> QueueFacts { QueueFacts(entries[user]?.mailbox ?? Mailbox()) }
@@ -55,7 +59,7 @@ extension ReplicaMachine {
     var nextDeadline: Instant {
         let own = min(min(timers.retry, timers.receipts, timers.expiry), timers.announcements, timers.gaps)
         let portions = min(
-            gaps.sweep.nextDeadline, waiting.nextDeadline, loads.hasReady ? cache.now : cache.nextDeadline)
+            gaps.sweep.nextDeadline, waiting.nextDeadline, loads.hasReady ? cache.time : cache.nextDeadline)
         return min(min(own, portions, endedSessions.nextDeadline), presence.nextDeadline, recentlyOpened.nextDeadline)
     }
 
@@ -82,7 +86,7 @@ extension ReplicaMachine {
     /// Keeps an account that was loaded for its expired messages, and lets them expire soon.
     mutating func expireSoon(in user: Address) {
         cache.use(user, for: ReplicaMachine.expiryInterval)
-        timers.expiry = min(timers.expiry, cache.now + ReplicaMachine.expiryPortionPause)
+        timers.expiry = min(timers.expiry, cache.time + ReplicaMachine.expiryPortionPause)
     }
 
     /// Does the work that is due. Without a time of day, nothing expires.

@@ -14,7 +14,7 @@ extension ReplicaMachine {
         fileprivate var byAccount: [Whole: [LogLocation]] = [:]
         fileprivate var byRecord: [LogLocation: [Whole]] = [:]
         /// Whether the last record follows a bundle that the log takes for intact, but that cannot be decoded.
-        var hasInvalidBundle: Bool = false
+        fileprivate var hasInvalidBundle: Bool = false
 
         /// Ends the first pass.
         fileprivate mutating func invert() {
@@ -69,6 +69,8 @@ extension ReplicaMachine {
             shared[location] = Share(mailboxes: referrers.count, bytes: record.accountedBytes(bodyBytes: bodyBytes))
         }
     }
+
+    mutating func takeInvalidBundle() -> Bool { exchange(&references.hasInvalidBundle, with: false) }
 
     /// Loads the bundle that a record follows. Returns false if the bundle supersedes the record.
     private mutating func prepare(

@@ -225,7 +225,7 @@ struct ReplicaMachine: Sendable {
     mutating func enter(_ user: Address, of slot: Slot) -> Int {
         if let index = entries.index(forKey: user) { return index }
         let whole = user.whole
-        var resident = cache.residents[whole] ?? AccountCache.Resident(slot: slot, usedAt: cache.now)
+        var resident = cache.residents[whole] ?? AccountCache.Resident(slot: slot, usedAt: cache.time)
         // Its next bundle would supersede the one that was never loaded.
         precondition(!resident.addresses.isEmpty || !isIdle(Whole(of: whole, in: slot)), "\(user) is not loaded")
         resident.addresses.insert(user, at: resident.addresses.firstIndex { $0 > user } ?? resident.addresses.count)
