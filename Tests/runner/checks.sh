@@ -65,6 +65,6 @@ tiny_benchmarks() {
 
 # Accounts that are only on disk must be whole after restarts, a join, a leave and the cleaner's work.
 tiny_population() {
-    ROOST_BIN=$roost "$bin/roost-bench" population --accounts 500 --people 5 --seconds 1 --rest 0 --sample 5 \
+    ROOST_BIN=${roost:?} "$bin/roost-bench" population --accounts 500 --people 5 --seconds 1 --rest 0 --sample 5 \
         --slots 16 --port 20950 --directory "$(mktemp -d)" --phases restart,join,leave,check,cleaner
 }

@@ -32,7 +32,7 @@ extension ShardShell {
         let outbox = links[peer]?.outbox
         tellLane { shell, machine, actions in
             let now = Clock.now
-            shell.outboxes[peer] = outbox
+            shell.outboxes[peer] = outbox?.forCurrentLoop()
             machine.nodeOffered(capabilities, by: peer)
             if isNewIncarnation { machine.nodeRestarted(peer, now: now, into: &actions) }
             machine.nodeReachable(peer, now: now, into: &actions)

@@ -261,7 +261,8 @@ final class ShardShell: @unchecked Sendable {
         guard peer == node else {
             guard let outbox = outboxes[peer] else { return }
             outbox.send(message, scratch: &encodedMessage)
-            if !message.canWaitForHeartbeat, unflushedOutboxes.last !== outbox,
+            // The heartbeat flushes only the outbox of the link's own loop.
+            if !message.canWaitForHeartbeat || outbox.isBranch, unflushedOutboxes.last !== outbox,
                 !unflushedOutboxes.contains(where: { $0 === outbox })
             {
                 unflushedOutboxes.append(outbox)

@@ -4,82 +4,82 @@ import RoostNode
 import RoostPeerCodec
 import Synchronization
 
-/// The unwritten frames of one connection of a ``PeerLink``. Any event loop may add to it.
+/// One event loop's unwritten frames for one connection of a ``PeerLink``. Each loop has its own, so no message takes a
+/// lock.
 ///
 /// It ends with its connection, and drops all frames from then on. So a sender must learn that the link has broken
 /// before it can use the next connection.
-package final class LinkOutbox: Sendable {
-    private struct State {
-        var pending = ByteBuffer()
-        var isOpen = true
-        var hasOverflowed = false
-        var isWriteScheduled = false
-    }
+package final class LinkOutbox: @unchecked Sendable {
+    // `@unchecked`: the variables are only accessed on the sender's loop.
 
     /// A written buffer up to this size is used again.
-    private static let keptBytesMax = 16 * 1024
+    private static let keptBytesMax: Int = 16 * 1024
 
     private let channel: any Channel
-    private let loop: any EventLoop
     private let bytesMax: Int
     private let overflowed: @Sendable () -> Void
-    private let state = Mutex(State())
+    /// Whether the sender runs on another loop than the connection.
+    package let isBranch: Bool
+    /// What is on its way to the connection's loop.
+    private let handedBytes = Atomic<Int>(0)
+    private var pending = ByteBuffer()
+    private var isOpen: Bool = true
 
-    /// Makes an open outbox. If more than `bytesMax` wait here, or the channel is full, the next flush calls
-    /// `overflowed` on the channel's loop and closes the channel.
-    package init(_ channel: any Channel, bytesMax: Int, overflowed: @escaping @Sendable () -> Void) {
+    /// Makes an open outbox. If more than `bytesMax` wait here, or the channel is full, a flush calls `overflowed` on
+    /// the channel's loop and closes the channel.
+    package init(
+        _ channel: any Channel, bytesMax: Int, isBranch: Bool = false, overflowed: @escaping @Sendable () -> Void
+    ) {
         self.channel = channel
-        loop = channel.eventLoop
         self.bytesMax = bytesMax
+        self.isBranch = isBranch
         self.overflowed = overflowed
     }
 
-    /// Queues a message for the next ``flush()`` by anybody. The caller encodes it, in its own scratch space.
+    /// The outbox for the calling loop: this one on the connection's loop, otherwise a new one.
+    package func forCurrentLoop() -> LinkOutbox {
+        guard !channel.eventLoop.inEventLoop else { return self }
+        return LinkOutbox(channel, bytesMax: Limits.peerOutboundBytesMax, isBranch: true, overflowed: overflowed)
+    }
+
+    /// Queues a message for the next ``flush()``. The caller's scratch space serves all its outboxes.
     package func send(_ message: PeerMessage, scratch: inout ByteWriter) {
         send(frame: .message(message), scratch: &scratch)
     }
 
     func send(frame: PeerFrame, scratch: inout ByteWriter) {
+        guard isOpen, pending.readableBytes <= bytesMax else { return }
         scratch.bytes.removeAll(keepingCapacity: true)
         PeerFrame.write(frame, to: &scratch)
-        state.withLock { state in
-            guard state.isOpen else { return }
-            state.pending.writeBytes(scratch.bytes)
-            if state.pending.readableBytes > bytesMax { state = State(isOpen: false, hasOverflowed: true) }
-        }
+        pending.writeBytes(scratch.bytes)
     }
 
     /// Writes all queued frames: at once on the connection's loop, otherwise as soon as that loop is free.
     package func flush() {
-        if loop.inEventLoop { return write() }
-        let isScheduled = state.withLock { exchange(&$0.isWriteScheduled, with: true) }
-        if !isScheduled { loop.execute { [self] in write() } }
+        guard pending.readableBytes > 0 else { return }
+        var buffer: ByteBuffer = exchange(&pending, with: ByteBuffer())
+        let isFull: Bool = buffer.readableBytes + handedBytes.load(ordering: .relaxed) > bytesMax
+        if isFull { close() }
+        guard !isBranch else {
+            handedBytes.add(buffer.readableBytes, ordering: .relaxed)
+            return channel.eventLoop.execute { [self, buffer] in
+                handedBytes.subtract(buffer.readableBytes, ordering: .relaxed)
+                write(buffer, isFull: isFull)
+            }
+        }
+        write(buffer, isFull: isFull)
+        guard pending.readableBytes == 0, buffer.capacity <= LinkOutbox.keptBytesMax else { return }
+        if buffer.modifyIfUniquelyOwned({ $0.clear() }) != nil { pending = buffer }
     }
 
     /// Drops the queued frames and all later ones.
-    package func close() {
-        state.withLock { $0 = State(isOpen: false) }
-    }
+    package func close() { (isOpen, pending) = (false, ByteBuffer()) }
 
-    private func write() {
-        var (buffer, hasOverflowed) = state.withLock { state -> (ByteBuffer, Bool) in
-            state.isWriteScheduled = false
-            return (exchange(&state.pending, with: ByteBuffer()), state.hasOverflowed)
-        }
-        if buffer.readableBytes > 0 {
-            channel.writeAndFlush(buffer, promise: nil)
-            hasOverflowed = !channel.isWritable
-        }
-        guard !hasOverflowed else {
-            close()
-            overflowed()
-            return channel.close(promise: nil)
-        }
-        guard buffer.capacity <= LinkOutbox.keptBytesMax, buffer.modifyIfUniquelyOwned({ $0.clear() }) != nil else {
-            return
-        }
-        state.withLock { [buffer] state in
-            if state.pending.readableBytes == 0 { state.pending = buffer }
-        }
+    private func write(_ buffer: ByteBuffer, isFull: Bool) {
+        guard channel.isActive else { return }
+        if !isFull { channel.writeAndFlush(buffer, promise: nil) }
+        guard isFull || !channel.isWritable else { return }
+        overflowed()
+        channel.close(promise: nil)
     }
 }

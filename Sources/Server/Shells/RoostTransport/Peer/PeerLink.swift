@@ -11,7 +11,7 @@ import RoostPeerCodec
 /// never compete, and messages stay in order while the link is up. Messages sent while the link is down, or lost when
 /// it breaks, are lost: the state machines retry.
 ///
-/// It belongs to its event loop. Other loops send through its outbox.
+/// It belongs to its event loop. Other loops send through branches of its outbox.
 public final class PeerLink {
     private enum State {
         /// Waiting to connect. Can become `dialling` or `over`.

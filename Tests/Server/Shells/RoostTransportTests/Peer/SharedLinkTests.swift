@@ -44,6 +44,20 @@ import Testing
         #expect(try channel.readOutbound(as: ByteBuffer.self) == nil)
     }
 
+    @Test(arguments: [2, 100])
+    func `another loop's messages wait for the connection's loop, up to the limit`(count: Int) throws {
+        let outbox = LinkOutbox(channel, bytesMax: 100, isBranch: true) {}
+        var scratch = ByteWriter()
+        for _ in 0..<count {
+            outbox.send(.subscribeAgain, scratch: &scratch)
+            outbox.flush()
+        }
+        #expect(try channel.readOutbound(as: ByteBuffer.self) == nil)
+        channel.embeddedEventLoop.run()
+        #expect(try channel.readOutbound(as: ByteBuffer.self) == ByteBuffer(bytes: scratch.bytes))
+        #expect(channel.isActive == (count == 2))
+    }
+
     @Test func `a full outbox ends its connection, so that the loss is noticed`() throws {
         let node = TrustingNode()
         let outbox = LinkOutbox(channel, bytesMax: 100) { node.peerMisbehaved("", "full") }
