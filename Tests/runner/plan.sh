@@ -50,6 +50,7 @@ computing_checks() {
     check "Encrypting clients that are killed" "$bin/roost-sim" devices --seeds 1..1000
     check "The same in simulated clusters" "$bin/roost-sim" devices --cluster --seeds 1..10
     check "A sender that leaves out a number" "$bin/roost-sim" devices --cluster --seeds 53..53
+    check "A reader that passes such a number" "$bin/roost-sim" --cache 0 --short --seeds 2552..2552
     check_with valgrind "Instruction counts of the hot path" env "ROOST_COUNTS_BIN=$bin/roost-counts" bench/counts --check
     check "The backend for Apple's systems" Tests/cryptokit
     check "Links in the documentation" Tests/documentation --skip-build

@@ -23,6 +23,9 @@ extension Simulation {
             let place = people.firstIndex(where: { $0.user == mark.user && $0.device == device }),
             !isDone(mark.key, mark.upTo, device: place)
         else { return }
+        // A device passes a number that a hostile sender has given up, by going on above it without `sent`.
+        let last = DiskIndex.Message(recipient: mark.user, key: mark.key, number: mark.upTo)
+        if isHostile(mark.sender), nodes.contains(where: { $0.disk.index.hasSkipped(last) }) { return }
         let stored = people[place].watermarks[mark.key] ?? 0
         violate(.watermark, "n\(index) logs that \(people[place].name) has stored \(mark.upTo), it has \(stored)")
     }
