@@ -30,7 +30,7 @@ struct ScenarioTests {
     @Test(
         arguments: [
             (Scenario.bothOnline, Mutant.gapNotRepaired), (.oneAway, .gapNotRepaired), (.bothAway, .gapNotRepaired),
-            (.travelling, .gapNotRepaired), (.lostPhone, .passOverHeld), (.groupWithThreeAway, .gapNotRepaired),
+            (.lostPhone, .passOverHeld), (.groupWithThreeAway, .gapNotRepaired),
             (.removedInFlight, .streamFromOne), (.twoAdmins, .promiseBroken), (.disappearing, .expiryNotReported),
             (.neverStops, .oneShareForAll),
         ])
@@ -40,6 +40,15 @@ struct ScenarioTests {
             return run.run().violations.contains { $0.rule == .scenario }
         }
         #expect(isNoticed, "\(scenario.name) does not notice \(mutant.rawValue)")
+    }
+
+    /// A gap hardly shows in this scenario, because each stop subscribes again.
+    @Test func `travelling fails when repeated messages are not marked`() {
+        let isNoticed = (1...ScenarioTests.seedsOfMutant).contains { seed in
+            var run = ScenarioRun(.travelling, seed: seed, mutant: .retryNotMarked)
+            return run.run().violations.contains { $0.rule == .clientRules }
+        }
+        #expect(isNoticed)
     }
 
     @Test func `a seed of a scenario always gives the same run`() {
