@@ -147,11 +147,12 @@ def program(path):
     return pathlib.Path(path).resolve()
 
 
-def argument_parser(description, port):
-    """A parser for the arguments that all scripts share."""
+def argument_parser(description, port=None):
+    """A parser for the arguments that all scripts share. One with its own network needs no port."""
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument(
         "roost", nargs="?", type=program, default=os.environ.get("ROOST_BIN", str(ROOT / ".build/release/roost")),
         help="the program to test (default: ROOST_BIN, or the release build)")
-    parser.add_argument("--port", type=int, default=port, help=f"the first of 100 ports to use (default: {port})")
+    if port is not None:
+        parser.add_argument("--port", type=int, default=port, help=f"the first of 100 ports to use (default: {port})")
     return parser
