@@ -25,9 +25,12 @@ import Testing
 
     @Test func `the page of the admin API lists every resource`() throws {
         let page = try Repository.text("Sources/Docs/Run/AdminAPI.md")
-        let folder = "Sources/Server/Shells/RoostServer/Admin"
-        let lines = try Repository.entries(folder).flatMap { Prose.lines(of: try Repository.text("\(folder)/\($0)")) }
+        let folders = ["Admin", "Backup", "Dashboard", "Drain", "Media/Backup", "Overview", "Restoration"]
+        let lines = try folders.map { "Sources/Server/Shells/RoostServer/\($0)" }.flatMap { folder in
+            try Repository.entries(folder).flatMap { Prose.lines(of: try Repository.text("\(folder)/\($0)")) }
+        }
         let paths = lines.flatMap { $0.split(separator: "\"") }.filter { $0.hasPrefix("/admin/v1/") }
+            .map { $0.replacing(/:(\w+)/) { $0.1.uppercased() } }
         #expect(paths.count > 10)
         #expect(paths.filter { !page.contains(" \($0)`") && !page.contains(" \($0)?") } == [])
     }

@@ -24,6 +24,11 @@ struct ClusterScripts: Sendable {
     /// Runs a script to its end. If it fails, the error contains its output.
     @discardableResult
     func run(_ script: String, _ arguments: String..., environment: [String: String] = [:]) async throws -> String {
+        try await run(script, arguments, environment: environment)
+    }
+
+    @discardableResult
+    func run(_ script: String, _ arguments: [String], environment: [String: String] = [:]) async throws -> String {
         let outcome: Program.Outcome = try await Program.finish(
             ["\(directory)/\(script)"] + arguments,
             environment: self.environment.merging(environment) { $1 })

@@ -19,6 +19,7 @@ struct PopulationCommand: AsyncParsableCommand {
             cleaner    A third of one log becomes dead, and its node cleans it.
             chaos      The day while nodes are killed.
             rebalance  The day while a node joins and leaves.
+            backup     Two backups during the day. Then five empty nodes are restored.
 
             The scripts in ./cluster work on this cluster with ROOST_CLUSTER_DIR and ROOST_CLUSTER_PORT. After \
             Ctrl-C its nodes keep running until ./cluster/down or the next run.

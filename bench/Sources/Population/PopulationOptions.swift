@@ -5,7 +5,7 @@ import RoostCore
 struct PopulationOptions: ParsableArguments {
     /// The phases in the order in which they run.
     enum Phase: String, CaseIterable, Sendable {
-        case start, day, restart, busy, join, leave, check, first, cleaner, chaos, rebalance
+        case start, day, restart, busy, join, leave, check, first, cleaner, chaos, rebalance, backup
     }
 
     @Option(help: "Idle accounts; a multiple of 5.")
@@ -26,7 +26,7 @@ struct PopulationOptions: ParsableArguments {
     @Option(help: "Slots of the ring, when the cluster is filled.")
     var slots: Int = SlotCount.standard.value
 
-    @Option(help: "The first of 40 ports.")
+    @Option(help: "The first of 50 ports.")
     var port = 7450
 
     @Option(help: "Active people of the day, beside the idle accounts; a multiple of 5.")
@@ -57,8 +57,8 @@ struct PopulationOptions: ParsableArguments {
         guard (5...50_000).contains(people), people.isMultiple(of: Circle.size) else {
             throw ValidationError("--people must be a multiple of 5 from 5 to 50000")
         }
-        guard (1...1000).contains(sample), (0...600).contains(rest), (1024...65_495).contains(port) else {
-            throw ValidationError("--sample must be 1 to 1000, --rest 0 to 600, and --port 1024 to 65495")
+        guard (1...1000).contains(sample), (0...600).contains(rest), (1024...65_485).contains(port) else {
+            throw ValidationError("--sample must be 1 to 1000, --rest 0 to 600, and --port 1024 to 65485")
         }
         guard rate >= 1, seconds >= 1 else { throw ValidationError("--rate and --seconds must be at least 1") }
         guard SlotCount(slots) != nil else { throw ValidationError("--slots must be a power of two from 8 to 65536") }

@@ -66,6 +66,7 @@ final class PopulationRun {
         case .check: try await check()
         case .first: try await firstMessages()
         case .cleaner: try await cleaner() + check()
+        case .backup: try await backup()
         case .chaos:
             try await day(
                 with: Incident.kills(

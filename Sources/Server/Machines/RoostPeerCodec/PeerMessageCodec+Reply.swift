@@ -107,17 +107,10 @@ extension PeerMessageCodec {
             writer.writeText(group?.text ?? "")
         case .fetched(let fetched):
             begin(.fetched, &writer)
-            writer.write(fetched.key)
-            writer.writeText(fetched.sender?.text ?? "")
-            writer.writeNumber(fetched.watermark)
-            writer.write(fetched.isDamaged)
-            writer.writeCount(fetched.messages.count)
-            for message in fetched.messages {
-                writer.writeNumber(message.number)
-                writer.writeNumber(message.lostFrom)
-                writer.writeNumber(message.sentAt)
-                writer.writeBytes(message.body)
-            }
+            write(fetched, to: &writer)
+        case .accounts(let listing):
+            begin(.accounts, &writer)
+            write(listing, to: &writer)
         case .registerRead(let promised, let accepted, let value):
             begin(.registerRead, &writer)
             writer.write(promised)
@@ -255,6 +248,8 @@ extension PeerMessageCodec {
             return .registerAccepted(try reader.readBallot())
         case .registerConflict:
             return .registerConflict(try reader.readBallot(), promised: try reader.readBallot())
+        case .accounts:
+            return .accounts(try readListing(from: &reader))
         case .page:
             return .page(try readPage(from: &reader))
         case .pageWithBundles:
@@ -282,7 +277,7 @@ extension PeerMessageCodec {
             .readRegister, .prepareRegister, .acceptRegister, .pull, .pullChanges, .compare, .confirm, .collect,
             .finish, .fanOut,
             .replicateToGroup, .receiptsKnown, .askUnread, .askRequests, .askReaders, .accountCheck, .erase,
-            .closeGap, .identityBegun, .identityHeard:
+            .listAccounts, .restore, .closeGap, .identityBegun, .identityHeard:
             throw .invalidValue(field: "reply kind")
         }
     }
@@ -309,7 +304,21 @@ extension PeerMessageCodec {
         return sender
     }
 
-    private static func readFetched(from reader: inout ByteReader) throws(ByteReaderError) -> GatewayReply.Fetched {
+    static func write(_ fetched: GatewayReply.Fetched, to writer: inout ByteWriter) {
+        writer.write(fetched.key)
+        writer.writeText(fetched.sender?.text ?? "")
+        writer.writeNumber(fetched.watermark)
+        writer.write(fetched.isDamaged)
+        writer.writeCount(fetched.messages.count)
+        for message in fetched.messages {
+            writer.writeNumber(message.number)
+            writer.writeNumber(message.lostFrom)
+            writer.writeNumber(message.sentAt)
+            writer.writeBytes(message.body)
+        }
+    }
+
+    static func readFetched(from reader: inout ByteReader) throws(ByteReaderError) -> GatewayReply.Fetched {
         let key = try reader.readStreamKey()
         let sender = try readSender(from: &reader)
         let watermark = try reader.readStreamNumber()

@@ -139,6 +139,15 @@ extension PeerMessageCodec {
             writer.write(erase.other)
             write(erase.inbound, to: &writer)
             write(erase.own, to: &writer)
+        case .listAccounts(let token, let after):
+            begin(.listAccounts, &writer)
+            writer.writeFixed(token)
+            writer.write(after != nil)
+            if let after { writer.write(after) }
+        case .restore(let token, let data):
+            begin(.restore, &writer)
+            writer.writeFixed(token)
+            write(data, to: &writer)
         case .closeGap(let close):
             begin(.closeGap, &writer)
             write(close, to: &writer)
@@ -206,6 +215,10 @@ extension PeerMessageCodec {
                 .init(
                     token: try reader.readID(), user: try reader.readAddress(), other: try reader.readAddress(),
                     inbound: try readPlaces(from: &reader), own: try readPlaces(from: &reader)))
+        case .listAccounts:
+            .listAccounts(token: try reader.readID(), after: try reader.readBool() ? try reader.readAddress() : nil)
+        case .restore:
+            .restore(token: try reader.readID(), try readRestored(from: &reader))
         case .closeGap:
             .closeGap(try readCloseGap(from: &reader))
         case .ask:
@@ -258,7 +271,7 @@ extension PeerMessageCodec {
             .announce, .receiptFor, .fetched, .registerRead, .registerPromised, .registerAccepted, .registerConflict,
             .page, .pageWithBundles, .compared, .confirmed, .collected, .behind, .finished, .fanOutStored, .fanOut,
             .accountDisabled, .tokenChanged, .settingsChanged, .unread, .seen, .requests, .requested, .readers,
-            .accountsChecked,
+            .accountsChecked, .accounts,
             .erased, .replicatedNewStream, .identityBegun, .identityHeard:
             throw .invalidValue(field: "request kind")
         }

@@ -30,6 +30,8 @@ public enum PeerMessageCodec {
         case receiptsKnown = 50
         case askUnread = 51
         case erase = 52
+        case listAccounts = 53
+        case restore = 54
         case askReaders = 34
         case collect = 30
         case finish = 31
@@ -58,6 +60,7 @@ public enum PeerMessageCodec {
         case compared = 80
         case confirmed = 81
         case pageWithBundles = 82
+        case accounts = 83
         case devicesChanged = 150
         case settingsChanged = 151
         case unread = 152

@@ -58,7 +58,7 @@ extension ReplicaRequest {
         case .prepareRegister(_, _, let ballot), .acceptRegister(_, _, let ballot, _): ballot
         case .replicate, .ask, .askUnread, .askRequests, .askReaders, .fetch, .readRegister, .subscribe, .unsubscribe,
             .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .pullChanges, .compare, .confirm, .collect, .finish,
-            .accountCheck, .erase, .closeGap:
+            .accountCheck, .erase, .closeGap, .listAccounts, .restore:
             nil
         }
     }
@@ -77,7 +77,7 @@ extension ReplicaRequest {
         case .erase(let erase): erase.token
         case .closeGap(let close): close.isFinal ? nil : close.token
         case .subscribe, .unsubscribe, .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .pullChanges, .compare,
-            .confirm:
+            .confirm, .listAccounts, .restore:
             nil
         }
     }

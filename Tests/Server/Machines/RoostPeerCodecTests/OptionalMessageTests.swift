@@ -9,7 +9,15 @@ import Testing
         let bob = try #require(Address("bob"))
         let gap = try #require(Gap(user: bob, key: StreamKey(device: 1, stream: 2), from: 3, upTo: 4))
         let close = ReplicaRequest.CloseGap(token: 5, gap: gap, isFinal: true)
+        let message = GatewayReply.Fetched.Message(number: 3, sentAt: 4, body: [5])
+        let stream = GatewayReply.Fetched(key: gap.key, sender: bob, watermark: 0, messages: [message])
+        let data = RestoredData(
+            page: CopyPage(items: [.lastSeen(bob, at: 1)], next: nil), runs: [.init(user: bob, stream: stream)])
+        let listing = AccountListing(entries: [.init(whole: bob, digest: 1, messageBytes: 2)], isLast: false)
         let messages: [PeerMessage] = [
+            .request(ReplicaRequest(slot: Slot(8), version: 9, kind: .listAccounts(token: 1, after: bob))),
+            .request(ReplicaRequest(slot: Slot(8), version: 9, kind: .restore(token: 1, data))),
+            .reply(GatewayReply(token: 1, kind: .accounts(listing))),
             .identity(.begun(bob, 6)), .identity(.heard(7, shard: 255, of: 256)),
             .request(ReplicaRequest(slot: Slot(8), version: 9, kind: .closeGap(close))),
         ]

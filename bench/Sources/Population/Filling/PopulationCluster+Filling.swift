@@ -28,11 +28,21 @@ extension PopulationCluster {
     /// Deletes the cluster's own files. A report that was written into its directory stays.
     func delete() async throws {
         try await scripts.run("down", "--wipe")
-        for name in ["n4", "lock", "up.log", "down.log", populationFile.lastPathComponent] {
+        for name in ["n4", "backup", "lock", "up.log", "down.log", populationFile.lastPathComponent] {
             let path = "\(directory)/\(name)"
             if FileManager.default.fileExists(atPath: path) { try FileManager.default.removeItem(atPath: path) }
         }
         rmdir(directory)
+    }
+
+    /// Starts empty nodes, and waits until they serve as a cluster.
+    func create(nodes count: Int, slots: Int, flags: [String] = []) async throws -> ClusterWatch {
+        for number in 1...count { try await scripts.run("launch", [node(number).name] + flags) }
+        let watch = await ClusterWatch(self)
+        for node in nodes { try await watch.until("\(node.name) runs") { await node.answers("/livez") } }
+        try await operate("init", "--expect", "\(count)", "--slots", "\(slots)")
+        try await watch.untilReady()
+        return watch
     }
 
     /// Creates a cluster of three nodes, stops it, and writes the accounts into its logs.
@@ -41,17 +51,8 @@ extension PopulationCluster {
         try await scripts.run("down", "--wipe")
         try requireRoom(for: population)
         let former = EpochRecord.scaleVersion - 1
-        for name in (1...3).map({ node($0).name }) {
-            if population.arePlain {
-                try await scripts.run("launch", name, "--pretend-versions", "\(former),\(former)")
-            } else {
-                try await scripts.run("launch", name)
-            }
-        }
-        let watch = await ClusterWatch(self)
-        for node in nodes { try await watch.until("\(node.name) runs") { await node.answers("/livez") } }
-        try await operate("init", "--expect", "3", "--slots", "\(population.slots)")
-        try await watch.untilReady()
+        let flags: [String] = population.arePlain ? ["--pretend-versions", "\(former),\(former)"] : []
+        _ = try await create(nodes: 3, slots: population.slots, flags: flags)
         try await operate("rebalance", "limit", "none")
         let emptyBytes = try nodes.map { try $0.process().anonymousBytes() }.min()
         try await scripts.run("down")

@@ -27,7 +27,7 @@ extension PopulationRun {
         return figures(of: report) + [Figure("CPU against the day without them", cost / costAlone, .times, atMost: 1.2)]
     }
 
-    private func runDay(on cluster: PopulationCluster, incidents: [Incident]) async throws -> MixedReport {
+    func runDay(on cluster: PopulationCluster, incidents: [Incident]) async throws -> MixedReport {
         let servers = try cluster.nodes.map { try $0.process() }
         // The work that follows a start belongs to neither day.
         let morning = try (servers.map { try $0.startedAtSeconds() }.max() ?? 0) + Double(3 * options.rest)

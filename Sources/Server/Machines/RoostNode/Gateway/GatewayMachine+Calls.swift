@@ -96,9 +96,7 @@ extension GatewayMachine {
         case .gap(let gap):
             promised(gap, answers, into: &actions)
         case .mailbox(let question, let token):
-            switch answers.end == .reached
-                ? question.outcome(of: answers.accepted.map(\.answer)) : .answer(.unavailable)
-            {
+            switch question.outcome(of: answers) {
             case .answer(let answer): actions.append(.mailboxAnswer(token: token, answer))
             case .ask(let next): call(.mailbox(next, token: token), now: now, into: &actions)
             }

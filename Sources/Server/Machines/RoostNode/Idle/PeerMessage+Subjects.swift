@@ -20,7 +20,7 @@ extension ReplicaRequest.Kind {
             .askReaders(_, let address), .readRegister(_, let address), .prepareRegister(_, let address, _),
             .acceptRegister(_, let address, _, _):
             address
-        case .forget, .pull, .pullChanges, .compare, .confirm, .accountCheck: nil
+        case .forget, .pull, .pullChanges, .compare, .confirm, .accountCheck, .listAccounts, .restore: nil
         }
     }
 }
@@ -45,6 +45,7 @@ extension PeerMessage {
         return switch request.kind {
         case .replicate(let batch): batch.messages.reduce(0) { $0 + $1.body.count + 64 }
         case .acceptRegister(_, _, _, let value): value.count
+        case .restore(_, let data): data.bytes
         default: 0
         }
     }

@@ -32,6 +32,8 @@ extension ReplicaMachine {
             subjects = [subject]
         } else if case .accountCheck(let check) = request.kind {
             subjects = check.accounts.map(\.user)
+        } else if case .restore(_, let data) = request.kind {
+            subjects = Set(data.merged.map(\.whole)).sorted()
         } else if case .pull(_, let cursor?) = request.kind, cursor.isOfListing {
             subjects = listedBundles(of: request.slot, after: cursor.user).wholes
         }
@@ -91,6 +93,13 @@ extension ReplicaMachine {
         watchArrivals(of: whole.address)
         cache.loads += 1
         flushFreed(into: &actions)
+    }
+
+    /// Takes over what only a bundle has, and no record.
+    mutating func applyUnlogged(of section: AccountBundle.Section) {
+        guard let index = entries.index(forKey: section.address) else { return }
+        if !section.formerDevices.isEmpty { entries.values[index].mailbox.setFormerDevices(section.formerDevices) }
+        for (key, numbers) in section.uncounted { entries.values[index].mailbox.setUncounted(numbers, of: key) }
     }
 
     /// Replays the records of a bundle.

@@ -23,7 +23,7 @@ extension ReplicaMachine {
     }
 
     /// A shared body goes into the bundles if all its copies take no more than this.
-    private static let copiedBytesMax: Int = 8 * 1024
+    static let copiedBytesMax: Int = 8 * 1024
 
     func addresses(of whole: Address) -> [Address] { cache.residents[whole]?.addresses ?? [] }
 
@@ -116,26 +116,5 @@ extension Mailbox.Held {
         ReplicaRecord.MessageHead(
             recipient: user, sender: sender, key: key, number: message.number, bodyHash: message.bodyHash,
             sentAt: message.sentAt, expiry: message.expiry)
-    }
-}
-
-extension AccountBundle {
-    /// The bundle that a node would write after these records of one account; `nil` if it would not hold all of them.
-    public static func record(
-        of whole: Address, slot: Slot, from records: [(record: ReplicaRecord, body: [UInt8])]
-    ) -> LogRecord? {
-        var replica = ReplicaMachine()
-        var actions: [ShardAction] = []
-        // In slot 0, the tables by slot stay short.
-        replica.enter(whole, of: Slot(0))
-        for (index, (record, body)) in records.enumerated() {
-            let location = LogLocation(segment: 0, blockOffset: 0, index: UInt32(index))
-            replica.apply(record, of: Slot(0), bodyBytes: body.count, at: location)
-        }
-        replica.applyRegisters(of: whole, into: &actions)
-        guard let draft = replica.draft(of: Whole(of: whole, in: slot)), draft.head.references.isEmpty else {
-            return nil
-        }
-        return draft.record(with: draft.places.map { Optional(records[Int($0.location.index)].body) })
     }
 }

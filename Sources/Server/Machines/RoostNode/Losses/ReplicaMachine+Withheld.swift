@@ -62,7 +62,7 @@ extension ReplicaMachine {
 
     /// The same for all streams of a user, if this register has the user's account or lists.
     mutating func releaseWithheld(afterChangeOf register: Address) {
-        guard let user = Address(String(register.placeText)), register == user || register == user.people,
+        guard case let user = register.whole, register == user || register == user.people,
             let index = user.withheld.flatMap({ entries.index(forKey: $0) })
         else { return }
         for key in entries.values[index].mailbox.receipts.entries.keys.sorted() {
@@ -92,12 +92,4 @@ extension Address {
 
     /// The user whose withheld losses are at this address; `nil` for any other address.
     public var withholdingUser: Address? { user(ofPart: "withheld") }
-
-    /// The user of whom this is the part with that name; `nil` for any other address.
-    func user(ofPart name: String) -> Address? {
-        guard text.hasSuffix(name), case let user = whole, user.length + 1 + name.utf8.count == length else {
-            return nil
-        }
-        return user.kind == .user ? user : nil
-    }
 }

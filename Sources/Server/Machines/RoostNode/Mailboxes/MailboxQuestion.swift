@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRing
 import RoostServerCore
 
 /// A step of a ``MailboxRequest``: one question that a majority of a mailbox's owners answers.
@@ -19,6 +20,7 @@ enum MailboxQuestion: Sendable {
     case receipts(MessageName, isKnown: Bool, deliveredUpTo: StreamNumber)
     case erasing(Erasing)
     case accounts(CopyCursor)
+    case backup(BackupCall)
 
     /// What follows from the owners' answers.
     enum Outcome {
@@ -38,6 +40,7 @@ enum MailboxQuestion: Sendable {
             case .erase(let user, let other): .erasing(Erasing(user: user, other: other))
             case .drop(let user, let other): .erasing(Erasing(user: user, other: other, isOneSided: true))
             case .accounts(_, let after): .accounts(CopyCursor(listingAfter: after))
+            case .backup(let call): .backup(call)
             }
     }
 
@@ -64,10 +67,14 @@ enum MailboxQuestion: Sendable {
             return (erase.user, .erase(erase))
         case .accounts(let cursor):
             return (cursor.user, .pull(token: token, after: cursor))
+        case .backup(let call):
+            return (MailboxRequest.backup(call).user, call.request(token: token))
         }
     }
 
-    func outcome(of answers: [GatewayReply.Kind]) -> Outcome {
+    func outcome(of result: GatewayMachine.Answers) -> Outcome {
+        guard result.end == .reached else { return .answer(.unavailable) }
+        let answers = result.accepted.map(\.answer)
         switch self {
         case .unread:
             return .answer(.unread(answers.conversations))
@@ -97,6 +104,8 @@ enum MailboxQuestion: Sendable {
             var pages: [CopyPage] = []
             for case .page(let page) in answers { pages.append(page) }
             return .answer(.accounts(AccountPage(pages)))
+        case .backup:
+            return .answer(.relayed((result.accepted + result.refused).map { .init(owner: $0.owner, kind: $0.answer) }))
         }
     }
 }

@@ -19,6 +19,8 @@ public enum MailboxRequest: Equatable, Sendable {
     case drop(user: Address, from: Address)
     /// List the accounts of a slot, for operators.
     case accounts(Slot, after: Address?)
+    /// Pass on a request of a backup or a restore.
+    case backup(BackupCall)
 
     /// The user of the mailbox.
     public var user: Address {
@@ -28,6 +30,7 @@ public enum MailboxRequest: Equatable, Sendable {
         case .readers(let group): group
         case .erase(let user, _), .drop(let user, _): user
         case .accounts(_, let after): CopyCursor(listingAfter: after).user
+        case .backup: CopyCursor(listingAfter: nil).user
         }
     }
 }
@@ -68,6 +71,8 @@ public enum MailboxAnswer: Equatable, Sendable {
     case erased
     /// The next accounts of a slot.
     case accounts(AccountPage)
+    /// The answers to a ``BackupCall``.
+    case relayed([BackupCall.Answer])
     /// No majority of the owners answered in time.
     case unavailable
 

@@ -74,6 +74,8 @@ public struct GatewayReply: Equatable, Sendable {
         case registerConflict(Ballot, promised: Ballot)
         /// Items of a slot, for a replica that copies it.
         case page(CopyPage)
+        /// Accounts of a slot, for a backup.
+        case accounts(AccountListing)
         /// Whether both replicas hold the same data of the slot.
         case compared(Slot, isEqual: Bool)
         /// The replica owns the slot and uses the version in the question. Or it promises to refuse a gap's numbers.
@@ -289,7 +291,7 @@ extension GatewayReply.Kind {
         case .replicated, .replicatedNewStream, .refused, .stale, .facts, .subscribed, .superseded, .deviceRemoved,
             .devicesChanged, .keysChanged, .accountDisabled, .settingsChanged, .tokenChanged, .readers, .unread,
             .requests, .fetched, .registerRead, .registerPromised, .registerAccepted, .registerConflict, .page,
-            .confirmed, .collected, .behind, .finished, .accountsChecked, .erased:
+            .confirmed, .collected, .behind, .finished, .accountsChecked, .erased, .accounts:
             true
         }
     }

@@ -6,4 +6,8 @@ public enum PeerCapability: String, CaseIterable, Sendable {
     case gaps
     /// The node obeys the cluster's sign-up mode, and knows of names that were given out again.
     case admission
+    /// The node lists its accounts for a backup, and takes those of a restore.
+    case backup
+    /// The node answers operators' questions that another node passes on.
+    case questions
 }

@@ -68,6 +68,11 @@ public struct ReplicaRequest: Equatable, Sendable {
         case erase(Erase)
         /// Close a gap. The first step is answered by `confirmed`, or by `behind` if this replica has no such gap.
         case closeGap(CloseGap)
+        /// List the accounts after this one, with their digests. Answered by `accounts`.
+        case listAccounts(token: GatewayToken, after: Address?)
+        /// Merge a part of a backup. Answered by `confirmed` when that is durable, or by `behind` if it must come again
+        /// without bundles.
+        case restore(token: GatewayToken, RestoredData)
     }
 
     /// A batch of one stream's messages, numbers ascending.
@@ -318,7 +323,7 @@ extension ReplicaRequest.Kind {
         case .replicate(let batch): batch.listVersion == nil
         case .acknowledge, .receipt, .receiptsKnown, .unsubscribe, .forget, .finish: true
         case .ask, .askUnread, .askRequests, .askReaders, .subscribe, .fetch, .readRegister, .prepareRegister,
-            .acceptRegister, .pull, .pullChanges,
+            .acceptRegister, .pull, .pullChanges, .listAccounts, .restore,
             .compare, .confirm, .collect, .accountCheck, .erase, .closeGap:
             false
         }
@@ -337,6 +342,7 @@ extension ReplicaRequest.Kind {
             .pull(let token, _), .compare(let token, _), .confirm(let token):
             token
         case .pullChanges(let pull): pull.token
+        case .listAccounts(let token, _), .restore(let token, _): token
         case .collect(let collect): collect.token
         case .finish(let finish): finish.token
         case .accountCheck(let accountCheck): accountCheck.token

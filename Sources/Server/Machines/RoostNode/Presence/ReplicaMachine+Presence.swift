@@ -83,8 +83,8 @@ extension ReplicaMachine {
 
     /// Notes that the rule of a user may have changed, because a register has a new value.
     mutating func presenceRuleMayHaveChanged(by register: Address) {
-        let user = register.kind == .part ? Address(String(register.placeText)) : register
-        guard let user, presence.watched[user] != nil else { return }
+        let user = register.whole
+        guard presence.watched[user] != nil else { return }
         presence.watched[user]?.rule = nil
         presence.changed.insert(user)
     }

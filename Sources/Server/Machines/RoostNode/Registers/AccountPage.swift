@@ -75,8 +75,9 @@ extension ReplicaMachine {
 }
 
 extension GatewayMachine {
-    /// Starts a request of the shell. A listing names its slot, and all others name a mailbox.
+    /// Starts a request of the shell. A listing and a backup name their slot, and all others name a mailbox.
     mutating func start(_ request: MailboxRequest, token: UInt64, now: Instant, into actions: inout [ShardAction]) {
+        if case .backup(let call) = request { return relay(call, token: token, now: now, into: &actions) }
         let caller = GatewayCall.mailbox(MailboxQuestion(request), token: token)
         guard case .accounts(let slot, _) = request else { return call(caller, now: now, into: &actions) }
         stepCalls(now: now, into: &actions) { calls, output in

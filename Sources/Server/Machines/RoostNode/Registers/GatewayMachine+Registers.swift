@@ -240,12 +240,15 @@ extension GatewayMachine {
         }
         let endingDevices = account?.endingDevices(idleDays: deviceIdleDays) ?? []
         let hasLargeGroups = ring.map { $0.clusterVersion >= EpochRecord.scaleVersion } ?? false
+        let addedAt = account?.devices.first { $0.id == token.device }?.addedAt ?? 0
+        let restoration = ring?.restoration.flatMap { addedAt < $0.restoredAt ? $0 : nil }
         step(session, now: now, into: &actions) { machine, output in
             switch answer {
             case .value where account?.allows(token) == true:
                 machine.authenticated(
                     user: Address(token.user), device: token.device, ownDevices: account?.devices.map(\.id) ?? [],
-                    nodes: nodes, endingDevices: endingDevices, hasLargeGroups: hasLargeGroups, into: &output)
+                    nodes: nodes, endingDevices: endingDevices, hasLargeGroups: hasLargeGroups,
+                    backupAt: restoration?.backupAt ?? 0, restoredAt: restoration?.restoredAt ?? 0, into: &output)
             case .value(let value) where GatewayMachine.isDisabled(value, token):
                 machine.refused(
                     .accountDisabled, .init(.accountDisabled, GatewayMachine.disabledText), into: &output)

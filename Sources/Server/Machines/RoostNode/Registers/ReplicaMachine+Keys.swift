@@ -13,7 +13,7 @@ extension ReplicaMachine {
 
     /// Notes a value that is about to count as durable, if it begins a new identity.
     mutating func noteIdentity(_ key: Address, _ value: [UInt8]) {
-        guard key.kind == .part, let user = Address(String(key.placeText)), user.publishedKeys == key,
+        guard case let user = key.whole, user.publishedKeys == key,
             case let before = registers[key]?.durable.value ?? [], before != value
         else { return }
         do throws(ByteReaderError) {
@@ -28,8 +28,7 @@ extension ReplicaMachine {
 
     /// Tells the user's sessions of a new device chain, which may not be decided yet.
     func tellKeys(_ key: Address, _ value: [UInt8], into actions: inout [ShardAction]) {
-        guard key.kind == .part, let user = UserName(String(key.placeText)).map({ Address($0) }),
-            user.publishedKeys == key, let subscriptions = entries[user]?.subscriptions
+        guard case let user = key.whole, user.publishedKeys == key, let subscriptions = entries[user]?.subscriptions
         else { return }
         let length = UInt32(PublishedKeys.length(stored: value))
         for subscription in subscriptions {

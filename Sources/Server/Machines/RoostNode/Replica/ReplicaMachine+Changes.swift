@@ -10,7 +10,7 @@ extension ReplicaMachine {
     /// How many accounts of one page may have to be loaded.
     private static let mergedAtOnce: Int = 16
 
-    private struct Listed {
+    struct Listed {
         let whole: Address
         let digest: UInt64
         /// `nil` for an account in memory.
@@ -18,7 +18,7 @@ extension ReplicaMachine {
     }
 
     /// The next accounts from a cursor on, and whether they are all.
-    private mutating func list(_ slot: Slot, after cursor: CopyCursor?) -> (accounts: [Listed], isAll: Bool) {
+    mutating func list(_ slot: Slot, after cursor: CopyCursor?) -> (accounts: [Listed], isAll: Bool) {
         let first: Address? = cursor?.user.whole
         var rows: ArraySlice<BundleIndex.Row> = bundles.rows(of: slot, from: first)
         var loaded: ArraySlice<Address> = residents(of: slot).drop { $0 < first ?? $0 }

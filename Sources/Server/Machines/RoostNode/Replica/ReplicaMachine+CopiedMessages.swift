@@ -41,11 +41,8 @@ extension ReplicaMachine {
             guard stream(run.key, of: run.user)?.entry(message.number) == nil,
                 !entries.values[index].mailbox.isGone(run.key, number: message.number)
             else { continue }
-            var head = ReplicaRecord.MessageHead(
-                recipient: run.user, sender: run.sender, key: run.key, number: message.number,
-                bodyHash: SHA256.hash64(message.body), sentAt: message.sentAt,
-                expiry: ReplicaMachine.expiry(of: message.body, sentAt: message.sentAt, for: run.user))
-            let author: Address? = run.sender.isGroup ? MessageContent(bytes: message.body).header.origin?.author : nil
+            var head = ReplicaRecord.MessageHead(message, of: run.key, from: run.sender, to: run.user)
+            let author: Address? = ReplicaRecord.message(head).author(of: message.body)
             var copied = CopiedRecord(record: .message(head), bodyBytes: message.body.count)
             if usesBundles, let sharedHead = ReplicaRecord.FanOutHead(head, author: author, slot: slot) {
                 guard let record = share(sharedHead, bodyHash: head.bodyHash, bytes: message.body.count) else {
@@ -114,7 +111,7 @@ extension ReplicaMachine {
             shared[location]?.takesGuests = true
         }
         if endCopying(slot), isComplete { finishedMerges.append(.copied(slot)) }
-        if !isComplete { finishedMerges.append(.refused(slot)) }
+        if !isComplete { copyAgain(slot) }
     }
 
     /// Messages that are only in memory do not count as held: they are copied again, from the start. Marks have already
@@ -123,6 +120,11 @@ extension ReplicaMachine {
         for copied in records { withdraw(copied, of: slot) }
         stallMarks(of: records.map(\.record))
         _ = endCopying(slot)
+        copyAgain(slot)
+    }
+
+    private mutating func copyAgain(_ slot: Slot) {
+        restoreCalls[slot] = nil
         finishedMerges.append(.refused(slot))
     }
 
@@ -147,5 +149,21 @@ extension ReplicaMachine {
         let left: Int = (copying[slot] ?? 0) - 1
         copying[slot] = left > 0 ? left : nil
         return left <= 0
+    }
+}
+
+extension ReplicaRecord.MessageHead {
+    init(_ message: GatewayReply.Fetched.Message, of key: StreamKey, from sender: Address, to user: Address) {
+        self.init(
+            recipient: user, sender: sender, key: key, number: message.number, bodyHash: SHA256.hash64(message.body),
+            sentAt: message.sentAt, expiry: ReplicaMachine.expiry(of: message.body, sentAt: message.sentAt, for: user))
+    }
+}
+
+extension ReplicaRecord {
+    /// The author, if this is a group's message in a member's mailbox.
+    func author(of body: [UInt8]) -> Address? {
+        guard case .message(let head) = self, head.sender.isGroup else { return nil }
+        return MessageContent(bytes: body).header.origin?.author
     }
 }

@@ -30,7 +30,7 @@ extension ReplicaMachine {
     }
 
     /// The items of one user after the cursor, in order.
-    private func pieces(of user: Address, after cursor: CopyCursor?, isDigest: Bool = false) -> [CopyItem] {
+    func pieces(of user: Address, after cursor: CopyCursor?, isDigest: Bool = false) -> [CopyItem] {
         var items: [CopyItem] = []
         if cursor == nil, let register = registers[user], register.durable != RegisterState() {
             items.append(.register(user, register.durable))

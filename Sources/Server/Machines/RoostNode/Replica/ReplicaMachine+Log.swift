@@ -24,6 +24,7 @@ extension ReplicaMachine {
             if isCurrent(version, of: slot) { actions.append(.send(gateway, .reply(reply))) }
         case .copied(let slot, let records):
             copiesDurable(records, of: slot, locations: locations)
+            confirmRestored(slot, into: &actions)
             readWanted(into: &actions)
         case .evicted(let eviction):
             evictionDurable(eviction, locations: locations)

@@ -132,7 +132,7 @@ extension ReplicaMachine {
     }
 
     /// Decodes a stored account; `nil` if there is none or this version cannot read it.
-    private static func account(in value: [UInt8]) -> Account? {
+    static func account(in value: [UInt8]) -> Account? {
         guard !value.isEmpty else { return nil }
         do throws(ByteReaderError) {
             return try Account(decoding: value)

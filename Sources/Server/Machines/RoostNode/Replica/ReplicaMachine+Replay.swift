@@ -125,13 +125,15 @@ extension ReplicaMachine {
     }
 
     /// Applies a record of the log or of a bundle.
-    mutating func apply(_ record: ReplicaRecord, of slot: Slot, bodyBytes: Int, at location: LogLocation) {
+    mutating func apply(
+        _ record: ReplicaRecord, of slot: Slot, bodyBytes: Int, author: Address? = nil, at location: LogLocation
+    ) {
         switch record {
         case .message(let head):
             let index: Int = enter(head.recipient, of: slot)
             entries.values[index].mailbox.append(
-                head.key, from: head.sender, number: head.number, bodyHash: head.bodyHash, bodyBytes: bodyBytes,
-                sentAt: head.sentAt, expiry: head.expiry)
+                head.key, from: head.sender, author: author, number: head.number, bodyHash: head.bodyHash,
+                bodyBytes: bodyBytes, sentAt: head.sentAt, expiry: head.expiry)
             expiryQueue.note(head.expiry, in: head.recipient)
             if head.expiry == .expired { noteExpired(head) }
         case .watermark(let watermark):

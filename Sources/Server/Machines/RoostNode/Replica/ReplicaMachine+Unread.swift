@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostRing
 import RoostServerCore
 
 /// Unread counts: messages that a person can open and did not write.
@@ -32,7 +33,9 @@ extension ReplicaMachine {
         let streams = entries[user]?.mailbox.streams ?? DenseTable()
         let groups = joinedGroups(of: user)
         var memberships: [DeviceID: StreamID] = [:]
-        for key in streams.keys where streams[key]?.sender.isGroup == true {
+        // A restore continues a membership on a second stream.
+        let restored = ring?.restoration.map { StreamID(memberSince: $0.groupVersion) }
+        for key in streams.keys where streams[key]?.sender.isGroup == true && key.stream != restored {
             memberships[key.device] = max(memberships[key.device] ?? 0, key.stream)
         }
         for key in streams.keys.sorted() where !key.isCopy {
@@ -40,7 +43,7 @@ extension ReplicaMachine {
                 continue
             }
             if let group = stream.sender.group {
-                guard groups?.contains(group) ?? true, memberships[key.device] == key.stream else { continue }
+                guard groups?.contains(group) ?? true, key.stream >= memberships[key.device] ?? 0 else { continue }
             }
             reported.append(
                 .init(

@@ -80,6 +80,7 @@ struct ReplicaMachine: Sendable {
     var reads: [UInt64: Read] = [:]
     /// The number of unanswered appends of copied data, by slot.
     var copying: [Slot: Int] = [:]
+    var restoreCalls: [Slot: [RestoreCall]] = [:]
     /// The mailbox that each gateway session is subscribed to.
     var sessionUsers = DenseTable<SessionName, Address>()
     /// Sessions of nodes that have restarted.
@@ -337,6 +338,11 @@ struct ReplicaMachine: Sendable {
             sendChanges(pull, request, to: gateway, into: &actions)
         case .pull(let token, let cursor):
             reply(.page(page(of: slot, after: cursor)), token: token, to: gateway, into: &actions)
+        case .listAccounts(let token, let after):
+            let page = listing(of: slot, after: after)
+            reply(.accounts(page), token: token, to: gateway, into: &actions)
+        case .restore(let token, let data):
+            restore(data, request, token: token, from: gateway, into: &actions)
         case .compare:
             // Handled by the shard, which copies the differences.
             break

@@ -67,13 +67,14 @@ struct ShardCluster {
     private(set) var ring: RingTable
 
     /// Makes nodes that wait for ``begin()``, so that records can be put into their logs first.
-    init(nodes: Int, shards: Int) throws {
+    init(nodes: Int, shards: Int, restoration: Restoration? = nil) throws {
         shardCount = shards
         ids = (1...nodes).map { UniqueID(high: 7, low: UInt64($0)) }
         let members = ids.enumerated().map { index, id in
             Member(id: id, name: "n\(index)", zone: "z", address: "a:\(index + 1)", clientAddress: "c:\(index + 1)")
         }
-        ring = RingTable(try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: members))
+        ring = RingTable(
+            try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: members, restoration: restoration))
         leads = ids.map { _ in 0 }
         machines = ids.indices.map { node in
             (0..<shards).map { shard in

@@ -77,7 +77,7 @@ struct MailboxResources: Sendable {
                 id: id, to: name.to.text, readers: status.readers.map { Reader($0, sharesReads: isShared) })
             return try message.response(from: request, context: context)
         case .status(nil): throw ResourceError.unknownMessage
-        case .unread, .requests, .request, .readers, .erased, .accounts, .unavailable:
+        case .unread, .requests, .request, .readers, .erased, .accounts, .relayed, .unavailable:
             throw ResourceError.unavailable
         }
     }

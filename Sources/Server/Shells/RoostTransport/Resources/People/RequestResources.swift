@@ -84,7 +84,7 @@ struct RequestResources: Sendable {
         case .request(let found?, let messages):
             return RequestResources.answer(found, messages)
         case .request(nil, _): throw ResourceError.unknownRequest
-        case .unread, .requests, .status, .readers, .erased, .accounts, .unavailable:
+        case .unread, .requests, .status, .readers, .erased, .accounts, .relayed, .unavailable:
             throw ResourceError.unavailable
         }
     }

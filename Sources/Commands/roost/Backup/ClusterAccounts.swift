@@ -1,0 +1,88 @@
+import RoostBackup
+import RoostConnection
+import RoostCore
+import RoostNode
+import RoostPeerCodec
+import RoostRing
+import RoostServer
+import Synchronization
+
+/// Reads and writes a cluster's accounts, by carrying out the calls of `SlotListing`, `SlotExport` and `SlotImport`.
+final class ClusterAccounts: BackupAccounts {
+    /// How often a read turns to other owners.
+    private static let readsMax: Int = 5
+    /// How often in a row owners may ask for a part again: for about a minute.
+    private static let repeatsMax: Int = 3000
+
+    private let admin: AdminClient
+    private let latest = Mutex<SlotListing?>(nil)
+    private let target = Mutex<EpochRecord?>(nil)
+
+    init(admin: AdminClient) { self.admin = admin }
+
+    func list(_ slot: Int) async throws -> [(name: String, version: UInt64)] {
+        try await listing(of: Slot(slot)).accounts.map { ($0.whole.text, $0.version) }
+    }
+
+    func read(_ names: [String], slot: Int) async throws -> [(name: String, bytes: [UInt8])] {
+        let wanted: [Address] = names.compactMap { Address($0) }
+        var known: SlotListing? = latest.withLock { $0?.slot == Slot(slot) ? $0 : nil }
+        var attempts: Int = 1
+        while true {
+            let listed: SlotListing = if let known { known } else { try await listing(of: Slot(slot)) }
+            do {
+                var export = SlotExport(wanted, in: listed)
+                while let call = export.call { try export.answered(try await perform(call)) }
+                return try export.result(for: wanted).map { ($0.whole.text, $0.encode()) }
+            } catch  where attempts < ClusterAccounts.readsMax && ClusterAccounts.isOfOneOwner(error) {
+                try await Task.sleep(for: .seconds(attempts))
+                (known, attempts) = (nil, attempts + 1)
+            }
+        }
+    }
+
+    static func check(_ bytes: [UInt8]) throws -> (users: Int, groups: Int, messages: Int) {
+        try SavedAccount(decoding: bytes).counts
+    }
+
+    func restore(_ accounts: [[UInt8]]) async throws {
+        let ring: EpochRecord = try await ring()
+        guard let restoration = ring.restoration else { throw Refused("the restore was called off: run it again") }
+        let saved: [SavedAccount] = try accounts.map { try SavedAccount(decoding: $0) }
+        for (slot, accounts) in Dictionary(grouping: saved, by: { ring.slotCount.slot(of: $0.whole) }) {
+            var writing = SlotImport(accounts, slot: slot, restoration: restoration, leavingOut: HostRecords.contains)
+            var repeats: Int = 0
+            while let call = writing.call {
+                repeats = try writing.answered(try await perform(call)) ? 0 : repeats + 1
+                guard repeats < ClusterAccounts.repeatsMax else {
+                    throw Refused("the nodes take no more data: see roost status, then run the restore again")
+                }
+                if repeats > 0 { try await Task.sleep(for: .milliseconds(20)) }
+            }
+        }
+    }
+
+    private func listing(of slot: Slot) async throws -> SlotListing {
+        var listing = SlotListing(slot)
+        while let call = listing.call { try listing.answered(try await perform(call)) }
+        latest.withLock { $0 = listing }
+        return listing
+    }
+
+    private func ring() async throws -> EpochRecord {
+        if let known = target.withLock({ $0 }) { return known }
+        let ring = try EpochRecord(decoding: try await admin.get("/admin/v1/restore/ring"))
+        target.withLock { $0 = ring }
+        return ring
+    }
+
+    private func perform(_ call: BackupCall) async throws -> [BackupCall.Answer] {
+        let path: String = call.writes ? "/admin/v1/restore/accounts" : "/admin/v1/backup/accounts"
+        return try BackupCallCodec.answers(in: try await admin.post(path, bytes: BackupCallCodec.encode(call)))
+    }
+
+    private static func isOfOneOwner(_ error: any Error) -> Bool {
+        if case ClientError.refused(_, _, let code, _) = error { return code == "NODE_DEAD" }
+        return error as? BackupFailure == .unreadable
+    }
+}

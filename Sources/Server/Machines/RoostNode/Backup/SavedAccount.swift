@@ -1,0 +1,121 @@
+import RoostConsensus
+import RoostCore
+import RoostServerCore
+
+/// An account in a backup: log records that refer to no other record. They may come from several owners, and a replay
+/// merges them. Every later release reads the log's records, and so it reads these.
+public struct SavedAccount: Sendable {
+    typealias Record = (record: ReplicaRecord, body: [UInt8])
+
+    struct MessageKey: Hashable, Sendable {
+        let user: Address
+        let key: StreamKey
+        let number: StreamNumber
+    }
+
+    private static let format: UInt8 = 1
+
+    /// The user, group or claim.
+    public let whole: Address
+    private(set) var records: [Record] = []
+    /// The index of each message's record.
+    private var messages: [MessageKey: Int] = [:]
+    /// What its bundles have besides records.
+    private(set) var sections: [AccountBundle.Section] = []
+
+    init(_ whole: Address) { self.whole = whole }
+
+    /// Decodes an account, and replaces its bundles by their records.
+    public init(decoding bytes: [UInt8]) throws(ByteReaderError) {
+        var reader = ByteReader(bytes)
+        guard try reader.readByte() == SavedAccount.format else { throw .invalidValue(field: "format of an account") }
+        whole = try reader.readAddress()
+        for _ in 0..<(try reader.readCount(limit: bytes.count)) {
+            let record = try ReplicaRecord(
+                kind: try reader.readByte(), head: try reader.readBytes(limit: AccountBundle.bytesMax))
+            if case .bundle = record {
+                try unpack(try reader.readBytes(limit: AccountBundle.bytesMax))
+            } else {
+                guard record.user?.whole == whole else { throw .invalidValue(field: "record of an account") }
+                add(record, body: try reader.readBytes(limit: MessageContent.bytesMax))
+            }
+        }
+        try reader.finish()
+    }
+
+    private mutating func unpack(_ body: [UInt8]) throws(ByteReaderError) {
+        guard let bundle = AccountBundle(of: whole, read: body) else { throw .invalidValue(field: "bundle") }
+        sections += bundle.sections
+        for item in bundle.sections.flatMap(\.items) {
+            switch item.body {
+            case .none: add(item.record)
+            case .inside(let range): add(item.record, body: Array(body[range]))
+            case .outside: throw .invalidValue(field: "reference to a log")
+            }
+        }
+    }
+
+    /// Encodes the account. One without records has no bytes.
+    public func encode() -> [UInt8] {
+        guard !records.isEmpty else { return [] }
+        var writer = ByteWriter(capacity: records.reduce(0) { $0 + $1.body.count + 128 })
+        writer.write(SavedAccount.format)
+        writer.write(whole)
+        writer.writeCount(records.count)
+        for (record, body) in records {
+            let logged: LogRecord = record.logRecord(slot: Slot(0))
+            writer.write(logged.kind)
+            writer.writeBytes(logged.head)
+            writer.writeBytes(body)
+        }
+        return writer.bytes
+    }
+
+    mutating func add(_ record: ReplicaRecord, body: [UInt8] = []) {
+        if case .message(let head) = record {
+            let name = MessageKey(user: head.recipient, key: head.key, number: head.number)
+            guard !hasMessage(name) else { return }
+            messages[name] = records.count
+        }
+        records.append((record, body))
+    }
+
+    func hasMessage(_ name: MessageKey) -> Bool { messages[name] != nil }
+
+    func message(_ name: MessageKey) -> Record? { messages[name].map { records[$0] } }
+
+    /// What a decoded account contains. A deleted user does not count.
+    public var counts: (users: Int, groups: Int, messages: Int) {
+        var state = RegisterState()
+        for case .register(whole, let copy) in records.lazy.map(\.record) { state = state.merged(with: copy) }
+        let isUser: Bool = whole.kind == .user && ReplicaMachine.account(in: state.value)?.state.isDeleted == false
+        return (isUser ? 1 : 0, whole.isGroup && !state.value.isEmpty ? 1 : 0, messages.count)
+    }
+}
+
+extension CopyItem {
+    /// The records that a replay turns into this item, except for those of messages.
+    var records: [ReplicaRecord] {
+        switch self {
+        case .register(let key, let state):
+            return [.register(key: key, state)]
+        case .receipt(let receipt):
+            return [.receipt(receipt)]
+        case .lastSeen(let user, let time):
+            return [.lastSeen(user, at: time)]
+        case .stream(let user, let copy):
+            let lost: [ReplicaRecord] = copy.lost.map {
+                .lost(ReplicaRecord.Loss(user: user, sender: copy.sender, key: copy.key, from: $0.from, upTo: $0.upTo))
+            }
+            return lost + copy.watermarks.map { copy.record(of: $0, for: user) }
+        }
+    }
+}
+
+extension StreamCopy {
+    func record(of mark: Watermark, for user: Address) -> ReplicaRecord {
+        var record = ReplicaRequest.Acknowledge(user: user, by: mark.reader, key: key, sender: sender, upTo: mark.upTo)
+        if mark.reader == .deleted { record.lastSentAtSeconds = lastSentAtSeconds }
+        return .watermark(record)
+    }
+}

@@ -1,0 +1,45 @@
+import RoostCore
+import RoostMailbox
+import RoostServerCore
+
+/// How much waits in a mailbox.
+public struct MailboxSize: Equatable, Sendable {
+    /// The user or group.
+    public let user: Address
+    /// The messages that some device has not stored.
+    public let messages: Int
+    /// Their size.
+    public let bytes: Int
+    /// When the oldest was sent; `nil` for an idle account, whose index does not say.
+    public let oldestSentAt: WallTime?
+}
+
+extension ShardMachine {
+    /// The mailboxes of a slot in which messages wait, the fullest first. It loads no account.
+    public func fullestMailboxes(in slot: Slot) -> [MailboxSize] {
+        replica.mailboxSizes(in: slot).sorted { $0.messages > $1.messages }
+    }
+}
+
+extension ReplicaMachine {
+    fileprivate func mailboxSizes(in slot: Slot) -> [MailboxSize] {
+        var sizes: [MailboxSize] = []
+        for row in bundles.rows(of: slot) where row.isIdle && row.summary.messages > 0 {
+            let (messages, bytes): (Int, Int) = (Int(row.summary.messages), Int(row.summary.messageBytes))
+            sizes.append(MailboxSize(user: row.whole, messages: messages, bytes: bytes, oldestSentAt: nil))
+        }
+        for user in users(of: slot) {
+            guard let index = entries.index(forKey: user), entries.values[index].mailbox.pendingMessages > 0 else {
+                continue
+            }
+            let mailbox: Mailbox = entries.values[index].mailbox
+            let oldest: WallTime? = mailbox.streams.values.compactMap { stream in
+                stream.pending.first { $0.number > stream.fullyAckedUpTo }?.sentAt
+            }.min()
+            sizes.append(
+                MailboxSize(
+                    user: user, messages: mailbox.pendingMessages, bytes: mailbox.pendingBytes, oldestSentAt: oldest))
+        }
+        return sizes
+    }
+}

@@ -1,0 +1,53 @@
+import HTTPTypes
+import Hummingbird
+import NIOCore
+import RoostCore
+import RoostNode
+import RoostPeerCodec
+import RoostRing
+import RoostTransport
+
+/// Passes the calls of `roost backup` and `roost restore` on to the owners of a slot.
+struct AccountRelay: Sendable {
+    let mailboxes: ShardMailboxes
+    let control: ControlShell
+
+    func add(to router: Router<ResourceContext>) {
+        router.post("/admin/v1/backup/accounts") { request, _ in try await relay(request, isRestore: false) }
+        router.post("/admin/v1/restore/accounts") { request, _ in try await relay(request, isRestore: true) }
+        router.get("/admin/v1/restore/ring") { _, _ -> Response in
+            guard let record = await control.record() else { return AdminResources.refuse(.noRing) }
+            return FileBackupResources.binary(ByteBuffer(bytes: record.encode()))
+        }
+    }
+
+    private func relay(_ request: Request, isRestore: Bool) async throws -> Response {
+        // Half of a frame, so that whatever is taken fits on a link.
+        let body = [UInt8](buffer: try await request.body.collect(upTo: Limits.peerFrameBytesMax / 2))
+        return await AdminResources.answer { () async throws(AdminRefusal) -> Response in
+            let call: BackupCall = try AccountRelay.call(in: body)
+            guard call.writes == isRestore else { throw .badRequest("this call belongs to the other resource") }
+            if isRestore, await control.record()?.restoration?.stage != .filling { throw .noRestoreBegun }
+            guard case .relayed(let answers) = await mailboxes.ask(.backup(call)) else {
+                throw AccountRelay.silence(after: call)
+            }
+            return FileBackupResources.binary(ByteBuffer(bytes: BackupCallCodec.encode(answers)))
+        }
+    }
+
+    private static func call(in body: [UInt8]) throws(AdminRefusal) -> BackupCall {
+        do {
+            return try BackupCallCodec.call(in: body)
+        } catch {
+            throw .badRequest("the node cannot read the call: use the roost program of the node's release")
+        }
+    }
+
+    /// The command repeats a call after a 503. If a single owner is silent, it must choose another one instead.
+    private static func silence(after call: BackupCall) -> AdminRefusal {
+        let rest: String = "of slot \(call.slot.index): see roost status"
+        return call.owner == nil
+            ? AdminRefusal(.serviceUnavailable, "UNAVAILABLE", "no answer from a majority of the owners \(rest)")
+            : AdminRefusal(.conflict, "NODE_DEAD", "no answer from an owner \(rest)")
+    }
+}
