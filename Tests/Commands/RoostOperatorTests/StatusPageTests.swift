@@ -48,11 +48,18 @@ import Testing
         #expect(advice(["n1", "n2", "n3"].map { Samples.node($0) }) == ["All 4 slots have all their copies."])
     }
 
+    @Test(arguments: [(["n1"], "one copy"), (["n1", "n2"], "two copies")])
+    func `fewer than three copies are not called all`(names: [String], copies: String) {
+        let ring = RingReport(members: names, slots: [names, names])
+        #expect(advice(names.map { Samples.node($0) }, ring: ring) == ["All 2 slots work, but have only \(copies)."])
+    }
+
     @Test func `before the cluster is created`() {
         #expect(
             advice([Samples.node("n1", "waiting"), Samples.node("n2", "waiting")], ring: nil, suffix: " --node X") == [
                 "There is no cluster yet. If all nodes above are yours, create it: roost init --expect 2 --node X",
                 "  To join an existing cluster instead: start this node with members as its --seeds, then run on a member: roost add NAME",
+                "  To bring back a lost cluster instead: roost restore DIR --expect 2 --node X",
             ])
     }
 

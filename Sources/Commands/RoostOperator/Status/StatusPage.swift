@@ -77,7 +77,14 @@ public struct StatusPage: Equatable, Sendable {
     public var advice: [String] {
         guard let ring else { return adviceWithoutRing }
         let lines = slotLines(ring) + nodeLines(ring) + moveLines
-        return lines.isEmpty ? ["All \(ring.slots.count) slots have all their copies."] : lines
+        guard lines.isEmpty else { return lines }
+        let copies: String =
+            switch ring.slots.map(\.count).min() {
+            case 1: "work, but have only one copy"
+            case 2: "work, but have only two copies"
+            default: "have all their copies"
+            }
+        return ["All \(ring.slots.count) slots \(copies)."]
     }
 
     /// Advice when the node that was asked has no ring: it is alone, among other waiting nodes, or beside a cluster.
@@ -86,6 +93,7 @@ public struct StatusPage: Equatable, Sendable {
             return [
                 "There is no cluster yet. If all nodes above are yours, create it: roost init --expect \(nodes.count)\(suffix)",
                 "  To join an existing cluster instead: start this node with members as its --seeds, then run on a member: roost add NAME",
+                "  To bring back a lost cluster instead: roost restore DIR --expect \(nodes.count)\(suffix)",
             ]
         }
         return nodes.filter { $0.state == "waiting" }.map {

@@ -27,8 +27,8 @@ public struct UpgradeReport: Codable, Sendable {
         guard let canFinalizeTo else {
             return head + [obstacle(suffix: suffix) ?? "No member supports a higher one: there is nothing to finalize."]
         }
-        // Release 0.1 reads no later log, and a release keeps only the formats of the version before it.
-        let canReturn = clusterVersion > 5 && canFinalizeTo == clusterVersion + 1
+        // Release 0.1 reads no later log, and a release writes only the formats of the versions that it speaks.
+        let canReturn = clusterVersion > 5 && members.allSatisfy { $0.lowest ?? .max <= clusterVersion }
         let step = canReturn ? "You can return to the old release until you run:" : "To finish the upgrade, run:"
         return head + [
             "All members support version \(canFinalizeTo). \(step)",

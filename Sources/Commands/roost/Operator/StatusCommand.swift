@@ -1,6 +1,7 @@
 import ArgumentParser
 import RoostConnection
 import RoostOperator
+import RoostOverview
 import RoostServer
 
 /// `roost status`
@@ -11,19 +12,56 @@ struct StatusCommand: AsyncParsableCommand {
             Run it on the machine of any node, as root or as the user that runs the node; no options are needed. Below \
             the table it says what the state means for users, and which command to run.
 
+            With --check it prints one sentence for each problem, the worst first. It exits with 0 if nothing has \
+            failed, 1 for a warning, 2 if users are or will soon be without service, and 3 if the node gives no answer.
+
             From another machine: roost status --node http://10.0.0.1:7402 --token-file FILE. The node must listen \
             there (--admin-listen), and FILE is a copy of admin-token from its data directory.
             """)
 
     @OptionGroup var node: NodeOption
-    @Flag(help: "Print JSON: an array with one object per node.")
+    @Flag(help: "Print JSON: an array with one object per node, or with --check the whole overview.")
     var json = false
+    @Flag(help: "Print only the problems, and exit with 0 (ok), 1 (warning), 2 (critical) or 3 (unknown).")
+    var check = false
 
     func run() async throws {
+        if check { return try await runCheck() }
         if json { return try printJSON(try await node.get("/admin/v1/status", as: [NodeStatusAnswer].self)) }
         let page: StatusPage = try await StatusCommand.page(of: node)
         for line in page.lines { print(line) }
         for finding in await FeatureChecks(node: node, page: page).run() { print(finding.text) }
+        for problem in await furtherProblems() { print(problem.sentence) }
+    }
+
+    private func runCheck() async throws {
+        let view: Overview
+        do {
+            view = try await Overview.fetch(from: node)
+        } catch {
+            if json {
+                try printJSON(["severity": "unknown", "headline": "\(error)"])
+            } else {
+                print("UNKNOWN: \(error)")
+            }
+            throw ExitCode(3)
+        }
+        if json { try printJSON(view) } else { view.problemLines(withHints: true).forEach(Output.line) }
+        if view.severity >= .warning { throw ExitCode(view.severity == .critical ? 2 : 1) }
+    }
+
+    /// The problems that the page cannot derive from the nodes' statuses.
+    private func furtherProblems() async -> [Problem] {
+        let shown: Set<String> = [
+            "noCluster", "noMajority", "nodeAway", "slowNode", "diskFull", "memoryFull", "wrongClock", "certificate",
+            "damage", "move", "settings", "fewCopies",
+        ]
+        do {
+            return try await Overview.fetch(from: node).problems.filter { !shown.contains($0.kind) }
+        } catch {
+            // An older node has no overview, and the page is complete without it.
+            return []
+        }
     }
 
     static func page(of node: NodeOption) async throws -> StatusPage {

@@ -14,6 +14,8 @@ public enum PeerFrame: Equatable, Sendable {
     case message(PeerMessage)
     /// A message about the ring.
     case control(ControlMessage)
+    /// A question for an operator, or its answer.
+    case question(QuestionFrame)
 
     /// The size of the length field in front of a frame.
     public static let lengthBytes = 4
@@ -24,6 +26,7 @@ public enum PeerFrame: Equatable, Sendable {
         case pong = 3
         case message = 4
         case control = 5
+        case question = 6
     }
 
     /// Appends the encoded frame with its length.
@@ -47,6 +50,9 @@ public enum PeerFrame: Equatable, Sendable {
         case .control(let message):
             writer.write(Kind.control.rawValue)
             ControlMessageCodec.write(message, to: &writer)
+        case .question(let question):
+            writer.write(Kind.question.rawValue)
+            question.write(to: &writer)
         }
         let length = UInt32(writer.count - start - lengthBytes)
         for place in 0..<lengthBytes {
@@ -76,6 +82,10 @@ public enum PeerFrame: Equatable, Sendable {
             let message = try ControlMessageCodec.read(from: &reader)
             try reader.finish()
             return .control(message)
+        case .question:
+            let question = try QuestionFrame(from: &reader)
+            try reader.finish()
+            return .question(question)
         }
     }
 }

@@ -43,7 +43,7 @@ extension FuzzFixture {
                     identity.record(hello.incarnation, of: hello.node)
                 }
                 _ = identity.hello(to: hello.node, cluster: control.cluster, position: 6)
-            case .ping, .pong: break
+            case .ping, .pong, .question: break
             }
         }
 
@@ -68,6 +68,7 @@ extension FuzzFixture {
 
     var peerSeeds: [FrameSequence] {
         var others: [PeerFrame] = [.ping(nonce: 1, position: 1), .pong(nonce: 1)]
+        others.append(.question(QuestionFrame(.question, token: 1, topic: "figures", body: [1])))
         if case .peerFrame(let shard, let control, let peer, _, let now) = frames.all.first?.sample.event {
             var identity = FuzzFixture.identityGuard(of: peer, now: now)
             identity.record(FuzzFixture.incarnation, of: shard.node)

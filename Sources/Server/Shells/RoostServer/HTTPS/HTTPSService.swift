@@ -11,7 +11,7 @@ import ServiceLifecycle
 struct HTTPSService: Service {
     /// For the client port; `nil` for plain HTTP.
     private(set) var tls: ClientPortTLS?
-    private var keeper: CertificateKeeper?
+    private(set) var keeper: CertificateKeeper?
     private var plainPort: PlainPort?
     private var executor: LoopExecutor?
 

@@ -1,4 +1,5 @@
 import Metrics
+import RoostOverview
 import Synchronization
 
 /// One metric of the registry.
@@ -15,6 +16,8 @@ final class PrometheusCounter: PrometheusMetric, CounterHandler {
     static var prometheusType: String { "counter" }
 
     private let value = Atomic<Int64>(0)
+
+    var total: Int64 { value.load(ordering: .relaxed) }
 
     func increment(by amount: Int64) {
         value.wrappingAdd(amount, ordering: .relaxed)
@@ -58,16 +61,13 @@ final class PrometheusGauge: PrometheusMetric, MeterHandler, RecorderHandler {
     }
 }
 
-/// A histogram with fixed buckets.
+/// A histogram with fixed buckets. Recording takes no lock and allocates nothing.
 final class PrometheusHistogram: PrometheusMetric, RecorderHandler, TimerHandler {
     /// The upper bounds of the buckets, ascending.
     struct Buckets: Sendable {
         let bounds: [Double]
 
-        /// From 50 µs, half the time of a disk sync, to 10 s.
-        static let seconds = Buckets(bounds: [
-            0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
-        ])
+        static let seconds = Buckets(bounds: Durations.bounds)
         /// Powers of four from 64 B to 64 MiB.
         static let bytes = Buckets(bounds: (3...13).map { Double(1 << (2 * $0)) })
         /// Powers of two up to 4096.
@@ -79,44 +79,39 @@ final class PrometheusHistogram: PrometheusMetric, RecorderHandler, TimerHandler
         }
     }
 
-    private struct State {
-        /// One count per bound, and one for values above the last bound.
-        var counts: [UInt64]
-        var sum = 0.0
-    }
-
     static var prometheusType: String { "histogram" }
 
     private let buckets: Buckets
-    private let state: Mutex<State>
+    /// One per bound, and one for values above the last bound.
+    private let counters: [PrometheusCounter]
+    private let sum = Atomic<Double>(0)
 
     init(_ buckets: Buckets) {
         self.buckets = buckets
-        state = Mutex(State(counts: [UInt64](repeating: 0, count: buckets.bounds.count + 1)))
+        counters = (0...buckets.bounds.count).map { _ in PrometheusCounter() }
     }
+
+    var counts: [Int64] { counters.map(\.total) }
 
     func record(_ value: Int64) { record(Double(value)) }
 
     func record(_ value: Double) {
-        let index = buckets.bounds.firstIndex { value <= $0 } ?? buckets.bounds.count
-        state.withLock { state in
-            state.counts[index] += 1
-            state.sum += value
-        }
+        counters[buckets.bounds.firstIndex { value <= $0 } ?? buckets.bounds.count].increment(by: 1)
+        var (isAdded, old): (Bool, Double) = (false, sum.load(ordering: .relaxed))
+        while !isAdded { (isAdded, old) = sum.compareExchange(expected: old, desired: old + value, ordering: .relaxed) }
     }
 
     func recordNanoseconds(_ duration: Int64) { record(Double(duration) / 1e9) }
 
     func render(name: String, dimensions: String, into text: inout String) {
-        let state = state.withLock { $0 }
-        var total: UInt64 = 0
-        for (bound, count) in zip(buckets.bounds + [.infinity], state.counts) {
+        var total: Int64 = 0
+        for (bound, count) in zip(buckets.bounds + [.infinity], counts) {
             total += count
             let bucket = "le=\"\(PrometheusText.number(bound))\""
             text += PrometheusText.sample(
                 name + "_bucket", dimensions.isEmpty ? bucket : dimensions + "," + bucket, String(total))
         }
-        text += PrometheusText.sample(name + "_sum", dimensions, PrometheusText.number(state.sum))
+        text += PrometheusText.sample(name + "_sum", dimensions, PrometheusText.number(sum.load(ordering: .relaxed)))
         text += PrometheusText.sample(name + "_count", dimensions, String(total))
     }
 }

@@ -80,7 +80,8 @@ public final class PrometheusRegistry: MetricsFactory {
         }
     }
 
-    private func metric<Metric: PrometheusMetric>(
+    /// Finds or creates a metric.
+    func metric<Metric: PrometheusMetric>(
         _ name: String, _ dimensions: [(String, String)], _ make: () -> Metric
     ) -> Metric {
         let key = Key(name: name, dimensions: PrometheusText.dimensions(dimensions))

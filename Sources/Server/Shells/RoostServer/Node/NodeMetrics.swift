@@ -3,6 +3,7 @@ import NIOCore
 import RoostControl
 import RoostCore
 import RoostNode
+import RoostOverview
 import RoostRing
 import RoostStorage
 import RoostTransport
@@ -36,6 +37,8 @@ final class NodeMetrics: Sendable {
         Gauge(label: "roost_log_bytes").record(status.logBytes)
         Gauge(label: "roost_log_written_bytes").record(control.log.bytesWritten)
         Gauge(label: "roost_disk_full").record(status.isDiskFull ? 1 : 0)
+        Gauge(label: "roost_disk_wait_seconds").record(control.log.diskWait.inSeconds)
+        Gauge(label: "roost_ready").record(control.health.obstacles.isEmpty ? 1 : 0)
         let media = control.mediaUsage
         Gauge(label: "roost_media_files").record(media.files)
         Gauge(label: "roost_media_bytes").record(media.bytes)

@@ -9,6 +9,7 @@ import RoostTransport
 struct NodeRoutes {
     let clients: Router<ResourceContext>
     let admin: Router<ResourceContext>
+    let drain: ClientDrain
     private let auditing: Task<Void, any Error>
     private let measuring: RepeatedTask
 
@@ -41,7 +42,13 @@ struct NodeRoutes {
             signOn: try SignOn(settings, logger: logger))
 
         admin = ResourceRouter.operators(registers: registers, passwords: passwords, admission: admission)
-        AdminResources(control: control, metrics: metrics).add(to: admin)
+        let cluster = AdminResources(control: control, metrics: metrics)
+        cluster.add(to: admin)
+        drain = ClientDrain(node: settings.name, shards: registers.shards, health: health, logger: logger)
+        DrainResources(drain: drain, control: control, questions: control.questions).add(to: admin)
+        RestorationResources(admin: cluster, registers: registers, accounts: accounts).add(to: admin)
+        AccountRelay(mailboxes: mailboxes, control: control).add(to: admin)
+        FileBackupResources(control: control, media: media).add(to: admin)
         UserAdminResources(
             registers: registers, ending: AccountDeletion(registers: registers, media: media, departures: departures),
             control: control, shards: registers.shards

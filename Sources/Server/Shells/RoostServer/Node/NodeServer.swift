@@ -107,7 +107,9 @@ public struct NodeServer: Sendable {
         _ directory: DataDirectory, dataKey: DataKey?, health: NodeHealth, operators: AdminPort,
         registry: PrometheusRegistry
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops, metricsDelegate: LoopPauses.Hook())
+        var hook = LoopPauses.Hook()
+        hook.onTick = Timer(label: "roost_loop_pause_seconds").record(span:)
+        let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops, metricsDelegate: hook)
         let loops = Array(group.makeIterator())
         let controlLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook()).next()
         health.watch((loops + [controlLoop]).map { LoopLiveness(of: $0) })
@@ -135,6 +137,7 @@ public struct NodeServer: Sendable {
         options.syncInterval = settings.syncInterval
         options.keyring = dataKey?.keyring
         options.onCorruption = { logRouter.damaged(repairs.damaged($0)) }
+        options.onSync = Timer(label: "roost_log_sync_seconds").record(span:)
         options.onProgress = { health.replayed(records: $0) }
         let log = try machines.openLog(in: directory, options: options, router: logRouter, logger: logger)
         let address = Array(local.address.utf8)
@@ -197,6 +200,7 @@ public struct NodeServer: Sendable {
         }
         logRouter.connect(shards)
         log.begin()
+        if record != nil { CatchUpWatch.start(shards: shards, health: health, logger: logger) }
         try dataKey?.watch(for: log, logger: logger)
 
         let joins = JoinDesk(settings: settings, control: control, registers: registers, logger: logger)
@@ -210,6 +214,12 @@ public struct NodeServer: Sendable {
             settings, keys: keys, registers: registers, directory: directory, health: health, admin: routes.admin,
             logger: logger)
         joins.add(to: routes.admin)
+        let meter = NodeMeter(
+            settings, control: control, registry: registry, https: https, drain: routes.drain,
+            services: [push.serviceMonitor, media.bucket?.monitor].compactMap { $0 })
+        let watching = OverviewResources(meter: meter, registers: registers, audit: operators.audit, logger: logger)
+            .start(admin: routes.admin, bucket: media.bucket)
+        operators.connect(routes.admin, registers: registers, questions: control.questions, tls: https.tls)
         operators.serve(routes.admin)
         let byLoop = Dictionary(uniqueKeysWithValues: shards.map { (ObjectIdentifier($0.loop), $0) })
         let fileLimit = OpenFileLimit.raise()
@@ -261,6 +271,8 @@ public struct NodeServer: Sendable {
         try await ServiceGroup(configuration: configuration).run()
 
         routes.stop()
+        operators.disconnect()
+        for task in watching { task.cancel() }
         try await push.stop()
         try await peerListener.close().get()
         try await gossip.close().get()

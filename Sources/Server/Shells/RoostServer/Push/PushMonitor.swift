@@ -8,6 +8,8 @@ import RoostPushSender
 struct PushMonitor {
     private static let expired = "expired"
 
+    let services: ServiceMonitor
+    private let hasOwnServers: Bool
     private let logger: Logger
     private let hasContact: Bool
     private let users = Gauge(label: "roost_push_users")
@@ -16,6 +18,8 @@ struct PushMonitor {
 
     init(_ configuration: PushSender.Configuration, logger: Logger) {
         self.logger = logger
+        services = ServiceMonitor(configuration.services.map(\.rawValue), failuresMin: 3)
+        hasOwnServers = !configuration.policy.privateNetworks.isEmpty
         hasContact = configuration.contact != nil
         if let contact = configuration.contact,
             contact.hasSuffix("@localhost") || Endpoint(contact)?.host == "localhost"
@@ -36,6 +40,7 @@ struct PushMonitor {
 
     mutating func finished(_ push: Push, _ failure: PushFailure?) {
         counters[push.service]?[(failure?.outcome ?? .accepted).rawValue]?.increment()
+        judge(push, failure)
         guard let failure, failure.outcome != .gone else { return }
         var text = "a push was not accepted: \(failure)"
         if failure.outcome == .blocked {
@@ -46,6 +51,16 @@ struct PushMonitor {
             text += ". Check the clock, and that --push-contact is a public address"
         }
         warn(text, of: push, outcome: failure.outcome.rawValue)
+    }
+
+    /// Any user can subscribe with a bad token or at a server that fails. So refusals do not count, and unknown
+    /// servers count only if the operator runs some.
+    private func judge(_ push: Push, _ failure: PushFailure?) {
+        guard let name = WellKnownServer.name(of: push.server) ?? (hasOwnServers ? push.service.rawValue : nil) else {
+            return
+        }
+        guard let failure, failure.outcome != .gone else { return services.succeeded(name) }
+        if failure.outcome == .failed || push.service == .webhook { services.failed(name, "\(failure)") }
     }
 
     mutating func expired(_ push: Push) {

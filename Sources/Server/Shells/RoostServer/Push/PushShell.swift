@@ -16,6 +16,8 @@ final class PushShell: @unchecked Sendable {
     private static let pruningMax = 256
 
     private let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook()).next()
+    /// Which push services fail.
+    let serviceMonitor: ServiceMonitor
     private let registers: ShardRegisters
     private let sender: PushSender
     private var machine: PushMachine
@@ -34,6 +36,7 @@ final class PushShell: @unchecked Sendable {
             services: Set(configuration.services), delay: delay, now: Clock.now,
             random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
         monitor = PushMonitor(configuration, logger: logger)
+        serviceMonitor = monitor.services
     }
 
     /// Takes the events of a shard, on any thread.
@@ -77,6 +80,7 @@ final class PushShell: @unchecked Sendable {
             shard.loop.execute { shard.step { machine, actions in machine.reportWaiting(of: user, into: &actions) } }
         case .send(let push):
             Task {
+                await registers.control.health.gate.opened()
                 let failure = await sender.send(push, wallTime: Clock.wallTime)
                 loop.execute { self.finished(push, failure) }
             }

@@ -9,7 +9,7 @@ import RoostStorage
 /// A collection of node statuses in progress. Only used on the control shell's loop.
 final class StatusCollection {
     var statuses: [NodeID: NodeStatus]
-    let expected: Int
+    var expected: Int
     let finish: @Sendable ([NodeStatus]) -> Void
 
     init(statuses: [NodeID: NodeStatus], expected: Int, finish: @escaping @Sendable ([NodeStatus]) -> Void) {
@@ -25,6 +25,7 @@ extension ControlShell {
     private static let statusTimeout = TimeAmount.milliseconds(1000)
     /// How long to wait for this node's own shards. Shorter than ``statusTimeout``, because other nodes ask too.
     private static let shardTimeout = TimeAmount.milliseconds(500)
+    private static let statusTopic: String = "status"
 
     /// The current ring.
     func record() async -> EpochRecord? {
@@ -32,24 +33,26 @@ extension ControlShell {
     }
 
     /// The status of every node that this one knows, sorted by name. A node that does not answer in time is
-    /// `unreachable`, or `stopped` if it said goodbye.
-    func statuses() async -> [NodeStatus] {
+    /// `unreachable`, or `stopped` if it said goodbye. Without `isExact`, a large node may repeat its last counts.
+    func statuses(isExact: Bool = true) async -> [NodeStatus] {
         await withCheckedContinuation { continuation in
             loop.execute { [self] in
-                ownStatus { own in
-                    self.collectStatuses(own) { continuation.resume(returning: $0) }
+                ownStatus(isExact: isExact) { own in
+                    self.collectStatuses(own, isExact: isExact) { continuation.resume(returning: $0) }
                 }
             }
         }
     }
 
     /// This node's status; the callback runs on the loop. A stuck shard counts with its previous numbers.
-    func ownStatus(_ answer: @escaping @Sendable (NodeStatus) -> Void) {
+    func ownStatus(isExact: Bool = true, _ answer: @escaping @Sendable (NodeStatus) -> Void) {
         loop.assertInEventLoop()
         let record = machine.record
-        let slots = record.map { RingTable($0).slots(of: local.id).count } ?? 0
+        let slots: Int = record?.members.contains { $0.id == local.id } == true ? ownedSlots : 0
         let isDraining = isDraining
-        let futures = shards.map { shard in shard.loop.submit { (shard.counts, shard.reachesMajority) } }
+        let futures = shards.map { shard in
+            shard.loop.submit { (isExact ? shard.counts : shard.recentCounts, shard.reachesMajority) }
+        }
         let collected = loop.makePromise(of: Void.self)
         EventLoopFuture.whenAllSucceed(futures, on: loop).assumeIsolated().whenSuccess { [self] answers in
             shardCounts = answers.map(\.0)
@@ -98,14 +101,57 @@ extension ControlShell {
         }
     }
 
-    private func collectStatuses(_ own: NodeStatus, _ finish: @escaping @Sendable ([NodeStatus]) -> Void) {
+    private func collectStatuses(
+        _ own: NodeStatus, isExact: Bool = true, _ finish: @escaping @Sendable ([NodeStatus]) -> Void
+    ) {
         let token = takeToken()
         let others = machine.members.filter { $0.description.id != local.id && $0.status != .left }
         statusCollections[token] = StatusCollection(
             statuses: [local.id: own], expected: others.count + 1, finish: finish)
-        for member in others { send(.askStatus(token: token), to: member.description.id) }
+        for peer in others.map(\.description.id) {
+            if isExact {
+                send(.askStatus(token: token), to: peer)
+            } else {
+                Task { await askRoughly(peer, token: token) }
+            }
+        }
         if others.isEmpty { return finishStatus(token) }
         loop.scheduleTask(in: ControlShell.statusTimeout) { [self] in finishStatus(token) }
+    }
+
+    /// Gives other nodes a status that is cheap enough to ask for every few seconds.
+    func answerStatusQuestions() {
+        questions.answer(ControlShell.statusTopic) { _ in
+            let status: NodeStatus = await withCheckedContinuation { continuation in
+                self.loop.execute { self.ownStatus(isExact: false) { continuation.resume(returning: $0) } }
+            }
+            var writer = ByteWriter()
+            status.write(to: &writer)
+            status.usage?.write(to: &writer)
+            return writer.bytes
+        }
+    }
+
+    private func askRoughly(_ peer: NodeID, token: UInt64) async {
+        switch await questions.ask(peer, ControlShell.statusTopic) {
+        case .answered(let bytes):
+            do {
+                var reader = ByteReader(bytes)
+                var status = try NodeStatus(from: &reader)
+                status.usage = try NodeUsage(from: &reader)
+                peerSent(.status(token: token, status), from: peer)
+            } catch {
+                send(.askStatus(token: token), to: peer)
+            }
+        case .unsupported:
+            send(.askStatus(token: token), to: peer)
+        case .silent:
+            loop.execute { [self] in
+                guard let collection = statusCollections[token] else { return }
+                collection.expected -= 1
+                if collection.statuses.count == collection.expected { finishStatus(token) }
+            }
+        }
     }
 
     /// Logs a warning if this node's wall clock differs from those of the others.

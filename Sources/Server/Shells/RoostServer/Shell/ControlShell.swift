@@ -18,13 +18,14 @@ final class ControlShell: @unchecked Sendable {
     let logger: Logger
     let directory: DataDirectory
     let files: StateWriter
-    private let health: NodeHealth
+    let health: NodeHealth
     let log: LogService
     let shards: [ShardShell]
     private let peers: [ShardPeers]
     private let media: MediaGateway
     let identityGuard: SharedIdentityGuard
     let keys: TransportKeys
+    let questions: NodeQuestions
     private(set) var machine: ControlMachine
     private var actions: [ControlAction] = []
     private var gossip: GossipPort?
@@ -47,6 +48,9 @@ final class ControlShell: @unchecked Sendable {
     var isSavingIncarnations = false
     /// The shards' numbers in their last answers.
     var shardCounts: [ShardMachine.Counts] = []
+    private(set) var ownedSlots = 0
+    /// The links of the first lane that are down.
+    var linkFailures: [NodeID: LinkFailure] = [:]
     var memory = MemoryPressure()
     private var initAnswers: [UInt64: @Sendable (InitAnswer) -> Void] = [:]
     private var changeAnswers: [UInt64: @Sendable (RingChangeAnswer) -> Void] = [:]
@@ -81,6 +85,9 @@ final class ControlShell: @unchecked Sendable {
         self.keys = keys
         self.counters = counters
         self.logger = logger
+        questions = NodeQuestions(
+            node: machine.local.id, shards: shards, loop: loop,
+            isOffered: machine.versions.own.capabilities.contains(PeerCapability.questions.rawValue))
         (ends, end) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -90,6 +97,7 @@ final class ControlShell: @unchecked Sendable {
     /// Starts to gossip through this socket.
     func start(_ gossip: GossipPort) {
         self.gossip = gossip
+        answerStatusQuestions()
         step { machine, actions in machine.start(now: Clock.now, into: &actions) }
         keeping = loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { [weak self] _ in
             self?.saveIncarnations()
@@ -149,7 +157,6 @@ final class ControlShell: @unchecked Sendable {
     /// Reports what keeps this node from serving clients.
     private func publishHealth() {
         let hasRing = machine.record != nil
-        health.set(cluster: machine.record?.clusterID)
         // A node with its first ring is ready only once it has reached the others, so this reason is set first.
         health.set(.reach, hasRing && isCutOff ? "cut off: this node cannot reach enough other nodes" : nil)
         health.set(.ring, hasRing ? nil : "no ring yet: start all nodes, then run roost init on one of them")
@@ -251,6 +258,8 @@ final class ControlShell: @unchecked Sendable {
                 shard.link(to: targets.map { ($0.node, $0.address) }, delegate: peers)
             }
         }
+        let nodes = Set(targets.map(\.node))
+        linkFailures = linkFailures.filter { nodes.contains($0.key) }
         media.link(to: targets.map { ($0.node, $0.address) })
     }
 
@@ -337,13 +346,14 @@ final class ControlShell: @unchecked Sendable {
     }
 
     private func adopt(_ record: EpochRecord) {
+        health.adopt(record)
         let table = RingTable(record)
-        let owned = table.slots(of: local.id).count
+        ownedSlots = table.slots(of: local.id).count
         logger.notice(
             "ring adopted",
             metadata: [
                 "epoch": "\(record.number)", "cluster": "\(record.clusterID)", "members": "\(record.members.count)",
-                "slots": "\(owned)", "version": "\(record.clusterVersion)",
+                "slots": "\(ownedSlots)", "version": "\(record.clusterVersion)",
             ])
         let known = machine.members.map(\.description.id)
         identityGuard.with { $0.keep(only: known) }
@@ -395,15 +405,17 @@ final class ControlShell: @unchecked Sendable {
     // MARK: Operators
 
     /// Creates a cluster from the waiting nodes.
-    func initialize(expected: Int, slotCount: SlotCount, timeout: TimeSpan) async -> InitAnswer {
+    func initialize(expected: Int, slotCount: SlotCount, restoration: Restoration? = nil, timeout: TimeSpan) async
+        -> InitAnswer
+    {
         await withCheckedContinuation { continuation in
             loop.execute { [self] in
                 let token = takeToken()
                 initAnswers[token] = { continuation.resume(returning: $0) }
                 step { machine, actions in
                     machine.initRequested(
-                        token: token, expected: expected, slotCount: slotCount, timeout: timeout, now: Clock.now,
-                        into: &actions)
+                        token: token, expected: expected, slotCount: slotCount, restoration: restoration,
+                        timeout: timeout, now: Clock.now, into: &actions)
                 }
             }
         }

@@ -3,6 +3,7 @@ import NIOCore
 import RoostControl
 import RoostCore
 import RoostNode
+import RoostPeerCodec
 import RoostTransport
 
 /// Connects the shards with the peer links of one event loop, outgoing and incoming.
@@ -120,6 +121,10 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         control?.peerSent(message, from: peer)
     }
 
+    func received(_ question: QuestionFrame, from peer: NodeID) {
+        control?.questions.received(question, from: peer)
+    }
+
     func peerReadCycleEnded() {
         for index in inboxes.indices where !inboxes[index].isEmpty {
             let messages = inboxes[index]
@@ -137,6 +142,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
 
     func linkUp(to peer: PeerHello) {
         identityGuard.with { $0.record(peer.incarnation, of: peer.node) }
+        if shard.isInFirstLane { control?.linkChanged(to: peer.node, failure: nil) }
         let known = boots.updateValue(peer.incarnation.boot, forKey: peer.node)
         shard.linkUp(
             peer.node, capabilities: peer.offer.capabilities,
@@ -152,6 +158,10 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         shard.linkDown(peer)
         // Nodes that start together do not reach each other at once, so the first failures are normal.
         if shard.isInFirstLane, boots[peer] != nil { logger.warning("link down", metadata: ["node": "\(peer)"]) }
+    }
+
+    func linkFailed(to peer: NodeID, _ failure: LinkFailure) {
+        if shard.isInFirstLane { control?.linkChanged(to: peer, failure: failure) }
     }
 
     func peerMisbehaved(_ address: String, _ text: String) {

@@ -68,15 +68,19 @@ final class ShardShell: @unchecked Sendable {
     private var nextAccountToken: UInt64 = 1
     private var timer: Scheduled<Void>?
     private var timerDeadline = Instant.distantFuture
+    private var latencies = LatencySampler()
+    private var lastCounts = (counts: ShardMachine.Counts(), validUntil: Instant.zero)
 
     /// A connected client.
     private struct Client {
         let connection: ClientConnection
-        let encoding: ClientEncoding
+        /// When its backlog ended. Older messages have waited for the client, not for the nodes.
+        var liveSince = WallTime.highest
         /// Bytes written to the client since its socket became full; `nil` while the socket accepts data.
         var excess: Int?
         /// Whether it is in `writtenClients`.
         var isWritten = false
+        let encoding: ClientEncoding
     }
 
     /// Unread data is counted after writes to this many more clients, so that no count stalls the loop.
@@ -339,6 +343,18 @@ final class ShardShell: @unchecked Sendable {
     /// The numbers for `roost status`.
     var counts: ShardMachine.Counts { machine.counts }
 
+    /// Counting walks all cached accounts, so these numbers stay for 2,000 times as long as it took, at most a minute.
+    var recentCounts: ShardMachine.Counts {
+        let start: Instant = Clock.now
+        if start >= lastCounts.validUntil {
+            lastCounts = (counts, start + min(Clock.now.since(start) * 2000, .seconds(60)))
+        }
+        lastCounts.counts.sessions = clients.count
+        return lastCounts.counts
+    }
+
+    func fullestMailboxes(in slot: Slot) -> [MailboxSize] { machine.fullestMailboxes(in: slot) }
+
     /// Whether the node can reach enough other nodes to serve its clients.
     var reachesMajority: Bool { machine.reachesMajority }
 
@@ -416,10 +432,16 @@ final class ShardShell: @unchecked Sendable {
         switch frame {
         case .welcome(let welcome):
             if let user = welcome.user.user { client.connection.loggedIn(as: user) }
-        case .message:
+        case .message(let message):
             client.connection.expectReceipts()
-        case .error(let error) where error.code.isClientsFault:
-            client.connection.causedWork(Limits.refusedFrameWork)
+            if message.sentAt >= client.liveSince { latencies.delivered(sentAt: message.sentAt) }
+        case .sent(let to, let stream, let upTo, _):
+            latencies.confirmed(to: to, stream: stream, upTo: upTo, of: token)
+        case .drained:
+            clients[token]?.liveSince = Clock.wallTime
+        case .error(let error):
+            latencies.forget(token)
+            if error.code.isClientsFault { client.connection.causedWork(Limits.refusedFrameWork) }
         default: break
         }
         counters.sent(frame)
@@ -484,6 +506,7 @@ final class ShardShell: @unchecked Sendable {
         for batch in batches {
             step { machine, actions in
                 let now = Clock.now
+                latencies.received(batch.frames, from: batch.session, now: now)
                 machine.clientSent(
                     batch.frames, session: batch.session, now: now, wallTime: Clock.wallTime,
                     into: &actions)
@@ -555,6 +578,7 @@ extension ShardShell: ClientPortDelegate {
         let token = GatewayToken(connection.label)
         guard clients.removeValue(forKey: token) != nil else { return }
         counters.connectionClosed()
+        latencies.forget(token)
         // A failed write can close the socket during a step; the session ends after that step.
         loop.execute { [self] in
             stepInTurn { machine, actions in machine.clientClosed(session: token, now: Clock.now, into: &actions) }

@@ -33,6 +33,8 @@ public struct LogOptions: Sendable {
     public var readersPerLane = min(max(System.coreCount / 2, 2), 16)
     /// Told during the start, on any thread, how many more heads were read. Each is read two or three times.
     public var onProgress: @Sendable (Int) -> Void = { _ in }
+    /// Told on the log's thread how long each sync has taken.
+    public var onSync: @Sendable (TimeSpan) -> Void = { _ in }
     /// Receives unreadable parts of a segment, all that are known at once, on a thread of the log.
     public var onCorruption: (@Sendable ([LogCorruption]) -> Void)?
     /// Called on the log's thread when the log cannot continue. By default, the process logs the error and exits with

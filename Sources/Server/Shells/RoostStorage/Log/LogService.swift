@@ -187,6 +187,9 @@ public final class LogService: Sendable {
     /// Whether the disk is too full for new messages.
     public var isDiskFull: Bool { status.isDiskFull.load(ordering: .relaxed) }
 
+    /// The disk at the latest look, and the free bytes below which it counts as full.
+    public var space: (disk: DiskSpace, freeBytesMin: Int)? { status.space.withLock { $0 } }
+
     /// The size of the log's segments.
     public var bytesOnDisk: Int { status.bytesOnDisk.load(ordering: .relaxed) }
 

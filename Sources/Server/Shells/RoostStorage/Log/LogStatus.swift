@@ -4,6 +4,7 @@ import Synchronization
 /// The log's status, readable from any thread without waiting.
 final class LogStatus: Sendable {
     let isDiskFull = Atomic(false)
+    let space = Mutex<(disk: DiskSpace, freeBytesMin: Int)?>(nil)
     let bytesOnDisk = Atomic(0)
     /// All bytes that this process has written to segments, including deleted ones.
     let bytesWritten = Atomic<UInt64>(0)

@@ -233,6 +233,7 @@ final class LogWriterThread {
     private func reportSlowSync(begun: Instant) {
         let now = MonotonicClock.now
         let span = now.since(begun)
+        options.onSync(span)
         guard span > LogWriterThread.syncSpanUsual, now >= nextSlowSyncWarning else { return }
         nextSlowSyncWarning = now + LogWriterThread.warningInterval
         logger.warning(
@@ -347,7 +348,9 @@ final class LogWriterThread {
         nextSpaceLook = now + LogWriterThread.spaceLookInterval
         do throws(StorageError) {
             let space = try files.space(at: directory)
-            let isFull = space.freeBytes < options.freeBytesMin(ofTotal: space.totalBytes)
+            let freeBytesMin: Int = options.freeBytesMin(ofTotal: space.totalBytes)
+            status.space.withLock { $0 = (space, freeBytesMin) }
+            let isFull = space.freeBytes < freeBytesMin
             setDiskFull(isFull)
             if options.reservesSpace, !isFull {
                 startReserve.take(space, logger)

@@ -109,6 +109,7 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
         switch frame {
         case .message(let message): delegate.received(message, from: peer.node)
         case .control(let message): delegate.received(message, from: peer.node)
+        case .question(let question): delegate.received(question, from: peer.node)
         case .ping(let nonce, let position):
             delegate.received(position: position, of: peer)
             PeerFrame.write(.pong(nonce: nonce), to: &answers)

@@ -39,6 +39,10 @@ public final class PeerLink {
     private var redialling = Redialling()
     /// Whether the delegate knows that the link is down.
     private var isKnownDown = false
+    /// The reason for the end of the current attempt or connection, as far as it is known.
+    private var failure = LinkFailure.other
+    /// Whether the process at the other end of the current connection can read questions.
+    private var takesQuestions = false
     /// Takes the frames for the current connection; `nil` while the link is down.
     package private(set) var outbox: LinkOutbox?
     private let outboundBytesMax: Int
@@ -73,6 +77,14 @@ public final class PeerLink {
     /// Queues a message for the next ``flush()``; it is dropped while the link is down.
     public func send(_ message: ControlMessage) {
         send(.control(message))
+    }
+
+    /// Writes a question or an answer. Returns `false` if the link is down, or the peer would close it at this frame.
+    public func sendNow(_ question: QuestionFrame) -> Bool {
+        guard isUp, takesQuestions else { return false }
+        send(PeerFrame.question(question))
+        flush()
+        return true
     }
 
     private func send(_ frame: PeerFrame) {
@@ -124,7 +136,10 @@ public final class PeerLink {
             }
         }
         .connect(to: SocketAddress(endpoint))
-        .whenFailure { _ in isolated.value.lost() }
+        .whenFailure { error in
+            isolated.value.failure = LinkFailure(connecting: error)
+            isolated.value.lost()
+        }
     }
 
     // MARK: Calls from the handler
@@ -140,7 +155,9 @@ public final class PeerLink {
         // A peer that accepts the connection but sends no hello is dialled again.
         let isolated = NIOLoopBound(self, eventLoop: loop)
         loop.scheduleTask(in: Redialling.timeout) {
-            if !isolated.value.isUp { channel.close(promise: nil) }
+            guard !isolated.value.isUp else { return }
+            if channel.isActive { isolated.value.failure = .mute }
+            channel.close(promise: nil)
         }
     }
 
@@ -158,6 +175,7 @@ public final class PeerLink {
                 return
             }
             state = .up(channel)
+            takesQuestions = hello.offer.capabilities.contains(PeerCapability.questions.rawValue)
             outbox = LinkOutbox(channel, bytesMax: outboundBytesMax) { [weak delegate = delegate, address] in
                 delegate?.peerMisbehaved(address, "does not read what it is sent: link reset")
             }
@@ -169,7 +187,7 @@ public final class PeerLink {
             delegate.linkUp(to: hello)
         case .pong:
             silentHeartbeats = 0
-        case .ping, .message, .control:
+        case .ping, .message, .control, .question:
             violated("sent \(frame) against the direction of a link", on: channel)
         }
     }
@@ -186,6 +204,7 @@ public final class PeerLink {
         heartbeatTask?.cancel()
         let isolated = NIOLoopBound(self, eventLoop: loop)
         loop.scheduleTask(in: redialling.nextPause()) { isolated.value.dial() }
+        delegate.linkFailed(to: peer, exchange(&failure, with: .other))
         guard !isKnownDown else { return }
         isKnownDown = true
         delegate.linkDown(to: peer)

@@ -2,6 +2,7 @@ import NIOCore
 import RoostControl
 import RoostCore
 import RoostNode
+import RoostPeerCodec
 
 /// Receives the events of one event loop's links. Every call is made on that loop.
 public protocol PeerPortDelegate: AnyObject, Sendable {
@@ -19,6 +20,8 @@ public protocol PeerPortDelegate: AnyObject, Sendable {
     func received(_ message: PeerMessage, from peer: NodeID)
     /// A message about the ring has arrived.
     func received(_ message: ControlMessage, from peer: NodeID)
+    /// A question or an answer has arrived.
+    func received(_ question: QuestionFrame, from peer: NodeID)
     /// All messages of one socket read have been passed on.
     func peerReadCycleEnded()
     /// Succeeds, on this loop, when the node has handled all messages so far; `nil` if it always does so at once.
@@ -27,6 +30,8 @@ public protocol PeerPortDelegate: AnyObject, Sendable {
     func linkUp(to peer: PeerHello)
     /// The link to a node is down, or the first connection attempt failed. The link retries by itself.
     func linkDown(to peer: NodeID)
+    /// The link has broken, or one more attempt to connect has failed.
+    func linkFailed(to peer: NodeID, _ failure: LinkFailure)
     /// A peer broke the protocol, or the link reached the wrong node: for the log and a counter.
     func peerMisbehaved(_ address: String, _ text: String)
 }
@@ -34,4 +39,10 @@ public protocol PeerPortDelegate: AnyObject, Sendable {
 extension PeerPortDelegate {
     /// No message waits.
     public func messagesHandled() -> EventLoopFuture<Void>? { nil }
+
+    /// Nobody answers.
+    public func received(_ question: QuestionFrame, from peer: NodeID) {}
+
+    /// Nobody needs the reason.
+    public func linkFailed(to peer: NodeID, _ failure: LinkFailure) {}
 }

@@ -37,12 +37,13 @@ extension LongestTicks {
     /// The ticks of all loops that have a ``LoopPauses/Hook``.
     package static var ofProcess: LongestTicks { shared.withLock { $0 } }
 
-    /// Measures the calling loop.
-    static func tickEnded(now: Instant) {
+    /// Measures the calling loop. Returns `nil` if this tick is no sample.
+    static func tickEnded(now: Instant) -> TimeSpan? {
         let known: ThreadState? = threads.currentValue
         let state: ThreadState = known ?? ThreadState()
         if known == nil { threads.currentValue = state }
-        guard let tick = state.sampler.tickEnded(now: now, processorTime: { ThreadClock.now }) else { return }
+        guard let tick = state.sampler.tickEnded(now: now, processorTime: { ThreadClock.now }) else { return nil }
         shared.withLock { $0.note(tick, now: now) }
+        return tick
     }
 }

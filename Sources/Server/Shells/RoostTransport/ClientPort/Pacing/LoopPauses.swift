@@ -13,6 +13,8 @@ public final class LoopPauses: @unchecked Sendable {
     /// writes of the tasks behind it.
     public struct Hook: NIOEventLoopMetricsDelegate {
         private let sleep: @Sendable (TimeSpan) -> Void
+        /// Gets the processor time of each long tick, and of a sample of the short ones.
+        package var onTick: (@Sendable (TimeSpan) -> Void)?
 
         /// Creates the hook.
         public init() {
@@ -27,7 +29,7 @@ public final class LoopPauses: @unchecked Sendable {
         /// Measures the tick, and pauses the calling loop if that is due.
         public func processedTick(info: NIOEventLoopTickInfo) {
             let now = Instant(nanoseconds: info.endTime.uptimeNanoseconds)
-            LongestTicks.tickEnded(now: now)
+            if let tick = LongestTicks.tickEnded(now: now) { onTick?(tick) }
             if let pause = LoopPauses.current.currentValue?.beginPause(now: now) { sleep(pause) }
         }
     }

@@ -1,0 +1,36 @@
+import Foundation
+import RoostConnection
+import RoostOperator
+import RoostOverview
+
+extension Overview {
+    /// A node answers within about a second, also while others hang.
+    private static let answerSeconds: Int = 8
+
+    static func fetch(from node: NodeOption) async throws -> Overview {
+        try await fetch(through: try await node.find().access)
+    }
+
+    static func fetch(through access: OperatorAccess) async throws -> Overview {
+        var resources: NodeResources = access.resources
+        resources.answerSeconds = answerSeconds
+        do {
+            return try JSONDecoder().decode(Overview.self, from: Data(try await resources.get("/admin/v1/overview")))
+        } catch ClientError.refused(_, status: 404, _, _) {
+            throw Refused("\(access.address) has no overview. Ask the admin port of a node with release 0.6 or later.")
+        } catch is DecodingError {
+            throw Refused("The answer of \(access.address) is no overview. Check that this is a node's admin port.")
+        }
+    }
+
+    /// The headline, and one line for each further problem.
+    func problemLines(withHints: Bool) -> [String] {
+        let head: [String] = problems.first?.sentence == headline ? [] : ["OK: \(headline)"]
+        return head
+            + problems.flatMap { problem -> [String] in
+                let line: String = "\(problem.severity.rawValue.uppercased()): \(problem.sentence)"
+                guard withHints, let hint = problem.hint else { return [line] }
+                return [line, "  \(hint)"]
+            }
+    }
+}

@@ -1,0 +1,100 @@
+import RoostCore
+
+/// The answer of `GET /admin/v1/overview`: the cluster as one node sees it. Times follow the median clock of the nodes.
+package struct Overview: Codable, Sendable {
+    /// A service outside of the cluster.
+    package struct Service: Codable, Sendable {
+        package let name: String
+        package var failingOn: [String] = []
+        package var failingSinceMs: WallTime?
+        package var reason: String?
+    }
+
+    package let atMs: WallTime
+    /// The node that has asked the others.
+    package let node: String
+    package var cluster: String?
+    package var severity = Severity.ok
+    package var headline: String = ""
+    /// The worst first, and causes before their symptoms.
+    package var problems: [Problem] = []
+    /// The nodes that did not answer.
+    package var silent: [String] = []
+    /// The troubled ones first.
+    package var nodes: [OverviewNode] = []
+    /// An estimate from the nodes that answer.
+    package var accounts: Int = 0
+    package var sessions: Int = 0
+    package var slots = SlotFigures()
+    package var backup: LastBackup?
+    /// Whether a missing ``backup`` means that there is none.
+    package var backupKnown: Bool = false
+    package var restoringSinceMs: WallTime?
+    package var sent = Latency()
+    package var delivery = Latency()
+    package var sync = Latency()
+    package var pauseMaxMs: Double = 0
+    package var traffic = Traffic()
+    package var waiting = Waiting()
+    package var ring: RingFigures?
+    /// The newest first.
+    package var changes: [ClusterChange] = []
+    package var services: [Service] = []
+    /// The oldest first.
+    package var history: [HistoryPoint] = []
+
+    package init(atMs: WallTime, node: String) {
+        (self.atMs, self.node) = (atMs, node)
+    }
+
+    package var members: [OverviewNode] { nodes.filter(\.isMember) }
+
+    /// The members that cannot serve their slots.
+    package var away: [OverviewNode] { members.filter { $0.absence != nil } }
+
+    /// Adds the actions of operators to ``changes``.
+    package mutating func add(_ actions: [ClusterChange]) {
+        changes = Array((changes + actions).sorted { $0.atMs > $1.atMs }.prefix(ClusterChange.countMax))
+    }
+
+    package mutating func removeUserNames() {
+        waiting.fullest = []
+    }
+}
+
+/// A restart, a new release, epoch or state, or an action of an operator.
+package struct ClusterChange: Codable, Equatable, Sendable {
+    package static let countMax: Int = 50
+
+    package let atMs: WallTime
+    package let kind: String
+    package let text: String
+
+    package init(atMs: WallTime, kind: String, text: String) {
+        (self.atMs, self.kind, self.text) = (atMs, kind, text)
+    }
+}
+
+/// One moment of the plots.
+package struct HistoryPoint: Codable, Sendable {
+    package let atMs: WallTime
+    package let messagesIn: Double
+    package let messagesOut: Double
+    package let refusals: Double
+    package let logins: Double
+    package let sessions: Int
+    package let waiting: Int
+    package let nodesAway: Int
+    package let sentP50Ms: Double?
+    package let sentP99Ms: Double?
+    package let syncP99Ms: Double?
+    package let pauseMaxMs: Double
+
+    init(_ view: Overview) {
+        (atMs, messagesIn, messagesOut) = (view.atMs, view.traffic.messagesIn, view.traffic.messagesOut)
+        (refusals, logins) = (view.traffic.refusals.values.sorted().reduce(0, +), view.traffic.logins)
+        (sessions, waiting, nodesAway) = (view.sessions, view.waiting.messages, view.away.count)
+        (sentP50Ms, sentP99Ms, syncP99Ms) = (view.sent.p50Ms, view.sent.p99Ms, view.sync.p99Ms)
+        pauseMaxMs = view.pauseMaxMs
+    }
+}

@@ -1,0 +1,52 @@
+import RoostCore
+
+/// Finds the problems of a cluster. It has no state, so a problem ends with its signs.
+struct Diagnosis {
+    static let readLog: String = "journalctl -u roost -n 50"
+
+    let view: Overview
+    let members: [OverviewNode]
+
+    init(_ view: Overview) {
+        (self.view, members) = (view, view.members)
+    }
+
+    /// The worst first.
+    var findings: [Finding] {
+        guard view.ring != nil else { return [noCluster] }
+        let singles: [Finding?] = [
+            absence, brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
+            damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
+        ]
+        let all: [Finding] = singles.compactMap { $0 } + services
+        return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
+            .sorted { $0.severity > $1.severity }
+    }
+
+    var allIsWell: String {
+        "All is well: \(Words.count(members.count, "node")), \(Words.count(view.accounts, "account")), "
+            + "\(Words.count(view.sessions, "connection"))."
+    }
+
+    /// The users of this many slots, like `30 % of users (about 15,000)`.
+    func users(ofSlots slots: Int) -> String {
+        let percent: Int = min(max(SlotFigures.scaled(100, by: slots, of: view.slots.total), 1), 99)
+        let count: Int = SlotFigures.scaled(view.accounts, by: slots, of: view.slots.total)
+        let share: String = slots >= view.slots.total ? "all users" : "\(percent) % of users"
+        return count > 0 ? "\(share) (about \(Words.number(count)))" : share
+    }
+
+    private var noCluster: Finding {
+        var finding = Finding(
+            kind: .noCluster, severity: .critical, cause: "there is no cluster yet", effect: "nobody can log in",
+            advice: "restore a backup, or create an empty cluster with",
+            command: "roost init --expect \(view.nodes.count)",
+            hint: "To bring back a lost cluster, run `roost restore DIR --expect \(view.nodes.count)` instead.")
+        if let member = view.nodes.first(where: { $0.epoch > 0 }) {
+            finding.hint = nil
+            (finding.cause, finding.effect) = ("this node is not in the cluster", "it serves nobody")
+            (finding.advice, finding.command) = ("on \(member.name), run", "roost add \(Words.argument(view.node))")
+        }
+        return finding
+    }
+}

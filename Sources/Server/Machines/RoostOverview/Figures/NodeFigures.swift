@@ -1,0 +1,71 @@
+import RoostCore
+
+/// What the overview shows of a node beyond its status.
+package struct NodeFigures: Codable, Sendable {
+    /// The certificate of the port `client` or `peer`.
+    package struct Certificate: Codable, Sendable {
+        package let port: String
+        /// `acme` or `files`.
+        package let source: String
+        /// By the node's own clock.
+        package let daysLeft: Double
+        package let lifetimeDays: Double?
+
+        package init(port: String, source: String, daysLeft: Double, lifetimeDays: Double? = nil) {
+            (self.port, self.source, self.daysLeft, self.lifetimeDays) = (port, source, daysLeft, lifetimeDays)
+        }
+    }
+
+    package var uptimeMs: UInt64 = 0
+    /// How long the log has waited for its current write or sync.
+    package var diskWaitMs: UInt64 = 0
+    /// The longest pause of an event loop in the last one to two minutes.
+    package var pauseMaxMs: Double = 0
+    /// The members to which it has no link.
+    package var unreached: [String] = []
+    package var settingMistakes: Int = 0
+    /// Whether an operator has sent its clients to other nodes.
+    package var isDrained: Bool = false
+    package var logDisk: DiskFigures?
+    package var mediaDisk: DiskFigures?
+    package var certificates: [Certificate] = []
+    package var traffic = Traffic()
+    package var sent = Latency()
+    package var delivery = Latency()
+    package var sync = Latency()
+
+    package init() {}
+}
+
+/// A node's part of the overview. It travels as JSON between releases, so fields are only added, as optionals.
+package struct NodeContribution: Codable, Sendable {
+    /// Without traffic and latencies, which the receiver takes from ``activity``.
+    package var figures = NodeFigures()
+    package var activity = Activity()
+    package var services: [String: ServiceHealth.State] = [:]
+    package var waiting = Waiting()
+    /// The latest one that the node knows of.
+    package var backup: LastBackup?
+
+    package init() {}
+
+    /// Whether all numbers with which the receiver computes are within their range.
+    package var isInRange: Bool {
+        let disks: [Double] = [figures.logDisk, figures.mediaDisk].compactMap { $0?.hoursLeft }
+        let times: [Double] = [Double(figures.uptimeMs), Double(figures.diskWaitMs), figures.pauseMaxMs]
+        let numbers: [[Double]] = [disks, times, figures.certificates.map(\.daysLeft), activity.traffic.numbers]
+        return numbers.joined().allSatisfy { abs($0) < 1e13 }
+    }
+}
+
+/// The latest backup that has succeeded.
+package struct LastBackup: Codable, Equatable, Sendable {
+    package let atMs: WallTime
+    package var target: String?
+    package var bytes: UInt64?
+    package var accounts: UInt64?
+
+    package init(atMs: WallTime) {
+        self.atMs = atMs
+    }
+}

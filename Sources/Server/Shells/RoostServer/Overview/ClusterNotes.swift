@@ -1,0 +1,64 @@
+import RoostCore
+import RoostOverview
+import RoostTransport
+
+/// The part of the overview that is stored in registers: the last backup and the actions of operators. It keeps what
+/// it has read, because the overview cannot wait for a majority.
+actor ClusterNotes {
+    private struct BackupRecord: ClusterRecord {
+        static let kind = "lastbackup"
+        let last: LastBackup
+    }
+
+    private static let waitMax = TimeSpan.milliseconds(300)
+
+    private let registers: any RegisterService
+    private let audit: AuditTrail
+    private(set) var backup: LastBackup?
+    private(set) var isBackupKnown: Bool = false
+    private var entries: [AuditEntry] = []
+    private var readAt: Instant?
+    private var isReading: Bool = false
+
+    init(registers: any RegisterService, audit: AuditTrail) {
+        self.registers = registers
+        self.audit = audit
+    }
+
+    var actions: [ClusterChange] {
+        var seen: Set<String> = []
+        return (entries + audit.unstored.suffix(ClusterChange.countMax)).filter { seen.insert($0.id).inserted }.map {
+            let request: String = $0.details.isEmpty ? $0.request : "\($0.request) \($0.details)"
+            let result: String = $0.status < 400 ? "" : " (failed with \($0.status))"
+            let text: String = "\($0.by ?? $0.from) on \($0.node): \(request.excerpt(bytesMax: 200))\(result)"
+            return ClusterChange(atMs: $0.atMs, kind: "operator", text: text)
+        }
+    }
+
+    func store(_ last: LastBackup) async throws {
+        try await registers.update(BackupRecord.self) { $0 = BackupRecord(last: last) }
+        (backup, isBackupKnown) = (last, true)
+    }
+
+    /// Reads the registers if the last reading is older. It waits only briefly, and the reading then goes on alone.
+    func refresh(after age: TimeSpan) async throws {
+        guard !isReading, readAt.map({ Clock.now.since($0) >= age }) ?? true else { return }
+        isReading = true
+        Task { await read() }
+        let deadline: Instant = Clock.now + Self.waitMax
+        while isReading, Clock.now < deadline { try await Task.sleep(for: .milliseconds(10)) }
+    }
+
+    private func read() async {
+        defer { isReading = false }
+        do {
+            let before: LastBackup? = backup
+            let stored: BackupRecord? = try await registers.record(BackupRecord.self)
+            if backup == before { (backup, isBackupKnown) = (stored?.last, true) }
+            entries = try await AuditStore(registers: registers).latest().suffix(ClusterChange.countMax)
+            readAt = Clock.now
+        } catch {
+            // The slot has no majority, which the overview shows.
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import Foundation
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostOverview
+import RoostRing
+import RoostTransport
+
+/// Asks all nodes for their figures, and runs the `OverviewMachine`. All callers share one survey.
+actor ClusterSurveyor {
+    private static let figuresTopic: String = "figures"
+    private static let memoryTopic: String = "overviewMemory"
+
+    private let control: ControlShell
+    private let meter: NodeMeter
+    private let notes: ClusterNotes
+    private var machine = OverviewMachine()
+    private var gauges = OverviewGauges()
+    private var ring: RingSurvey?
+    private var latest: (view: Overview, at: Instant)?
+    private var running: Task<Overview, Never>?
+    private var hasMetMembers: Bool = false
+
+    init(control: ControlShell, meter: NodeMeter, notes: ClusterNotes) {
+        self.control = control
+        self.meter = meter
+        self.notes = notes
+    }
+
+    nonisolated func answerQuestions() {
+        control.questions.answer(Self.figuresTopic) { _ in Array(try JSONEncoder().encode(await self.contribution())) }
+        control.questions.answer(Self.memoryTopic) { _ in Array(try JSONEncoder().encode(await self.machine.memory)) }
+    }
+
+    func overview(ageMax: TimeSpan) async -> Overview {
+        if let latest, Clock.now.since(latest.at) < ageMax { return latest.view }
+        let task: Task<Overview, Never> = running ?? Task { await survey() }
+        running = task
+        return await task.value
+    }
+
+    func forgetLatest() {
+        latest = nil
+    }
+
+    private func contribution() async -> NodeContribution {
+        var part: NodeContribution = await meter.contribution()
+        part.backup = await notes.backup
+        return part
+    }
+
+    private func survey() async -> Overview {
+        let own: NodeID = control.local.id
+        let (record, versions, known) = await control.read {
+            ($0.record, $0.versions, $0.members.map(\.description.id))
+        }
+        let asking = Task { await control.questions.ask(all: known.filter { $0 != own }, Self.figuresTopic) }
+        let statuses: [NodeStatus] = await control.statuses(isExact: false)
+        var parts: [String: NodeContribution] = [:]
+        for (node, answer) in await asking.value {
+            if let part: NodeContribution = Self.decode(answer), part.isInRange { parts[node.description] = part }
+        }
+        let ownPart: NodeContribution = await contribution()
+        await inheritMemory(from: record?.members.map(\.id) ?? [], parts, uptimeMs: ownPart.figures.uptimeMs)
+        parts[own.description] = ownPart
+
+        let silent: [NodeID] = statuses.filter { !$0.isAnswer }.map(\.id)
+        if ring?.figures.epoch != record?.number || ring?.silent != silent {
+            ring = record.map { RingSurvey($0, silent: silent) }
+        }
+        let ahead: Int64 = statuses.first { $0.id == own }?.clockAheadMilliseconds ?? 0
+        let error = TimeSpan.milliseconds(ahead.magnitude)
+        var view = Overview(atMs: ahead > 0 ? Clock.wallTime - error : Clock.wallTime + error, node: control.local.name)
+        let links: [NodeID: LinkFailure] = await control.brokenLinks()
+        let present: [NodeStatus] = statuses.filter { $0.isAnswer && $0.standing != .none }
+        let drained: [String] = present.filter { parts[$0.id.description]?.figures.isDrained == true }.map(\.name)
+        view.nodes = statuses.map { status in
+            let safety = ring?.safety[status.id]?.considering(drained: drained, running: present.map(\.name))
+            var node = OverviewNode(status, link: links[status.id], safety: safety)
+            node.release = versions.offer(of: status.id)?.release
+            return node
+        }
+        (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
+        // A backup is noted after its end, so it does not contain its own note.
+        view.backup = record?.restoration.map { LastBackup(atMs: $0.backupAt) }
+        view.backupKnown = await notes.isBackupKnown
+        if let restoration = record?.restoration, restoration.isUnderWay {
+            view.restoringSinceMs = restoration.restoredAt
+        }
+        view = machine.complete(view, with: parts, now: Clock.now)
+        gauges.record(view, of: own.description, own: ownPart)
+        (latest, running) = ((view, Clock.now), nil)
+        return view
+    }
+
+    /// Takes the past from the member that has run longest, so that it survives a rolling restart.
+    private func inheritMemory(from members: [NodeID], _ parts: [String: NodeContribution], uptimeMs: UInt64) async {
+        let others: [(id: NodeID, uptimeMs: UInt64)] = members.compactMap { id in
+            parts[id.description].map { (id, $0.figures.uptimeMs) }
+        }
+        guard !hasMetMembers, let eldest = others.max(by: { $0.uptimeMs < $1.uptimeMs }) else { return }
+        hasMetMembers = true
+        guard eldest.uptimeMs > uptimeMs else { return }
+        let answer: NodeQuestions.Answer = await control.questions.ask(eldest.id, Self.memoryTopic)
+        if let memory: OverviewMachine.Memory = Self.decode(answer) { machine.memory = memory }
+    }
+
+    /// A node whose answer is unreadable appears like one of an older release.
+    private static func decode<Value: Decodable>(_ answer: NodeQuestions.Answer) -> Value? {
+        guard case .answered(let bytes) = answer else { return nil }
+        do {
+            return try JSONDecoder().decode(Value.self, from: Data(bytes))
+        } catch {
+            return nil
+        }
+    }
+}

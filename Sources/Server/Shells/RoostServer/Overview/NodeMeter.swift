@@ -1,0 +1,106 @@
+import Metrics
+import NIOCore
+import NIOPosix
+import RoostCore
+import RoostOverview
+import RoostRing
+import RoostStorage
+import RoostTransport
+
+/// Measures this node for the overview. What can wait for a disk or a shard is measured ahead, in the background.
+actor NodeMeter {
+    /// The sweep of the mailboxes rests this many times as long as it has worked.
+    private static let restFactor: UInt64 = 500
+    /// A disk that hangs blocks its caller.
+    private static let diskThread: NIOThreadPool = {
+        let pool = NIOThreadPool(numberOfThreads: 1)
+        pool.start()
+        return pool
+    }()
+
+    private let settings: NodeSettings
+    private let control: ControlShell
+    private let registry: PrometheusRegistry
+    private let https: HTTPSService
+    private let drain: ClientDrain
+    private let services: [ServiceMonitor]
+    private let start: Instant = Clock.now
+    private var window = ActivityWindow(start: Clock.now)
+    private var logForecast = DiskForecast()
+    private var mediaForecast = DiskForecast()
+    private var mediaDisk: DiskFigures?
+    private var certificates: [NodeFigures.Certificate] = []
+    private var waiting = Waiting()
+
+    init(
+        _ settings: NodeSettings, control: ControlShell, registry: PrometheusRegistry, https: HTTPSService,
+        drain: ClientDrain, services: [ServiceMonitor]
+    ) {
+        self.settings = settings
+        self.control = control
+        self.registry = registry
+        self.https = https
+        self.drain = drain
+        self.services = services
+        Gauge(label: "roost_start_time_seconds").record(WallClock.seconds)
+    }
+
+    func contribution() async -> NodeContribution {
+        var part = NodeContribution()
+        part.figures.unreached = await control.unlinkedMembers()
+        let now: Instant = Clock.now
+        part.figures.uptimeMs = now.since(start).nanoseconds / 1_000_000
+        part.figures.diskWaitMs = control.log.diskWait.nanoseconds / 1_000_000
+        part.figures.pauseMaxMs = Double(LongestTicks.ofProcess.recent.nanoseconds / 1000) / 1000
+        part.figures.settingMistakes = settings.mistakes.count
+        part.figures.isDrained = !drain.report.isOpen
+        if let (space, reserve) = control.log.space {
+            let disk = DiskFigures(
+                path: control.directory.path, freeBytes: space.freeBytes, totalBytes: space.totalBytes,
+                reserveBytes: reserve)
+            part.figures.logDisk = logForecast.completed(disk, now: now)
+        }
+        (part.figures.mediaDisk, part.figures.certificates, part.waiting) = (mediaDisk, certificates, waiting)
+        part.activity = window.recent(totals: registry.activity, now: now)
+        for monitor in services { part.services.merge(monitor.states) { first, _ in first } }
+        return part
+    }
+
+    func measureMediaDisk() async throws {
+        let path: String =
+            settings.media.directory.isEmpty ? control.directory.path + "/media" : settings.media.directory
+        let space: DiskSpace = try await Self.diskThread.runIfActive { try SystemFiles().space(at: path) }
+        let disk = DiskFigures(
+            path: path, freeBytes: space.freeBytes, totalBytes: space.totalBytes,
+            reserveBytes: space.totalBytes / 100 * settings.media.freePercentMin)
+        mediaDisk = mediaForecast.completed(disk, now: Clock.now)
+    }
+
+    func readCertificates() async {
+        func figures(_ port: String, _ source: String, expiry: Int, start: Int?) -> NodeFigures.Certificate {
+            Gauge(label: "roost_certificate_expiry_timestamp_seconds", dimensions: [("port", port)]).record(expiry)
+            return NodeFigures.Certificate(
+                port: port, source: source, daysLeft: WallClock.days(until: expiry),
+                lifetimeDays: start.map { Double(expiry - $0) / 86400 })
+        }
+        var found: [NodeFigures.Certificate] = []
+        if let keeper = https.keeper, await keeper.answer.expiresAt == nil {
+            found.append(NodeFigures.Certificate(port: "client", source: "acme", daysLeft: 0))
+        } else if let key = https.tls?.certificate {
+            found.append(
+                figures("client", https.keeper == nil ? "files" : "acme", expiry: key.expiry, start: key.start))
+        }
+        // The certificates from the cluster key are new every day.
+        if !settings.tls.peerCertificate.isEmpty, let expiry = control.keys.peers?.expiry {
+            found.append(figures("peer", "files", expiry: expiry, start: nil))
+        }
+        certificates = found
+    }
+
+    func sweepMailboxes() async throws {
+        guard let slots = await control.record()?.slotCount.value else { return }
+        let sweep: MailboxSweep = try await MailboxSweep.run(over: control.shards, slots: slots)
+        waiting = sweep.found
+        try await Task.sleep(nanoseconds: min(sweep.work * Self.restFactor, .seconds(120)).nanoseconds)
+    }
+}

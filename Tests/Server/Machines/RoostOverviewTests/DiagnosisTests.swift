@@ -1,0 +1,116 @@
+import RoostCore
+import RoostOverview
+import Testing
+
+@Suite struct DiagnosisTests {
+    struct Trouble: CustomStringConvertible, Sendable {
+        let severity: Severity
+        /// Parts of the first sentence, with `…` between them.
+        let description: String
+        let make: @Sendable (inout Scene) -> Void
+
+        init(_ severity: Severity, _ words: String, _ make: @escaping @Sendable (inout Scene) -> Void) {
+            (self.severity, description, self.make) = (severity, words, make)
+        }
+    }
+
+    static let troubles: [Trouble] = [
+        Trouble(.warning, "Since 02:14 UTC, n3 is not running…60 % of users…on n3, run `sudo systemctl start roost`") {
+            $0.lose(.refused, 2)
+        },
+        Trouble(.critical, "n2 and n3 are not running, so 30 % of users (about 15,000) cannot log in…start roost`") {
+            $0.lose(.refused, 1, 2)
+        },
+        Trouble(.warning, "n3 hangs…`sudo systemctl restart roost`") { $0.lose(.hanging, 2) },
+        Trouble(.warning, "n1 cannot reach n3 (a network partition, or a host is down)…`ping 10.0.0.3`") {
+            $0.lose(.noRoute, 2)
+        },
+        Trouble(.critical, "partition…all users (about 50,000)…through n1") { $0.lose(.noRoute, 1, 2, 3, 4) },
+        Trouble(.warning, "a network partition separates n1 from n3…`ping 10.0.0.3`") {
+            $0.lose(.refused, 2)
+            $0.parts[1].figures.unreached = []
+        },
+        Trouble(.warning, "a network partition separates n2 from n4") { $0.parts[1].figures.unreached = ["n4"] },
+        Trouble(.warning, "the disk of n2 is full…everybody is served…`df -h '/srv/my data'`") {
+            $0.nodes[1].diskFull = true
+        },
+        Trouble(.critical, "the disk of n2 is full, so 30 % of users…cannot get new messages") {
+            $0.nodes[1].diskFull = true
+            $0.lose(.stopped, 2)
+        },
+        Trouble(.critical, "the disk of n2 is filling up…in about 3 hours") {
+            $0.parts[1].figures.logDisk?.hoursLeft = 3
+        },
+        Trouble(.warning, "the disk of n2 is slow…`iostat -x 1`") {
+            $0.parts[1].activity.sync = Scene.samples(upTo: 1)
+        },
+        Trouble(.critical, "the disk of n2 is slow…senders wait 5 seconds") {
+            $0.parts[1].activity.sync = Scene.samples(upTo: 1)
+            $0.parts[0].activity.sent = Scene.samples(upTo: 5)
+        },
+        Trouble(.critical, "the disk of n2 hangs…30 % of users") {
+            for place in 1...2 { $0.parts[place].figures.diskWaitMs = 6000 }
+        },
+        Trouble(.warning, "the clock of n2 is 100 days ahead…`sudo timedatectl set-ntp true`") {
+            $0.nodes[1].clockAheadMs = 8_640_000_000
+            $0.parts[1].figures.certificates = [.init(port: "client", source: "files", daysLeft: -10)]
+            $0.fail("s3")
+        },
+        Trouble(.warning, "The client certificate of n2 expires in 3 days…`sudo systemctl reload roost`") {
+            $0.parts[1].figures.certificates = [.init(port: "client", source: "files", daysLeft: 3)]
+        },
+        Trouble(.critical, "expired 2 days ago, so no user can connect…`roost certificate renew`") {
+            $0.parts[1].figures.certificates = [.init(port: "client", source: "acme", daysLeft: -2)]
+        },
+        Trouble(.ok, "All is well") {
+            $0.parts[1].figures.certificates = [.init(port: "client", source: "acme", daysLeft: 3, lifetimeDays: 6)]
+            $0.parts[1].activity.traffic.connections = 50
+        },
+        Trouble(.warning, "S3 fails on n2, so users cannot open…`journalctl") { $0.fail("s3") },
+        Trouble(.warning, "push through apns fails on n2…not notified…`journalctl") { $0.fail("apns") },
+        Trouble(.warning, "a reconnect storm opens 1,200 connections a second…`roost top`") {
+            $0.parts[0].activity.traffic.connections = 1200
+            $0.parts[0].activity.sent = Scene.samples(upTo: 5)
+        },
+        Trouble(.warning, "n3 is stopped") {
+            $0.parts[0].activity.traffic.connections = 1200
+            $0.lose(.stopped, 2)
+        },
+        Trouble(.warning, "the memory of n2 is nearly full, so nobody can sign up") { $0.nodes[1].memoryFull = true },
+        Trouble(.notice, "There is no backup yet…`roost backup DIR`") { $0.parts[0].backup = nil },
+        Trouble(.warning, #"For 3 days, no backup has succeeded…`roost backup '/it'\''s'`"#) {
+            $0.parts[0].backup = LastBackup(atMs: Scene.start - .days(3))
+            $0.parts[0].backup?.target = "/it's"
+        },
+        Trouble(.notice, "n2 is drained…`roost node undrain n2`") { $0.parts[1].figures.isDrained = true },
+        Trouble(.critical, "no node takes clients") { for place in 0..<5 { $0.parts[place].figures.isDrained = true } },
+        Trouble(.critical, "a restore is under way…`roost restore DIR`") { $0.restoringSince = Scene.start },
+    ]
+
+    @Test(arguments: troubles)
+    func `the first sentence names the cause and the command, until the trouble ends`(trouble: Trouble) {
+        var (scene, healed) = (Scene(), Scene())
+        trouble.make(&scene)
+        scene.survey()
+        let view: Overview = scene.survey(after: 120)
+        #expect(view.severity == trouble.severity)
+        for words in trouble.description.split(separator: "…") { #expect(view.headline.contains(words)) }
+        healed.machine = scene.machine
+        #expect(healed.survey(after: 125).headline == "All is well: 5 nodes, 50,000 accounts, 5,000 connections.")
+    }
+
+    @Test func `a late answer is no warning until it lasts`() {
+        var scene = Scene()
+        (scene.nodes[1].answers, scene.nodes[1].state) = (false, "unreachable")
+        #expect(scene.survey().severity == .notice)
+        let view: Overview = scene.survey(after: 10)
+        #expect(view.severity == .warning && view.slots.missingCopies == 0 && view.nodes[0].name == "n2")
+    }
+
+    @Test func `a death that another node has not noticed yet is no partition`() {
+        var scene = Scene()
+        scene.lose(.refused, 2)
+        scene.parts[1].figures.unreached = []
+        #expect(scene.survey().problems.map(\.kind) == ["nodeAway"])
+    }
+}
