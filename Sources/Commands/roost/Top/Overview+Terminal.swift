@@ -18,6 +18,9 @@ extension Overview {
             return try JSONDecoder().decode(Overview.self, from: Data(try await resources.get("/admin/v1/overview")))
         } catch ClientError.refused(_, status: 404, _, _) {
             throw Refused("\(access.address) has no overview. Ask the admin port of a node with release 0.6 or later.")
+        } catch ClientError.unreachable(let url, let reason) {
+            throw Refused(
+                "Cannot reach \(url): \(reason). Run `sudo systemctl start roost` there, or ask another node.")
         } catch is DecodingError {
             throw Refused("The answer of \(access.address) is no overview. Check that this is a node's admin port.")
         }

@@ -64,7 +64,7 @@ struct TopPage {
             "Fullest": view.waiting.fullest.map { "\($0.user) \($0.messages)" },
             "Backup": [view.backup.map { "\(age($0.atMs)) ago" } ?? (view.backupKnown ? "none" : "unknown")],
             "Time left": timeLeft,
-            "Services": view.services.map { "\($0.name) \($0.failingOn.isEmpty ? "ok" : "FAILS")" },
+            "Services": view.services.map { "\($0.name) \($0.failingOn.isEmpty ? "without failures" : "FAILS")" },
         ]
         return rows.compactMap { name, parts in
             let text: String = parts.compactMap { $0 }.joined(separator: ", ")
