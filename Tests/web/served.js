@@ -5,7 +5,7 @@ import { releaseOf, sourceFiles } from "./source-files.js";
 import { same } from "./suite.js";
 import { TestNode } from "./test-node.js";
 
-const compressedBytesMax = 176_000;
+const compressedBytesMax = 177_000;
 const typescript = createRequire("/usr/share/nodejs/")("/usr/share/nodejs/typescript");
 const printer = typescript.createPrinter({ removeComments: true });
 

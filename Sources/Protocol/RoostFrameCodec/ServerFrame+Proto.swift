@@ -15,7 +15,9 @@ extension ServerFrame {
                 Welcome(
                     user: try address(welcome.user), device: DeviceID(welcome.device), node: welcome.node,
                     window: Int(welcome.window), nodes: welcome.nodes,
-                    endingDevices: welcome.endingDevices.map { .init($0) }, hasLargeGroups: welcome.largeGroups))
+                    endingDevices: welcome.endingDevices.map { .init($0) }, hasLargeGroups: welcome.largeGroups,
+                    backupAt: WallTime(clamping: welcome.backupAtMs),
+                    restoredAt: WallTime(clamping: welcome.restoredAtMs)))
         case .accepted(let accepted):
             self = .accepted(
                 id: accepted.id, to: try address(accepted.to), stream: StreamID(accepted.stream),
@@ -112,6 +114,8 @@ extension Roost_V1_ServerFrame {
             proto.nodes = welcome.nodes
             proto.endingDevices = welcome.endingDevices.map { Roost_V1_EndingDevice($0) }
             proto.largeGroups = welcome.hasLargeGroups
+            proto.backupAtMs = welcome.backupAt.milliseconds
+            proto.restoredAtMs = welcome.restoredAt.milliseconds
             kind = .welcome(proto)
         case .accepted(let id, let to, let stream, let number):
             var proto = Roost_V1_Accepted()

@@ -580,6 +580,12 @@ nonisolated struct Roost_V1_Welcome: Sendable {
   /// The cluster divides messages among the members of a group, and answers `POST /v1/keys`.
   var largeGroups: Bool = false
 
+  /// When the backup began from which the cluster was restored. 0 unless the device is older than a restore.
+  var backupAtMs: UInt64 = 0
+
+  /// The time of that restore.
+  var restoredAtMs: UInt64 = 0
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -1721,7 +1727,7 @@ nonisolated extension Roost_V1_Hello: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Welcome"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}device\0\u{1}node\0\u{1}window\0\u{3}body_bytes_max\0\u{3}unsent_messages_max\0\u{1}nodes\0\u{3}ending_devices\0\u{3}large_groups\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}device\0\u{1}node\0\u{1}window\0\u{3}body_bytes_max\0\u{3}unsent_messages_max\0\u{1}nodes\0\u{3}ending_devices\0\u{3}large_groups\0\u{3}backup_at_ms\0\u{3}restored_at_ms\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1738,6 +1744,8 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.nodes) }()
       case 8: try { try decoder.decodeRepeatedMessageField(value: &self.endingDevices) }()
       case 9: try { try decoder.decodeSingularBoolField(value: &self.largeGroups) }()
+      case 10: try { try decoder.decodeSingularUInt64Field(value: &self.backupAtMs) }()
+      case 11: try { try decoder.decodeSingularUInt64Field(value: &self.restoredAtMs) }()
       default: break
       }
     }
@@ -1771,6 +1779,12 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.largeGroups != false {
       try visitor.visitSingularBoolField(value: self.largeGroups, fieldNumber: 9)
     }
+    if self.backupAtMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.backupAtMs, fieldNumber: 10)
+    }
+    if self.restoredAtMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.restoredAtMs, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1784,6 +1798,8 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.nodes != rhs.nodes {return false}
     if lhs.endingDevices != rhs.endingDevices {return false}
     if lhs.largeGroups != rhs.largeGroups {return false}
+    if lhs.backupAtMs != rhs.backupAtMs {return false}
+    if lhs.restoredAtMs != rhs.restoredAtMs {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

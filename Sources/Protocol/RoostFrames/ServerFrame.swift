@@ -50,12 +50,19 @@ public enum ServerFrame: Equatable, Sendable {
         public var endingDevices: [Account.EndingDevice]
         /// Whether the cluster divides messages among the members of a group, and answers `POST /v1/keys`.
         public var hasLargeGroups: Bool
+        /// When the backup began from which the cluster was restored. 0 unless the device is older than a restore.
+        public var backupAt: WallTime
+        /// The time of that restore. The nodes may have lost all that happened between the two times.
+        public var restoredAt: WallTime
 
         /// Creates a `welcome`.
         public init(
             user: Address, device: DeviceID, node: String, window: Int, nodes: [String] = [],
-            endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false
+            endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false, backupAt: WallTime = 0,
+            restoredAt: WallTime = 0
         ) {
+            self.backupAt = backupAt
+            self.restoredAt = restoredAt
             self.hasLargeGroups = hasLargeGroups
             self.nodes = nodes
             self.endingDevices = endingDevices

@@ -28,6 +28,12 @@ function passOnUnlessChanged(error, attempt) {
     if (!(error instanceof Refusal && error.code === "CHANGED_MEANWHILE" && attempt < triesMax)) throw error;
 }
 
+/** @param {unknown} error Only a failure that may pass is worth another attempt. */
+function passOnUnlessFinal(error) {
+    const passing = ["OFFLINE", "UNAVAILABLE", "OVERLOADED", "RATE_LIMITED"];
+    if (!(error instanceof Refusal) || passing.includes(error.code)) throw error;
+}
+
 /** @param {State} state @param {bigint} device @param {import("../encryption/content.js").Content} content */
 function writeToNew(state, device, content) {
     const { user, nowMs } = state;
@@ -268,6 +274,45 @@ export class Commands {
         // The person has chosen to come back, so there is nothing to ask.
         await this.#list(group, Number(answer.version)).then(() => this.agree(group), () => {});
         return answer;
+    }
+
+    /** The person has read that the server was restored. */
+    knowRestore() {
+        return this.#do((state) => state.changeSelf({ isRestoreNew: false }));
+    }
+
+    /** As an admin, repeats the removals that a restore has undone. It adds nobody: a server can claim a restore. */
+    async repairGroups() {
+        for (const [group, { repair }] of await this.#do((state) => state.groups.entries)) {
+            if (!repair) continue;
+            await this.#repair(group, repair).catch(passOnUnlessFinal);
+            await this.#do((state) => state.groups.change(group, { repair: undefined }));
+        }
+    }
+
+    /** @param {string} group @param {NonNullable<import("../device/state.js").Group["repair"]>} repair */
+    async #repair(group, { known, version }) {
+        const own = await this.#own();
+        /** @type {{ members: { user: string, admin: boolean, since: string }[], version: string, hasLink: boolean }} */
+        const shown = await this.#api.get(`groups/${group}`);
+        const isAdmin = shown.members.some(({ user, admin }) => admin && user === own.user);
+        if (!isAdmin) return;
+        // In a later version the link may be a new one.
+        if (Number(shown.version) === version && shown.hasLink && !known.openLink) await this.closeLink(group);
+        for (const { user, since } of shown.members) {
+            if (Number(since) === version && !known.members.includes(user)) {
+                await this.removeMember(group, user).catch(passOnUnlessFinal);
+            }
+        }
+        await this.#list(group, Number((await this.#api.get(`groups/${group}`)).version));
+        await this.#do((state) => {
+            const list = groupOf(state, group)?.members;
+            const letsNobodyIn = list?.members.every((user) => known.members.includes(user));
+            if (!letsNobodyIn || (list?.openLink && !known.openLink)) return;
+            agreeToGroup(state, group);
+            // The view in this message confirms the list to the others.
+            write(state, group, { type: "answer" });
+        });
     }
 
     /** @template T @param {(state: State) => T | Promise<T>} act */

@@ -178,6 +178,7 @@ export class Device {
                 state.link.isOnline = true;
                 state.link.hasLargeGroups = !!action.welcome.largeGroups;
                 this.session.hold(new Set(reporting(state)));
+                this.#takeRestore(action.welcome);
                 this.#askAgain();
                 break;
             case "reconnect":
@@ -186,6 +187,13 @@ export class Device {
                 this.#hasDrained = false;
         }
         return state.actions.push(action);
+    }
+
+    /** @param {any} welcome */
+    #takeRestore({ backupAtMs = 0, restoredAtMs }) {
+        if (!restoredAtMs || restoredAtMs === this.state.self.lostMs?.[1]) return;
+        this.state.changeSelf({ lostMs: [backupAtMs, restoredAtMs], isRestoreNew: true });
+        this.session.repeatReads();
     }
 
     /** Repeats the questions of the last connection. Held messages ask theirs when the own chain is here. */

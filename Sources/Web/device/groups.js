@@ -21,7 +21,7 @@ const isVersion = (version) => version === version >>> 0;
 /** The history has other events too, such as a new lifetime. The server must not be able to write those. */
 const kinds = [
     "created", "renamed", "added", "joined", "removed", "left", "promoted", "demoted", "handedOver", "linkMade",
-    "linkRevoked", "dissolved", "avatarChanged",
+    "linkRevoked", "dissolved", "avatarChanged", "restored",
 ];
 
 /** @param {Uint8Array} body @returns {any} */
@@ -73,6 +73,7 @@ export function neededForGroup(state, { to, kind, body, device, place: { author 
     const group = groupOf(state, to);
     if (kind !== "GROUP_EVENT") return group ? !isKnown(state, author, device) && isForUs(state, body) && author : to;
     const event = readEvent(body);
+    if (group && event.event === "restored" && event.list) return false;
     if (!(group ? fits(group.members, event.version) : listIn(state, event))) return to;
     return event.signed && !isKnown(state, event.by, event.signed.device) && event.by;
 }
@@ -98,6 +99,7 @@ function isForUs(state, body) {
 /** @param {State} state @param {Incoming} incoming */
 export async function takeEvent(state, { to: name, body, place }) {
     const event = readEvent(body);
+    if (event.event === "restored") return takeRestored(state, name, event);
     const { signed, list: _, ...shown } = event;
     const { user } = state;
     const { version, by, invitedAt } = event;
@@ -181,8 +183,7 @@ function leave(state, name) {
  * @returns {Promise<string | undefined>} The argument for `openHeld`, unless the messages must go on waiting.
  */
 export async function takeFetchedGroup(state, name, asked, { answer, code = "" }) {
-    const { user, link } = state;
-    link.fetching.delete(name);
+    state.link.fetching.delete(name);
     const known = groupOf(state, name)?.members;
     // An event has brought the list meanwhile.
     if (known?.version !== asked) return "";
@@ -190,18 +191,52 @@ export async function takeFetchedGroup(state, name, asked, { answer, code = "" }
     const version = Number(answer?.version);
     if (["UNKNOWN_GROUP", "NOT_FOUND", "BAD_REQUEST", "BAD_GROUP"].includes(code)) leave(state, name);
     else if (!areNames(members) || !isVersion(version)) return void fetchLater(state, name);
-    else {
-        const before = known?.agreed ? known : state.groups.get(name)?.before;
-        const openLink = answer.hasLink === true;
-        const allowed = known?.agreed ? known.members : [user];
-        const letsNobodyIn = members.every((/** @type {string} */ member) => allowed.includes(member));
-        const byLink = (letsNobodyIn && !openLink) || (known?.agreed && known.openLink);
-        const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
-        if (known) state.groups.change(name, { before, strangers: [] });
-        replaceList(state, { ...list, leftAt: known?.leftAt });
-        for (const { id, to } of state.drafts.all) if (to === name) state.drafts.change(id, { version: 0 });
-    }
+    else await takeShown(state, name, version, members, answer.hasLink === true);
     return name;
+}
+
+/**
+ * Takes a list on the server's word. It is agreed if it lets nobody in.
+ *
+ * @param {State} state
+ * @param {string} name
+ * @param {number} version
+ * @param {string[]} members
+ * @param {boolean} openLink
+ */
+async function takeShown(state, name, version, members, openLink) {
+    const { user } = state;
+    const known = groupOf(state, name)?.members;
+    const before = known?.agreed ? known : state.groups.get(name)?.before;
+    const allowed = known?.agreed ? known.members : [user];
+    const letsNobodyIn = members.every((member) => allowed.includes(member));
+    const byLink = (letsNobodyIn && !openLink) || (known?.agreed && known.openLink);
+    const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
+    if (known) state.groups.change(name, { before, strangers: [] });
+    replaceList(state, { ...list, leftAt: known?.leftAt });
+    for (const { id, to } of state.drafts.all) if (to === name) state.drafts.change(id, { version: 0 });
+}
+
+/**
+ * Takes the list from the server's backup, and tells the person how it differs.
+ *
+ * @param {State} state
+ * @param {string} name
+ * @param {{ version: number, savedVersion: number, list?: string[], hasLink?: unknown }} event
+ */
+async function takeRestored(state, name, { version, savedVersion, list, hasLink }) {
+    state.updates.push({ type: "restored", chat: name, lostMs: state.self.lostMs ?? [] });
+    const known = groupOf(state, name)?.members;
+    if (!known || !list || version <= known.version) return;
+    await takeShown(state, name, version, list, hasLink === true);
+    if (!known.agreed || !(known.version > savedVersion)) return;
+    const returned = list.filter((user) => !known.members.includes(user));
+    const missing = known.members.filter((user) => !list.includes(user));
+    if (returned.length > 0) state.tell(name, state.user, { event: "returned", members: returned });
+    if (missing.length > 0) state.tell(name, state.user, { event: "missing", members: missing });
+    if (returned.length > 0 || (hasLink && !known.openLink)) {
+        state.groups.change(name, { repair: { known, version } });
+    }
 }
 
 /** @param {State} state @param {string} name */

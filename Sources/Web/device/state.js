@@ -85,6 +85,8 @@ export const inParts = (items, size) =>
  * @property {string[]} [strangers] People whom the server has added by itself.
  * @property {boolean} [hasLeft]
  * @property {import("../encryption/members.js").Members} [before] An earlier agreed list. It says whom to trust.
+ * @property {{ known: Group["members"], version: number }} [repair] The list that a restore of the
+ *     server has undone, and the version that replaced it.
  * @property {number} [removals] How many devices of the members were removed before `ownKey` was made.
  * @property {number} [announced] The length of the own chain that the group was told of.
  */
@@ -100,6 +102,8 @@ export const inParts = (items, size) =>
  * @property {{ code: string, endsAtMs: number, answer?: Uint8Array }} [linking]
  * @property {string[]} newDevices Devices of the account that the person has not looked at.
  * @property {{ group: string, version: number, hash: Uint8Array }[]} lists Confirmed by other devices of the account.
+ * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
+ * @property {boolean} [isRestoreNew] The person has not read of that yet.
  * @property {boolean} [knowsGroups] It has asked which groups the account was in before.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */

@@ -10,6 +10,9 @@
  *     conversation.
  * @property {Map<string, string[]>} strangers People who were not added by a member, by group.
  * @property {Map<string, string[]>} unconfirmed The lists that the person is asked to agree to, by group.
+ * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
+ * @property {boolean} [isRestoreNew] The person has not read of that yet.
+ * @property {number} [repairs] How many member lists wait for their repair.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */
 
@@ -37,6 +40,7 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
     }
     const devices = [...(contacts.get(user)?.chain.devices.keys() ?? [])].map(String);
     const newDevices = self.newDevices.filter((device) => devices.includes(device));
-    const { standing, clockMs } = self;
-    return { standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs };
+    const { standing, clockMs, lostMs, isRestoreNew } = self;
+    const restore = lostMs && { lostMs, isRestoreNew, repairs: groups.all.filter(({ repair }) => repair).length };
+    return { standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs, ...restore };
 }

@@ -22,6 +22,7 @@ import { result } from "./transaction.js";
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
+ *     { type: "restored", chat: string, lostMs: number[] } |
  *     { type: "read", read: any } | { type: "done", key: number }} Update
  */
 
@@ -46,6 +47,7 @@ import { result } from "./transaction.js";
  * @property {boolean} [isLifetimeLocal] This device has made that change.
  * @property {number} [lifetimeId] The latest change of this device.
  * @property {[delivered: number, read: number]} [ticks] How far all members of a group have come.
+ * @property {number[][]} [lostTimes] Members may lack the messages of these times, which restores have lost.
  * @property {number[]} [ticking] The own entries of a group whose ticks can still rise.
  * @property {Map<string, number>} [identities] By reader: the last own entry before a new identity became known.
  * @property {Record<string, number>} stored The latest number of each stream that arrived here.
@@ -65,6 +67,7 @@ import { result } from "./transaction.js";
 /** @param {string} name @returns {Chat} */
 const newChat = (name) => ({ name, last: null, unread: 0, lifetimeS: 0, stored: {}, seen: {} });
 
+const restoresMax = 16;
 /** How many changes wait for one message. */
 const earlyMax = 200;
 const earlyLifetimeS = 14 * 24 * 3600;
@@ -115,6 +118,11 @@ export class Changes {
             case "groupReceipt": return this.#marks.takeGroupReceipt(update.receipt);
             case "report": return this.#marks.takeReport(update);
             case "newcomer": return this.#tellLifetimes(update.chat, update.tells);
+            case "restored": {
+                const chat = await this.chat(update.chat);
+                chat.lostTimes = [...(chat.lostTimes ?? []), update.lostMs].slice(-restoresMax);
+                return undefined;
+            }
             case "read": return this.#seeElsewhere(update.read);
             case "done": return result(this.#tasks.delete(update.key));
         }

@@ -216,11 +216,14 @@ export class Database {
      * @param {string} name
      * @param {number} count
      * @param {number} upTo The latest entry when the server was asked.
+     * @param {number[]} [lostMs] Restored nodes do not count the messages of this time.
      */
-    leaveUnread(name, count, upTo) {
+    leaveUnread(name, count, upTo, lostMs = []) {
+        const [from, to] = lostMs;
         return this.#change(async (changes, transaction) => {
             const unread = await result(transaction.objectStore("entries").index("unread").getAll(name));
-            const counted = unread.flatMap(({ key, lifetimeS }) => (key <= upTo && !lifetimeS ? key : []));
+            const counted = unread.flatMap(({ key, lifetimeS, atMs }) =>
+                (key <= upTo && !lifetimeS && !(from <= atMs && atMs <= to) ? key : []));
             const seen = new Set(counted.slice(0, Math.max(0, counted.length - count)));
             if (seen.size > 0) await changes.see(name, ({ key }) => seen.has(key));
         });

@@ -204,11 +204,12 @@ export class Marks {
     }
 
     /** @param {Entry} entry @returns {Promise<import("./fate.js").Fate>} */
-    async #fateOf({ key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type }) {
+    async #fateOf({ key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type, atMs }) {
         const isInGroup = name.startsWith("~");
         const chat = await this.#changes.chat(name);
         const receipts = origin ? await this.#receiptsOf(origin[0], origin[1]) : new Map();
-        const n = (isInGroup ? received : origin)?.[2] ?? Infinity;
+        const isLost = chat.lostTimes?.some(([from, to]) => from <= atMs && atMs <= to);
+        const n = isLost ? Infinity : ((isInGroup ? received : origin)?.[2] ?? Infinity);
         const [delivered, read] = (isInGroup ? chat.ticks : [receipts.get(name)?.delivered, receipts.get(name)?.read])
             ?? [];
         const isDropped = (/** @type {number[]} */ [from, upTo]) => !!origin && from <= origin[2] && origin[2] <= upTo;

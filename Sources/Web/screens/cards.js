@@ -1,7 +1,7 @@
 import { make } from "./make.js";
 import { button } from "./parts.js";
 import { go } from "./route.js";
-import { fullDate, list } from "./words.js";
+import { clock, fullDate, list } from "./words.js";
 
 /** @typedef {{ key: string, text: string, yes: [string, () => unknown], no: [string, () => unknown] }} Card */
 
@@ -18,6 +18,15 @@ export function* cardsOf(home) {
         yield {
             key: "A device was added to your account", text: "It reads all your messages from now on.",
             yes: ["See or remove it", toDevices], no: ["It is mine", () => client.knowDevices()],
+        };
+    }
+    if (client.trust.isRestoreNew) {
+        const [backupAtMs = 0] = client.trust.lostMs ?? [];
+        yield {
+            key: "The server was restored from a backup",
+            text: `Messages since ${fullDate(backupAtMs)}, ${clock(backupAtMs)} may be missing. `
+                + "Changes of groups, blocks, devices and your password may be undone.",
+            yes: ["Devices", toDevices], no: ["Close", () => client.knowRestore()],
         };
     }
     if (endingDevices.length > 0) {

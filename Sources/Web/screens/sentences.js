@@ -48,6 +48,8 @@ export function eventSentence(home, { chat, author, event, atMs }) {
         case "chainsDiffer": return `The server shows you and ${whom(author)} different devices`;
         case "membersDiffer": return `The server shows you and ${whom(author)} different members`;
         case "strangers": return `No member has added ${members}. They cannot read this group`;
+        case "returned": return `A restore of the server has brought ${members} back`;
+        case "missing": return `A restore of the server has taken ${members} out`;
         case "unchanged": return `Your change was not accepted. ${reasonOf(event.code)}`;
         default: return "Something happened that this version of Roost does not know";
     }

@@ -184,6 +184,11 @@ export class ClientSession {
         this.#inbox.hold(senders);
     }
 
+    /** @type {Inbox["repeatReads"]} */
+    repeatReads() {
+        this.#inbox.repeatReads();
+    }
+
     /** @type {Inbox["positionIn"]} */
     positionIn(key) {
         return this.#inbox.positionIn(key);

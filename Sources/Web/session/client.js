@@ -105,9 +105,10 @@ export async function openClient({ user, device, token, node, tell, socket, api 
         async compareUnread() {
             const chats = await database.chats();
             const { conversations = [] } = await api.get("unread");
+            const { lostMs } = told ?? saved;
             for (const { name, unread, last } of chats) {
                 const count = conversations.find((/** @type {any} */ chat) => chat.with === name)?.unread ?? 0;
-                if (unread > count) await share(database.leaveUnread(name, count, last?.key ?? 0));
+                if (unread > count) await share(database.leaveUnread(name, count, last?.key ?? 0, lostMs));
             }
         },
         /**

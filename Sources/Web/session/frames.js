@@ -12,7 +12,7 @@ import { fromBase64, toBase64 } from "../encryption/bytes.js";
 /** The fields that JSON carries as strings because they have 64 bits. */
 const numbers = new Set([
     "n", "upTo", "expected", "because", "deliveredUpTo", "readUpTo", "heldUpTo", "lostFrom", "sentAtMs", "lastSeenMs",
-    "endsAtMs", "retryAfterMs",
+    "endsAtMs", "retryAfterMs", "backupAtMs", "restoredAtMs",
 ]);
 
 /**

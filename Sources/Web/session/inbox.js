@@ -148,6 +148,11 @@ export class Inbox {
         return [this.#changes.save(), tell({ read })];
     }
 
+    /** The nodes have lost what the person has read. A connection may ask them 512 questions at once. */
+    repeatReads() {
+        for (const inbound of [...this.#streams.values()].slice(-256)) inbound.readConfirmedUpTo = 0;
+    }
+
     pinged() {
         this.#isPingBehindReads = true;
     }

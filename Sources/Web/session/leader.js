@@ -43,6 +43,9 @@ export async function lead({ account, database, api, node, share, term, socket }
         device, api, node, socket,
         tell(action) {
             if (action.type === "drained") failed.splice(0).forEach(transfer);
+            if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
+                repairs = repairs.then(() => commands.repairGroups()).catch(fail);
+            }
             if (action.type !== "stop") return share(action);
             // A leader that has slept through its replacement is refused by the database and by the node.
             database.isReplaced().catch(() => false).then((isReplaced) => (isReplaced ? term.end() : share(action)));
@@ -54,6 +57,7 @@ export async function lead({ account, database, api, node, share, term, socket }
     /** The key of the last task that was begun. A task stays in the database until its result is there. */
     let taken = 0;
     let transfers = Promise.resolve();
+    let repairs = Promise.resolve();
     /** Transfers that have failed. The next connection tries them again. */
     const failed = /** @type {(() => Promise<void>)[]} */ ([]);
     const transfer = (/** @type {() => Promise<void>} */ act) => {

@@ -28,6 +28,8 @@ public struct GroupEvent: Equatable, Sendable {
         case dissolved = 12
         /// The group has another picture, or none.
         case avatarChanged = 13
+        /// The group was restored from a backup. No member has done this: the author is any admin.
+        case restored = 14
     }
 
     /// The version that the change created.
@@ -48,8 +50,10 @@ public struct GroupEvent: Equatable, Sendable {
     public var at: WallTime
     /// The signature of one of the author's devices.
     public var signature: GroupSignature?
-    /// In a signed event: whether the group has an invite link after it.
+    /// In a signed event and in `restored`: whether the group has an invite link after it.
     var hasLink = false
+    /// In `restored`: the version in the backup. Only a later one tells of changes that are lost.
+    var savedVersion: GroupVersion = 0
 
     /// Creates an event.
     public init(
@@ -76,7 +80,8 @@ public struct GroupEvent: Equatable, Sendable {
         writer.writeNumber(at)
         if kind == .avatarChanged { writer.writeText(avatar.text) }
         if withSignature { GroupSignature.encode(signature, to: &writer) }
-        if signature != nil { writer.write(hasLink) }
+        if signature != nil || kind == .restored { writer.write(hasLink) }
+        if kind == .restored { writer.writeNumber(savedVersion) }
     }
 
     init(from reader: inout ByteReader, withSignature: Bool) throws(ByteReaderError) {
@@ -94,7 +99,8 @@ public struct GroupEvent: Equatable, Sendable {
         at = try reader.readWallTime()
         if kind == .avatarChanged { avatar = try reader.readCheckedText() }
         if withSignature { signature = try GroupSignature.decode(from: &reader) }
-        if signature != nil { hasLink = try reader.readBool() }
+        if signature != nil || kind == .restored { hasLink = try reader.readBool() }
+        if kind == .restored { savedVersion = try reader.readNumber() }
     }
 
     /// The event as members receive it: JSON, described on the page of the client protocol.
@@ -108,11 +114,12 @@ public struct GroupEvent: Equatable, Sendable {
         if let signature {
             json += ",\"device\":\"\(signature.device)\",\"signature\":\"\(signature.base64)\""
             if signature.isInvitation { json += ",\"invitedAt\":\(signature.version)" }
-            if kind == .added {
-                let names = GroupEvent.list(group.members(at: version).map(\.address))
-                let fields = ",\"hasLink\":\(hasLink),\"list\":\(names)"
-                if json.utf8.count + fields.utf8.count < Limits.bodyBytesMax { json += fields }
-            }
+        }
+        if kind == .restored { json += ",\"savedVersion\":\(savedVersion)" }
+        if kind == .restored || kind == .added && signature != nil {
+            let names = GroupEvent.list(group.members(at: version).map(\.address))
+            let fields = ",\"hasLink\":\(hasLink),\"list\":\(names)"
+            if json.utf8.count + fields.utf8.count < Limits.bodyBytesMax { json += fields }
         }
         return Array((json + "}").utf8)
     }

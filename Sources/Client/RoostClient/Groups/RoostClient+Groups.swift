@@ -150,7 +150,7 @@ extension RoostClient {
     }
 
     /// Waits until a change has reached the list for which this device encrypts. The node's answer does not prove that.
-    private func waitForList(of group: String, toShow change: (MemberList) -> Bool) async throws(Failure) {
+    func waitForList(of group: String, toShow change: (MemberList) -> Bool) async throws(Failure) {
         let address = try RoostClient.groupAddress(group)
         try await wait(to: "confirm the change of the group") {
             machine.map { $0.encryption.keys.members(of: address).map(change) ?? true } ?? false

@@ -60,15 +60,17 @@ extension History {
     /// Takes the nodes' unread counts, which were requested when `last` was the latest message. They are the only sign
     /// of reads on other devices while this one was away.
     package func limitUnread(to counts: [String: Int], upTo last: Message.ID) throws {
+        // Restored nodes do not count the messages that their backup lacks.
+        let isCounted = try lostTime.map { "time NOT BETWEEN \($0.lowerBound) AND \($0.upperBound)" } ?? "1"
         for row in try rows("SELECT DISTINCT conversation FROM message WHERE isUnread = 1") {
             let conversation: String = row[0]
             // The nodes do not count messages whose lifetime has ended for them, but the person has not seen those.
             let sql = """
                 SELECT id FROM message WHERE conversation = ? AND isUnread = 1 AND id <= ? AND lifetime = 0
-                ORDER BY id DESC LIMIT 1 OFFSET ?
+                AND \(isCounted) ORDER BY id DESC LIMIT 1 OFFSET ?
                 """
             guard let id = try numbers(sql, [conversation, last, counts[conversation] ?? 0]).first else { continue }
-            try setRead(in: conversation, "id <= ? AND lifetime = 0", [id])
+            try setRead(in: conversation, "id <= ? AND lifetime = 0 AND \(isCounted)", [id])
         }
     }
 

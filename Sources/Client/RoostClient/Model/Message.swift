@@ -54,6 +54,10 @@ extension RoostClient {
             public static let newIdentity = Note(rawValue: "newIdentity")
             /// A message has left the nodes before this device got it. The body is `missing`.
             public static let expired = Note(rawValue: "expired")
+            /// A restore of the server has brought the author back into the group. The body is `unknown`.
+            public static let memberReturned = Note(rawValue: "memberReturned")
+            /// A restore of the server has taken the author out of the group. The body is `unknown`.
+            public static let memberMissing = Note(rawValue: "memberMissing")
 
             /// The note's name.
             public let rawValue: String
@@ -118,6 +122,8 @@ extension RoostClient {
             case .erased: "\(author) erased the conversation"
             case .groupChanged(let change): change.description
             case .unknown where note == .newIdentity: "\(author) has a new identity"
+            case .unknown where note == .memberReturned: "a restore of the server has brought \(author) back"
+            case .unknown where note == .memberMissing: "a restore of the server has taken \(author) out"
             case .unknown: "made by a newer app"
             }
         }

@@ -60,6 +60,7 @@ extension RoostClient {
                 "this device was logged out (\(reason.replacing(": log in again", with: ""))): log in again"
             case .databaseRestored:
                 "this device or the server was restored from a backup: messages of the time since may be missing"
+                    + ", and changes of groups, blocks, devices and the password may be undone"
             case .databaseLost: "the history and the keys of this device were deleted: log in again"
             case .changeTooLate: "your edit or deletion was sent too late: the others still see the original message"
             case .changeFailed(_, let reason): "only you see your change of a message: \(reason)"

@@ -49,7 +49,10 @@ extension RoostClient {
         for await _ in link.signals {
             let input = link.take()
             if network.link === link, !input.frames.isEmpty {
-                backgroundStep { _ in
+                backgroundStep { step in
+                    for case .welcome(let welcome) in input.frames where try step.history.receiveRestore(in: welcome) {
+                        machine?.repeatReads()
+                    }
                     for frame in input.frames { machine?.received(frame, now: now) }
                 }
             }
@@ -123,6 +126,7 @@ extension RoostClient {
         network.catchingUp = Task {
             while !Task.isCancelled {
                 do throws(Failure) {
+                    try await repairGroups()
                     _ = try await groups()
                     return try await fetchUnreadCounts()
                 } catch {

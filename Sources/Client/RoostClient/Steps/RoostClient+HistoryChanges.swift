@@ -49,6 +49,11 @@ extension RoostClient {
     private func apply(groupEvent json: [UInt8], _ delivery: Incoming.Delivery, at time: WallTime, in step: Step) throws
     {
         let group = delivery.from.text
+        // The person is told of a restore once, not in each group.
+        guard try !GroupNews(event: json, in: delivery.from).isRestore else {
+            _ = try step.history.advance(Arrival.Position(delivery), in: group)
+            return
+        }
         let change: GroupChange?
         do {
             change = try JSONDecoder().decode(GroupChange.self, from: Data(json))
@@ -78,6 +83,9 @@ extension RoostClient {
         case .strangers(let group, let users): try tell(.strangers(group: group.text, users: users.map(\.text)))
         case .membersUnconfirmed(let group):
             if try !agreeToFormerGroup(group, in: step) { try tell(.membersUnconfirmed(group: group.text)) }
+        case .membersRestored(let known, let restored):
+            try step.history.receive(GroupRepair(from: known, to: restored), in: known.group.text)
+            if case .online = connection { step.afterCommit { self.catchUp() } }
         case .membersDiffer(let group, let user): try tell(.membersDiffer(group: group.text, user: user.text))
         case .deviceAdded(let device):
             try tell(.deviceAdded(device.rawValue))

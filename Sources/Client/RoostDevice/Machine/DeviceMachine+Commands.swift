@@ -89,6 +89,20 @@ extension DeviceMachine {
         }
     }
 
+    // MARK: A restored server
+
+    /// Confirms this device's member list to the others in a group.
+    public mutating func confirmMembers(of group: Address, now: Time) {
+        advance(to: now)
+        perform(encryption.confirmMembers(of: group, now: wall, random: &random))
+    }
+
+    /// The nodes have lost what the person has read. Call it before `drained`, which repeats the marks.
+    public mutating func repeatReads() {
+        // Each costs a question, of which a connection may ask 512 at once.
+        for index in session.state.inbound.indices.suffix(256) { session.state.inbound[index].readConfirmedUpTo = 0 }
+    }
+
     // MARK: Devices
 
     /// Offers this new device to the others of the account. Show the code at the notice `linkOffered`. Linking ends

@@ -75,6 +75,8 @@ extension EncryptedSession {
         /// Nobody who is trusted has confirmed the members of a group yet. Until then, or until the person agrees, this
         /// device says nothing there.
         case membersUnconfirmed(Address)
+        /// A restore of the server has undone changes of a member list.
+        case membersRestored(known: MembersAnswer, restored: MembersAnswer)
         /// The server shows the author of a message other members of the group, or other devices.
         case membersDiffer(Address, UserName)
         /// A device was added to this account. Offer "Remove" beside it.

@@ -5,7 +5,7 @@ import RoostCore
 public struct GroupNews: Equatable, Sendable {
     /// The events that change more than the version.
     enum Kind: String {
-        case created, added, joined, removed, left, linkMade, linkRevoked, dissolved
+        case created, added, joined, removed, left, linkMade, linkRevoked, dissolved, restored
     }
 
     /// The group.
@@ -18,8 +18,13 @@ public struct GroupNews: Equatable, Sendable {
     let author: UserName
     private let members: [UserName]
     let signature: GroupSignature?
-    /// The list after the change, for those whom it adds.
+    /// The list after the change, for those whom it adds, or after a restore.
     let list: MembersAnswer?
+    /// After a restore: the version in the backup.
+    let savedVersion: UInt32?
+
+    /// Whether the server was restored from a backup. No member has changed anything.
+    public var isRestore: Bool { kind == .restored }
 
     private struct Fields: Decodable {
         let version: UInt32
@@ -31,6 +36,7 @@ public struct GroupNews: Equatable, Sendable {
         let invitedAt: UInt32?
         let list: [String]?
         let hasLink: Bool?
+        let savedVersion: UInt32?
     }
 
     /// Reads the body of a `GROUP_EVENT`. Pass on every event, because each one raises the version.
@@ -48,6 +54,7 @@ public struct GroupNews: Equatable, Sendable {
         self.body = body
         self.author = author
         version = fields.version
+        savedVersion = fields.savedVersion
         kind = Kind(rawValue: fields.event)
         members = try MembersAnswer.users(fields.members ?? [])
         signature = DeviceID(fields.device ?? "").flatMap {
@@ -71,7 +78,7 @@ public struct GroupNews: Equatable, Sendable {
         case .dissolved: change.removed = [own]
         case .linkMade: change.isLinkOpen = true
         case .linkRevoked: change.isLinkOpen = false
-        case .created, nil: break
+        case .created, .restored, nil: break
         }
         if let signature, signature.isInvitation { change.invitedAt = signature.version }
         return change

@@ -21,7 +21,9 @@ struct ListenCommand: AsyncParsableCommand {
                             notSaved, when that has failed;
                             notDelivered, when an own message or file is lost;
                             missed, for a message that never came here;
-                            newIdentity, when somebody has new keys
+                            newIdentity, when somebody has new keys;
+                            memberReturned and memberMissing, when a restore
+                            of the server has changed a group
               id            the number of the message on this device
               from          the author
               conversation  where to answer: a user, or the id of a group

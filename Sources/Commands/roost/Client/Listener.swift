@@ -107,7 +107,7 @@ struct Listener {
     /// A script must not take such a line for the message that it waits for. A new identity has a notice too.
     private func write(_ note: RoostClient.Message.Note, _ message: RoostClient.Message) async throws {
         if isJSON { try MessageJSON(note == .expired ? "missed" : note.rawValue, message).print() }
-        if note == .expired { Output.warning(try await ShownMessage(message, of: client).plainText) }
+        if note != .newIdentity { Output.warning(try await ShownMessage(message, of: client).plainText) }
     }
 
     private func write(_ event: String, _ message: RoostClient.Message) async throws {

@@ -197,7 +197,7 @@ extension Simulation {
         case .removed: members.subtract(places(named))
         case .left: members.subtract(places([author]))
         case .dissolved: members = []
-        case .renamed, .avatarChanged, .promoted, .demoted, .handedOver, .linkMade, .linkRevoked: break
+        case .renamed, .avatarChanged, .promoted, .demoted, .handedOver, .linkMade, .linkRevoked, .restored: break
         }
     }
 }

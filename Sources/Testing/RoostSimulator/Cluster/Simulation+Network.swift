@@ -138,7 +138,7 @@ extension Simulation {
                     now, .control, UInt64(from * 16 + to), UInt64(bytes.count), UInt64(CRC32C.checksum(bytes)),
                     saying: "n\(from) → n\(to) control, \(bytes.count) bytes")
                 control(to) { machine, now, actions in machine.received(message, from: peer, now: now, into: &actions) }
-            case .hello, .ping, .pong:
+            case .hello, .ping, .pong, .question:
                 violate(.wire, "n\(from) sent a message that only links may send")
             }
         } catch {

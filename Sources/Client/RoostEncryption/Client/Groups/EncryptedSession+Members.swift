@@ -28,6 +28,13 @@ extension EncryptedSession {
         return finish()
     }
 
+    /// Sends an empty message, whose view confirms this device's list to the members who trust it.
+    public mutating func confirmMembers(of group: Address, now: WallTime, random: inout some Randomness) -> [Action] {
+        write(.answer, toGroup: group, slots: nil)
+        pump(now: now, random: &random)
+        return finish()
+    }
+
     // MARK: Events
 
     /// Returns `false` if the event does not fit the list, which must then be fetched.
@@ -42,6 +49,14 @@ extension EncryptedSession {
         guard var list = known else { return false }
         // A fetched list can be ahead of the stream.
         if list.hashes.count == 1, news.version <= list.version { return true }
+        if news.isRestore, let restored = news.list, news.version > list.version {
+            enter(restored, by: nil)
+            let differs = Set(restored.members) != Set(list.members) || restored.isLinkOpen && !list.isLinkOpen
+            if list.isAgreed, differs, list.version > news.savedVersion ?? .max {
+                tell(.membersRestored(known: list.shown, restored: restored))
+            }
+            return true
+        }
         var change = news.change(for: user)
         change.signer = signer(of: news)
         let strangers: [UserName]

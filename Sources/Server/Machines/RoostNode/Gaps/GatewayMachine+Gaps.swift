@@ -4,7 +4,7 @@ import RoostRing
 /// Asks the owners of a mailbox to close a gap. It takes all of them: any one may hold a missing message.
 extension GatewayMachine {
     mutating func close(_ gap: Gap, now: Instant, into actions: inout [ShardAction]) {
-        guard let ring, ring.members.allSatisfy({ offers(.gaps, $0.id) }),
+        guard let ring, ring.restoration?.isUnderWay != true, ring.members.allSatisfy({ offers(.gaps, $0.id) }),
             !ring.owners(of: ring.slot(of: gap.user)).contains(where: { unreachable.contains($0) })
         else { return }
         call(.gap(gap), goal: .all(grace: GatewayMachine.operationDeadline), now: now, into: &actions)

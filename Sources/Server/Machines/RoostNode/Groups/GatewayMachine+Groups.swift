@@ -8,9 +8,10 @@ import RoostSession
 
 /// Sending to groups.
 extension GatewayMachine {
-    /// How many reachable owners come before this node in line for a group; `nil` if this node is not an owner.
+    /// How many reachable owners come before this node in line for a group; `nil` if this node is not an owner, and
+    /// during a restore, which may not have written the members yet.
     mutating func rank(for group: Address) -> Int? {
-        guard let ring else { return nil }
+        guard let ring, ring.restoration?.isUnderWay != true else { return nil }
         let owners = ring.owners(of: ring.slot(of: group)).current
         return owners.firstIndex(of: node).map { owners[..<$0].count { !unreachable.contains($0) } }
     }

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostRing
 import RoostServerCore
 
 /// A member's progress with the messages of a group, as known to an owner of the group.
@@ -30,8 +31,10 @@ extension ReplicaMachine {
         for member in list(of: group)?.presentMembers ?? [] where member.firstNumber > 0 {
             let key = ReceiptTable.Key(stream: .ofGroup(group, since: member.since), reader: member.address)
             let progress = known[key]?.progress
-            delivered.append(max(progress?.deliveredUpTo ?? 0, member.firstNumber.previous))
-            read.append(max(progress?.readUpTo ?? 0, member.firstNumber.previous))
+            // A membership from a backup goes on, so its earlier messages may still wait.
+            let floor = member.since == ring?.restoration?.groupVersion ? 0 : member.firstNumber.previous
+            delivered.append(max(progress?.deliveredUpTo ?? 0, floor))
+            read.append(max(progress?.readUpTo ?? 0, floor))
             lost.append(progress?.expired ?? NumberRuns())
         }
         return GroupProgress(delivered: delivered, read: read, lost: lost)

@@ -51,6 +51,13 @@ public struct GroupOrder: Equatable, Sendable {
     /// Makes the sequence of a new group.
     public init() {}
 
+    /// Makes a sequence that continues at a number, with a version of the member list in effect.
+    public init(next: StreamNumber, version: GroupVersion) {
+        self.next = next
+        self.version = version
+        generation = version.rawValue
+    }
+
     /// How often numbers have left the window. A member list read before the latest time may lack changes that were
     /// published then.
     public var finishCount: UInt64 { generation &- version.rawValue }

@@ -196,6 +196,11 @@ extension SessionMachine {
         deliveries[key]?.acknowledged ?? 0
     }
 
+    /// How far the client was given a stream; 0 for an unknown stream.
+    public func releasedUpTo(_ key: StreamKey) -> StreamNumber {
+        deliveries[key]?.released ?? 0
+    }
+
     /// Asks the owners whether the device has stored what it reports as read. Call it again if they do not answer.
     public mutating func checkRead(
         _ key: StreamKey, upTo: StreamNumber, from sender: Address, now: Instant, into actions: inout [SessionAction]
@@ -288,7 +293,16 @@ extension SessionMachine {
         }
     }
 
+    /// Whether messages wait on an earlier stream of the same group. Clients must get its events in order.
+    private func hasOlderBacklog(than key: StreamKey) -> Bool {
+        drainTargets.contains { older, target in
+            guard older.device == key.device, older.stream < key.stream else { return false }
+            return deliveries[older].map { $0.released < target } ?? false
+        }
+    }
+
     private mutating func release(_ message: ServerFrame.Message, now: Instant, into actions: inout [SessionAction]) {
+        if isRestored, message.from.isGroup, hasOlderBacklog(than: message.key) { return }
         guard let index = deliveries.index(forKey: message.key) else { return }
         var message = message
         let next = deliveries.values[index].released.next

@@ -86,6 +86,8 @@ public struct SessionMachine: Sendable {
     /// The streams of the backlog and their highest numbers. The client gets `drained` once all of these are released.
     var drainTargets: OrderedDictionary<StreamKey, StreamNumber> = [:]
     var hasDrained = false
+    /// Whether the device is from a backup, so that a group can have messages for it on two streams.
+    var isRestored = false
     /// Streams with known messages that are not released yet.
     var lagging: OrderedSet<StreamKey> = []
     /// The lagging streams whose last fetch brought nothing. A sender can cause these, so they must not delay others.
@@ -191,21 +193,24 @@ public struct SessionMachine: Sendable {
     ///   - nodes: the client addresses of all nodes in the cluster.
     ///   - endingDevices: other devices of the account that will be removed soon.
     ///   - hasLargeGroups: whether all nodes divide messages and answer `POST /v1/keys`.
+    ///   - backupAt: when the backup began from which the device was restored; 0 if it was not.
+    ///   - restoredAt: the time of that restore.
     ///   - actions: receives the resulting actions.
     public mutating func authenticated(
         user: Address, device: DeviceID, ownDevices: [DeviceID] = [], nodes: [String] = [],
-        endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false,
-        into actions: inout [SessionAction]
+        endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false, backupAt: WallTime = 0,
+        restoredAt: WallTime = 0, into actions: inout [SessionAction]
     ) {
         guard case .authenticating(_, let window) = state else { return }
         self.user = user
         self.device = device
         self.ownDevices = ownDevices + [device]
         self.window = window
+        isRestored = restoredAt > 0
         state = .subscribing
         let welcome = ServerFrame.Welcome(
             user: user, device: device, node: nodeName, window: window, nodes: nodes, endingDevices: endingDevices,
-            hasLargeGroups: hasLargeGroups)
+            hasLargeGroups: hasLargeGroups, backupAt: backupAt, restoredAt: restoredAt)
         actions.append(.frame(.welcome(welcome)))
         actions.append(.subscribe(window: window))
     }

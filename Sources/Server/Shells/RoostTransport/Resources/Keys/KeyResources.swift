@@ -74,8 +74,11 @@ struct KeyResources: Sendable {
         }
         let entries = try await keys.entries(of: name, published, from: from)
         let isComplete = from + entries.count >= published.length
+        // Clients stop writing to somebody whose chain has shrunk, and its devices may return only days later.
+        var length = published.length
+        if from > length, name != caller.name, await keys.areFromBackup([caller.device], of: caller) { length = from }
         return Keys(
-            user: name.text, identity: Data(published.identity), length: published.length, from: from,
+            user: name.text, identity: Data(published.identity), length: length, from: from,
             entries: entries.map { Data($0.bytes) },
             prekeys: isComplete ? KeyResources.prekeys(published, account?.devices ?? []) : nil,
             deleted: account == nil ? true : nil)
@@ -119,11 +122,15 @@ struct KeyResources: Sendable {
             throw .badKeys("a new chain must list the device that sends it")
         }
         func isLoggedIn(_ id: DeviceID) -> Bool { caller.account.devices.contains { $0.id == id } }
-        for device in next.devices where stored?.device(device.id) == nil {
-            guard isLoggedIn(device.id) else { throw .unknownDevice }
-        }
         let removed = entries.filter { $0.change == .remove }.map(\.device).filter(isLoggedIn)
-        if removed.contains(where: { $0 != caller.device }) { try await passwords.confirm(password, of: caller) }
+        // Clients repeat lost entries by themselves, so without the password, and for devices whose login is lost.
+        let mayBeLost = await keys.areFromBackup(removed + [caller.device], of: caller)
+        for device in next.devices where stored?.device(device.id) == nil {
+            guard isLoggedIn(device.id) || mayBeLost else { throw .unknownDevice }
+        }
+        if removed.contains(where: { $0 != caller.device }), !mayBeLost || password != nil {
+            try await passwords.confirm(password, of: caller)
+        }
         // A chain begins only once, and a repeated request changes nothing.
         if let stored, stored != next, let last = entries.last {
             try await access.countChange(last, of: stored, cost: cost, by: caller)

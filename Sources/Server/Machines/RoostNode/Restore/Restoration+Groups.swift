@@ -1,0 +1,22 @@
+import RoostCore
+import RoostRing
+
+/// Where groups continue. The values come from the clock, because a backup knows neither how far its cluster went on,
+/// nor whether it was restored before.
+extension Restoration {
+    /// The start of 2020, in seconds since 1970.
+    private static let firstSecond: UInt64 = 1_577_836_800
+    /// Clients sign 32 bits of a version, and a number has 40. Half of each range stays free.
+    private static let secondsMax: UInt64 = 1 << 31
+    private static let numbersPerSecond: UInt64 = 256
+
+    private var seconds: UInt64 {
+        min(max(restoredAt.seconds, Restoration.firstSecond) - Restoration.firstSecond + 1, Restoration.secondsMax)
+    }
+
+    /// The version of the event `restored`, and so the stream of all memberships from the backup.
+    var groupVersion: GroupVersion { GroupVersion(clamping: seconds) }
+
+    /// The number of that event.
+    var groupNumber: StreamNumber { StreamNumber(clamping: seconds * Restoration.numbersPerSecond) }
+}
