@@ -185,6 +185,7 @@ let package = Package(
                 "RoostNode",
             ]),
         library("Server/Machines/RoostPush", ["RoostCore", "RoostMailbox", deques, heaps]),
+        library("Server/Machines/RoostOverview", ["RoostCore"]),
         library("Server/Machines/RoostMedia", ["RoostCore", "RoostFiles"]),
 
         system("Server/Shells/CZlib", pkgConfig: "zlib", debian: "zlib1g-dev"),
@@ -216,17 +217,23 @@ let package = Package(
                 "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl", "RoostRegisters",
                 "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3", "RoostPushSender",
                 "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals,
-                hummingbird, hummingbirdCore, crypto, "RoostOIDC", "RoostACME", yaml,
+                hummingbird, hummingbirdCore, crypto, "RoostOIDC", "RoostACME", yaml, "RoostOverview", "RoostPeerCodec",
             ]),
 
         system("Commands/CQRCode", debian: "libqrcodegen-dev"),
         library("Commands/RoostOperator", ["RoostCore", "RoostConnection", "CQRCode", csv], settings: unoptimized),
+        library(
+            "Commands/RoostBackup",
+            [
+                "RoostCore", "RoostConnection", "RoostStorage", "RoostHTTP", "RoostS3", "RoostOperator", nioCore,
+                nioPosix, nioHTTP1, httpClient, "RoostRing",
+            ]),
         program(
             "Commands/roost",
             [
                 "RoostCore", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient", "RoostNode",
                 "RoostStorage", "RoostTransport", "RoostServer", "RoostOperator", nioCore, nioPosix, nioHTTP1,
-                arguments,
+                arguments, "RoostBackup", "RoostS3", "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia",
             ], settings: unoptimized, linker: [standalone]),
 
         library(
@@ -314,6 +321,7 @@ let package = Package(
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl",
                 "RoostNode", "RoostPeerCodec",
             ]),
+        tests("Server/Machines/RoostOverviewTests", ["RoostCore", "RoostOverview"]),
         tests("Server/Machines/RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),
         tests(
             "Server/Machines/RoostRegistersTests",
@@ -341,6 +349,7 @@ let package = Package(
                 "RoostPush", "RoostFuzzing", nioCore, nioPosix, nioEmbedded, logging, lifecycle, hummingbird, httpTypes,
                 crypto,
             ]),
+        tests("Commands/RoostBackupTests", ["RoostCore", "RoostBackup"]),
         tests("Commands/RoostOperatorTests", ["RoostOperator"]),
         tests(
             "Testing/RoostDeviceSimulatorTests",

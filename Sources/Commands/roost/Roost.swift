@@ -23,6 +23,8 @@ struct Roost: AsyncParsableCommand {
             To resize a running cluster, use `roost add` and `roost remove`; `roost replace` exchanges a machine, \
             `roost forget` removes a dead one. Each command shows what would move and asks for confirmation.
 
+            `roost dashboard` and `roost top` show what is wrong. `roost backup` saves the cluster.
+
             Run operators' commands on a node's machine: they find the node and its token by themselves.
             """,
         version: RoostVersion.text,
@@ -30,6 +32,7 @@ struct Roost: AsyncParsableCommand {
             SetupCommand.self, JoinTokenCommand.self, DoctorCommand.self,
             NodeCommand.self, InitCommand.self, StatusCommand.self, RingCommand.self, AddCommand.self,
             RemoveCommand.self, ReplaceCommand.self, ForgetCommand.self, RebalanceCommand.self, UserCommand.self,
+            TopCommand.self, DashboardCommand.self, ReadTokenCommand.self, BackupCommand.self, RestoreCommand.self,
             UpgradeCommand.self, ConfigCommand.self, CertificateCommand.self, SignUpCommand.self, InviteCommand.self,
             AuditCommand.self, ReportsCommand.self, NewPasswordCommand.self,
             QueueCommand.self, GroupCommand.self, ChatCommand.self, SendCommand.self, ListenCommand.self,

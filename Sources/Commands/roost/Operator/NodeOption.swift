@@ -59,10 +59,13 @@ struct NodeOption: ParsableArguments {
         let access: OperatorAccess
         /// Its client address, if it runs on this machine.
         var clients: String?
+        /// Its data directory, if it runs on this machine.
+        var directory: String?
 
         init(_ node: LocalNode) {
             access = node.access
             clients = node.ports.clients
+            directory = node.directory
         }
 
         init(_ access: OperatorAccess) {
@@ -78,7 +81,9 @@ struct NodeOption: ParsableArguments {
         if let node { return try find(node, among: processes) }
         guard let first = processes.nodes.first else { throw NodeOption.noneHere(processes) }
         guard processes.nodes.count > 1 else { return Found(first) }
-        let members = try await NodeOption.members(among: processes.nodes)
+        // A node that hangs must not hold up a look. A change waits for it, because it may be of another cluster.
+        let members = try await NodeOption.members(
+            among: processes.nodes, answerSeconds: toChange ? NodeResources.answerSecondsMax : 2)
         guard Set(members.map(\.cluster)).count <= 1, !members.isEmpty || !toChange else {
             throw NodeOption.severalHere(processes.nodes)
         }
@@ -86,14 +91,18 @@ struct NodeOption: ParsableArguments {
     }
 
     /// The nodes that answer and have a ring, each with the id of its cluster.
-    private static func members(among nodes: [LocalNode]) async throws -> [(node: LocalNode, cluster: String)] {
+    private static func members(
+        among nodes: [LocalNode], answerSeconds: Int
+    ) async throws -> [(node: LocalNode, cluster: String)] {
         struct Ring: Decodable {
             let cluster: String
         }
         var members: [(node: LocalNode, cluster: String)] = []
         for node in nodes {
             do {
-                let ring = try await node.access.resources.get("/admin/v1/ring")
+                var resources: NodeResources = node.access.resources
+                resources.answerSeconds = answerSeconds
+                let ring = try await resources.get("/admin/v1/ring")
                 members.append((node, try JSONDecoder().decode(Ring.self, from: Data(ring)).cluster))
             } catch let error as ClientError where error.isOfOneNode {
                 continue

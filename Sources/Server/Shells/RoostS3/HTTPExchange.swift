@@ -14,7 +14,7 @@ public final class HTTPExchange: Sendable {
     /// need long to answer. Short requests end sooner, by their own timeout.
     private static let silenceMax = TimeAmount.seconds(30)
     /// The longest answer that is read.
-    private static let answerBytesMax = 4 << 20
+    public static let answerBytesMax = 4 << 20
 
     private let client: HTTPClient
     private let pause: @Sendable (Duration) async throws -> Void

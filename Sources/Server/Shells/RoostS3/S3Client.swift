@@ -19,12 +19,22 @@ public final class S3Client: Sendable {
         /// Creates surroundings.
         public init(
             credentials: @escaping @Sendable () -> S3Credentials, seconds: @escaping @Sendable () -> UInt64,
-            pause: @escaping @Sendable (Duration) async -> Void, foundVersions: @escaping @Sendable () -> Void = {}
+            pause: @escaping @Sendable (Duration) async -> Void = { await Surroundings.sleep($0) },
+            foundVersions: @escaping @Sendable () -> Void = {}
         ) {
             self.credentials = credentials
             self.seconds = seconds
             self.pause = pause
             self.foundVersions = foundVersions
+        }
+
+        /// The pause outside of tests.
+        public static func sleep(_ pause: Duration) async {
+            do {
+                try await Task.sleep(for: pause)
+            } catch {
+                // The task was cancelled. The next attempt ends at once.
+            }
         }
     }
 
@@ -38,6 +48,8 @@ public final class S3Client: Sendable {
     private static let retryWindowSeconds: UInt64 = 5
     /// An object may take any time, as long as a piece of it leaves within this one.
     private static let pieceTimeout = Duration.seconds(60)
+    /// A page of a listing has up to 1,000 objects.
+    private static let pagesMax = 10_000
 
     private let bucket: S3Bucket
     private let surroundings: Surroundings
@@ -60,6 +72,20 @@ public final class S3Client: Sendable {
         guard String(buffer: answer.body).contains("<ListBucketResult") else {
             throw .unexpected("status \(answer.status) without a list")
         }
+    }
+
+    /// The objects whose keys begin with `prefix`, and have no further `/`.
+    public func list(prefix: String) async throws(S3Failure) -> [S3Object] {
+        var objects: [S3Object] = []
+        var position = ""
+        for _ in 0..<S3Client.pagesMax {
+            let query = "\(position)delimiter=%2F&list-type=2&prefix=\(SignatureV4.encoded(prefix))"
+            let page = try S3Object.page(String(buffer: try await ask("GET", "", query: query).body))
+            objects += page.objects
+            guard let next = page.next else { return objects }
+            position = "continuation-token=\(SignatureV4.encoded(next))&"
+        }
+        throw .unexpected("a list without an end")
     }
 
     /// Stores an object. An object of the same name is replaced.

@@ -10,7 +10,7 @@ public enum S3Failure: Error, Equatable, Sendable, CustomStringConvertible {
     case unexpected(String)
 
     /// Whether the same request may succeed soon.
-    var isTemporary: Bool {
+    public var isTemporary: Bool {
         switch self {
         case .unreachable: true
         case .refused(let status, let code): status >= 500 || status == 429 || code == "RequestTimeout"

@@ -48,6 +48,15 @@ public struct SignatureV4: Sendable {
             + "SignedHeaders=\(names),Signature=\(SignatureV4.hexadecimal(SignatureV4.hmac(key, text)))"
     }
 
+    /// A value of a query, as signatures need it: only RFC 3986's unreserved characters stay as they are.
+    static func encoded(_ value: String) -> String {
+        value.utf8.map { byte -> String in
+            let letter = Character(Unicode.Scalar(byte))
+            let stays: Bool = letter.isASCII && (letter.isLetter || letter.isNumber || "-._~".contains(letter))
+            return stays ? String(letter) : "%" + hexadecimal([byte]).uppercased()
+        }.joined()
+    }
+
     /// HMAC-SHA256 (RFC 2104).
     private static func hmac(_ key: [UInt8], _ text: String) -> [UInt8] {
         let short = key.count > 64 ? SHA256.hash(key) : key

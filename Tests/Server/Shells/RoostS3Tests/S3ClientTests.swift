@@ -39,6 +39,23 @@ import Testing
         .success(S3Answer(status: status, body: ByteBuffer(string: "<Error><Code>\(code)</Code></Error>")))
     }
 
+    @Test func `a listing follows its pages, and one that is cut off is refused`() async throws {
+        func page(_ key: String, _ end: String) -> Result<S3Answer, S3Failure> {
+            let object = "<Key>\(key)</Key><LastModified>2013-05-24T00:00:00.000Z</LastModified><Size>7</Size>"
+            let text = "<ListBucketResult><Contents>\(object)</Contents>\(end)"
+            return .success(S3Answer(status: 200, body: ByteBuffer(string: text)))
+        }
+        let more = "<IsTruncated>true</IsTruncated><NextContinuationToken>x+/=</NextContinuationToken>"
+        let script = Script([
+            page("a/1", more + "</ListBucketResult>"), page("a/2", "</ListBucketResult>"), page("a/1", ""),
+        ])
+        let objects: [S3Object] = try await script.client().list(prefix: "a/")
+        #expect(objects.map { "\($0.key) \($0.length)" } == ["a/1 7", "a/2 7"])
+        #expect(
+            script.requests[1].url.hasSuffix("?continuation-token=x%2B%2F%3D&delimiter=%2F&list-type=2&prefix=a%2F"))
+        await #expect(throws: S3Failure.unexpected("no list")) { try await script.client().list(prefix: "a/") }
+    }
+
     @Test func `requests go to the bucket, in the path or in the host`() async throws {
         for (style, endpoint, url, host) in [
             (S3Bucket.Style.path, "http://127.0.0.1:9000", "http://127.0.0.1:9000/media/a/b", "127.0.0.1:9000"),

@@ -1,0 +1,149 @@
+import RoostCore
+
+/// Fills an empty cluster from a backup. It keeps no state: after an interruption it writes everything again.
+public struct RestoreRun: Sendable {
+    /// The restore has stopped after it had begun to write.
+    public struct Interrupted: Error, CustomStringConvertible {
+        let cause: any Error
+        let number: Int
+
+        /// What happened, and what to do.
+        public var description: String {
+            """
+            \(cause)
+            The restore is not complete, and the cluster serves no client until it is. \
+            Run the command again, with --number \(number).
+            """
+        }
+    }
+
+    /// Writes that run side by side, so that they share the syncs of the nodes.
+    private struct Writes {
+        private static let countMax = 8
+
+        let observer: any BackupObserver
+        let total: Int
+        var running = 0
+        var done = 0
+
+        mutating func start(
+            in group: inout ThrowingTaskGroup<Int, any Error>, bytes: Int,
+            _ write: @escaping @Sendable () async throws -> Void
+        ) async throws {
+            if running == Writes.countMax { done += try await group.next() ?? 0 } else { running += 1 }
+            observer.show(BackupProgress(stage: .restoring, done: done, total: total, bytes: done))
+            group.addTask {
+                try await write()
+                return bytes
+            }
+        }
+
+        mutating func finish(_ group: inout ThrowingTaskGroup<Int, any Error>) async throws {
+            while let bytes = try await group.next() { done += bytes }
+            running = 0
+        }
+    }
+
+    private static let batchAccounts = 64
+    private static let batchBytes = 512 << 10
+
+    private let archive: BackupArchive
+    private let cluster: any BackupCluster
+    private let accounts: any BackupAccounts
+    private let files: any BackupFiles
+    private let observer: any BackupObserver
+
+    /// Prepares a restore.
+    public init(
+        from archive: BackupArchive, cluster: any BackupCluster, accounts: any BackupAccounts, files: any BackupFiles,
+        observer: any BackupObserver
+    ) {
+        self.archive = archive
+        self.cluster = cluster
+        self.accounts = accounts
+        self.files = files
+        self.observer = observer
+    }
+
+    /// Checks the cluster and the whole backup, and only then writes.
+    public func run(_ index: BackupIndex) async throws {
+        let facts: ClusterFacts = try await facts(of: index)
+        try await cluster.checkRestore(of: facts, backupAt: index.time)
+        var check = BackupCheck(archive, accounts: type(of: accounts), files: type(of: files), observer: observer)
+        if let fault = try await check.faults(of: index, stopsAtFirst: true).first { throw fault }
+        try await cluster.beginRestore(of: facts, backupAt: index.time)
+        do {
+            try await withThrowingTaskGroup(of: Int.self) { group in
+                var writes = Writes(observer: observer, total: index.packs.reduce(0) { $0 + $1.currentBytes })
+                try await restoreAccounts(of: index, &writes, &group)
+                // Nodes delete the files of accounts that do not exist.
+                try await writes.finish(&group)
+                try await restoreFiles(of: index, &writes, &group)
+                try await writes.finish(&group)
+            }
+            try await cluster.finishRestore()
+        } catch {
+            throw Interrupted(cause: error, number: index.number)
+        }
+    }
+
+    /// Clients may have seen the generation of a later backup, and must notice this restore all the same.
+    private func facts(of index: BackupIndex) async throws -> ClusterFacts {
+        var facts: ClusterFacts = index.facts
+        for number in archive.numbers where number > index.number {
+            guard let later = try await archive.indexIfUsable(number) else { continue }
+            facts.generation = max(facts.generation, later.facts.generation)
+            break
+        }
+        return facts
+    }
+
+    private func restoreAccounts(
+        of index: BackupIndex, _ writes: inout Writes, _ group: inout ThrowingTaskGroup<Int, any Error>
+    ) async throws {
+        for pack in index.packs {
+            let isWanted = { (entry: PackEntry) -> Bool in entry.key.kind == .account && pack.isCurrent(entry) }
+            guard try await archive.table(of: pack, key: index.key).contains(where: isWanted) else { continue }
+            let contents = try await archive.contents(of: pack, key: index.key)
+            for batch in RestoreRun.batches(of: contents.filter { isWanted($0.entry) }.map(\.bytes)) {
+                try await writes.start(in: &group, bytes: batch.reduce(0) { $0 + $1.count }) {
+                    try await accounts.restore(batch)
+                }
+            }
+        }
+    }
+
+    private func restoreFiles(
+        of index: BackupIndex, _ writes: inout Writes, _ group: inout ThrowingTaskGroup<Int, any Error>
+    ) async throws {
+        var sweep = SlotSweep(index.packs)
+        for slot in 0..<index.facts.slots {
+            let entries = try await sweep.entries(of: slot) { try await archive.table(of: $0, key: index.key) }
+            let read: @Sendable (PackEntry.Key) async throws -> [UInt8] = { key in
+                guard let (entry, pack) = entries[key] else { throw archive.unusable(index.name, .damaged) }
+                return try await archive.content(of: entry, in: index.packs[pack], key: index.key)
+            }
+            for (entry, _) in entries.values where entry.key.kind == .file {
+                try await writes.start(in: &group, bytes: entry.fileBytes) {
+                    let name: String = entry.key.name
+                    let file = BackupFile(name: name, record: try await read(entry.key), length: entry.fileBytes)
+                    try await files.restore(file) { try await read(PackEntry.Key(kind: .piece, name: name, piece: $0)) }
+                }
+            }
+        }
+    }
+
+    private static func batches(of accounts: [[UInt8]]) -> [[[UInt8]]] {
+        var batches: [[[UInt8]]] = []
+        var room = 0
+        for account in accounts {
+            if account.count >= room || batches.last?.count == batchAccounts {
+                batches.append([])
+                room = batchBytes
+            }
+            batches[batches.count - 1].append(account)
+            room -= account.count
+        }
+        return batches
+    }
+}

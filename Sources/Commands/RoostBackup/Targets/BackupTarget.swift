@@ -1,0 +1,15 @@
+/// The place of a cluster's backups: files without folders. The description is its path or URL.
+public protocol BackupTarget: Sendable, CustomStringConvertible {
+    /// The lengths of the files, by name.
+    func list() async throws -> [String: Int]
+    /// A part of a file; `nil` if the file is missing. Bytes that the disk has lost are left out.
+    func read(_ name: String, _ range: Range<Int>) async throws -> [UInt8]?
+    /// Stores a file for good. It appears whole or not at all.
+    func write(_ name: String, _ bytes: [UInt8]) async throws
+    /// Deletes a file. It may be missing.
+    func delete(_ name: String) async throws
+    /// Makes this process the only writer, or confirms that it still is. A writer calls it at least every few minutes.
+    func lock() async throws
+    /// Lets others write again.
+    func unlock() async throws
+}

@@ -1,0 +1,123 @@
+import Foundation
+import NIOCore
+import RoostCore
+import RoostS3
+
+/// Backups in an S3 bucket.
+///
+/// Each writer stores a lock of its own and then lists all locks. Of two writers, at least one sees the other.
+public actor BucketTarget: BackupTarget {
+    private static let renewalSeconds: TimeInterval = 60
+    /// A lock that was not renewed for this long, by the server's clock, belongs to a run that has died.
+    private static let lockSeconds: TimeInterval = 900
+    private static let sendBytes = 256 << 10
+
+    /// The URL of the backups.
+    public nonisolated let description: String
+    private let client: S3Client
+    private let prefix: String
+    private let patience: Patience
+    private let holder = LockHolder()
+    private var renewedAt: Date?
+    /// Until then a failure is a wrong option rather than an outage.
+    private var hasAnswered = false
+
+    /// Names the backups below `folders` in a bucket.
+    public init(_ client: S3Client, bucket: String, folders: [String], patience: Patience) {
+        self.client = client
+        self.patience = patience
+        prefix = folders.map { "\($0)/" }.joined()
+        description = "s3://" + ([bucket] + folders).joined(separator: "/")
+    }
+
+    /// The lengths of the files, by name.
+    public func list() async throws -> [String: Int] {
+        try await objects("backup").mapValues(\.length)
+    }
+
+    /// A part of a file; `nil` if the file is missing.
+    public func read(_ name: String, _ range: Range<Int>) async throws -> [UInt8]? {
+        var bytes: [UInt8] = []
+        for start in stride(from: range.lowerBound, to: range.upperBound, by: HTTPExchange.answerBytesMax) {
+            let part: Range<Int> = start..<min(range.upperBound, start + HTTPExchange.answerBytesMax)
+            guard let buffer = try await ask(name, { try await $0.read($1, part) }) else { return nil }
+            bytes += Array(buffer: buffer)
+        }
+        return bytes
+    }
+
+    /// Stores a file, if this process still has the lock.
+    public func write(_ name: String, _ bytes: [UInt8]) async throws {
+        try await lock()
+        try await put(name, bytes)
+    }
+
+    /// Deletes a file, if this process still has the lock.
+    public func delete(_ name: String) async throws {
+        try await lock()
+        try await remove(name)
+    }
+
+    /// Takes or renews the lock.
+    public func lock() async throws {
+        if let renewedAt {
+            if abs(renewedAt.timeIntervalSinceNow) < BucketTarget.renewalSeconds { return }
+            guard try await ask(holder.name, { try await $0.length(of: $1) }) != nil else {
+                throw BackupError.target(description, reason: "this run has lost its lock. Run the backup again")
+            }
+        }
+        let now = Date()
+        try await put(holder.name, Array("A backup is running.\n".utf8))
+        var locks: [String: S3Object] = try await objects(FileName.lockPrefix)
+        guard let own = locks.removeValue(forKey: holder.name) else {
+            throw BackupError.target(description, reason: "the server does not list an object that it has just stored")
+        }
+        for (name, other) in locks {
+            let age: TimeInterval = own.modified.timeIntervalSince(other.modified)
+            guard age > BucketTarget.lockSeconds || holder.knowsEnd(of: name) else {
+                try await remove(holder.name)
+                throw BackupError.busy(lock: "\(description)/\(name)")
+            }
+            try await remove(name)
+        }
+        renewedAt = now
+    }
+
+    /// Lets others write again.
+    public func unlock() async throws {
+        if renewedAt.take() != nil { try await remove(holder.name) }
+    }
+
+    private func put(_ name: String, _ bytes: [UInt8]) async throws {
+        let content = S3Content(length: bytes.count, hash: SHA256.hash(bytes)) { offset in
+            ByteBuffer(bytes: bytes[offset...].prefix(BucketTarget.sendBytes))
+        }
+        try await ask(name) { try await $0.put($1, content) }
+    }
+
+    private func remove(_ name: String) async throws {
+        try await ask(name) { try await $0.delete($1) }
+    }
+
+    private func objects(_ start: String) async throws -> [String: S3Object] {
+        let found: [S3Object] = try await ask(start) { try await $0.list(prefix: $1) }
+        return Dictionary(found.map { (String($0.key.dropFirst(prefix.count)), $0) }) { $1 }
+    }
+
+    private func ask<Answer: Sendable>(
+        _ name: String, _ request: @escaping @Sendable (S3Client, _ key: String) async throws -> Answer
+    ) async throws -> Answer {
+        let (client, key, waits) = (client, prefix + name, hasAnswered)
+        do {
+            let answer: Answer = try await patience.repeating(
+                after: { @Sendable error in waits && (error as? S3Failure)?.isTemporary == true },
+                { @Sendable in try await request(client, key) })
+            hasAnswered = true
+            return answer
+        } catch {
+            // The run ends now, and its cleanup must not wait as long again.
+            hasAnswered = false
+            throw BackupError.target(description, reason: "\(error)")
+        }
+    }
+}

@@ -1,0 +1,143 @@
+import Glibc
+import RoostStorage
+
+/// Backups in a folder. Only their owner can read the files.
+public actor FolderTarget: BackupTarget {
+    /// The folder's path.
+    public nonisolated let description: String
+    private let files = SystemFiles()
+    private var held: OpenFile?
+    private var nodeDirectory: String?
+
+    /// Names a folder. The first backup creates it.
+    public init(_ path: String) {
+        description = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
+    }
+
+    /// Names the data directory of a node, whose disk a backup must not fill. Throws if this folder is the node's.
+    public func spare(_ directory: String?) throws {
+        nodeDirectory = directory
+        var (own, other) = (stat(), stat())
+        guard let directory, stat(description, &own) == 0 else { return }
+        for folder in ["", "/log", "/media"] where stat(directory + folder, &other) == 0 {
+            guard own.st_dev == other.st_dev, own.st_ino == other.st_ino else { continue }
+            throw BackupError.target(description, reason: "it has the node's data. Name the folder for the backups")
+        }
+    }
+
+    /// Whether the folder is on that disk.
+    public var sharesDisk: Bool {
+        var (own, other) = (stat(), stat())
+        guard let nodeDirectory, stat(nodeDirectory, &other) == 0, stat(description, &own) == 0 else { return false }
+        return own.st_dev == other.st_dev
+    }
+
+    /// The lengths of the files, by name.
+    public func list() throws -> [String: Int] {
+        var lengths: [String: Int] = [:]
+        guard access(description, F_OK) == 0 || errno != ENOENT else {
+            throw BackupError.noFolder(description)
+        }
+        for name in try explained({ try files.names(in: description) }) where name.hasPrefix("backup") {
+            var status = stat()
+            if stat(path(name), &status) != 0, errno != ENOENT { throw failure(path(name), errno) }
+            if status.st_mode & S_IFMT == S_IFREG { lengths[name] = Int(status.st_size) }
+        }
+        return lengths
+    }
+
+    /// A part of a file; `nil` if the file is missing.
+    public func read(_ name: String, _ range: Range<Int>) throws -> [UInt8]? {
+        do {
+            let file: OpenFile = try files.open(path(name), .read)
+            defer { files.close(file) }
+            return try [UInt8](unsafeUninitializedCapacity: range.count) { buffer, count in
+                let room = UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: range.count)
+                count = try files.read(file, at: range.lowerBound, into: room)
+            }
+        } catch StorageError.system(_, let path, let code) {
+            guard code == ENOENT || code == EIO else { throw failure(path, code) }
+            return code == ENOENT ? nil : []
+        }
+    }
+
+    /// Syncs the bytes under another name, and then renames them.
+    public func write(_ name: String, _ bytes: [UInt8]) throws {
+        let unfinished: String = path("backup.unfinished")
+        // A new file, so that neither the mode nor the target of a leftover counts.
+        unlink(unfinished)
+        defer { unlink(unfinished) }
+        try explained {
+            if sharesDisk { try checkRoom(for: bytes.count) }
+            let file: OpenFile = try files.open(unfinished, .create)
+            defer { files.close(file) }
+            try bytes.withUnsafeBytes { try files.write(file, at: 0, $0) }
+            try files.syncData(file)
+            try files.rename(unfinished, to: path(name))
+            try files.syncDirectory(description)
+        }
+    }
+
+    /// Deletes a file. It may be missing.
+    public func delete(_ name: String) throws {
+        guard unlink(path(name)) == 0 || errno == ENOENT else { throw failure(path(name), errno) }
+    }
+
+    /// Locks a file, which the system lets go however the process ends.
+    public func lock() throws {
+        guard held == nil else { return }
+        try explained { try files.makeDirectory(description) }
+        let name: String = path(FileName.lockPrefix)
+        let descriptor: Int32 = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
+        guard descriptor >= 0 else { throw failure(description, errno) }
+        let code: Int32 = flock(descriptor, LOCK_EX | LOCK_NB) == 0 ? 0 : errno
+        var (opened, named) = (stat(), stat())
+        // The last holder may have deleted the file since it was opened.
+        guard code == 0, fstat(descriptor, &opened) == 0, stat(name, &named) == 0, opened.st_ino == named.st_ino else {
+            close(descriptor)
+            throw code == 0 || code == EWOULDBLOCK ? BackupError.busy(lock: name) : failure(name, code)
+        }
+        held = OpenFile(descriptor: descriptor, path: name)
+    }
+
+    /// Lets others write again.
+    public func unlock() throws {
+        guard let file = held.take() else { return }
+        defer { files.close(file) }
+        try delete(FileName.lockPrefix)
+    }
+
+    /// By default, a node refuses files while less than a tenth of its disk is free. Backups that are tiny beside
+    /// the free space make no difference to that.
+    private func checkRoom(for bytes: Int) throws {
+        let space: DiskSpace = try files.space(at: description)
+        guard space.freeBytes - bytes < space.totalBytes / 10,
+            try list().values.reduce(bytes, +) > space.freeBytes / 100
+        else { return }
+        throw BackupError.target(
+            description, reason: "the node needs the space that is left on this disk. Free some, or use another disk")
+    }
+
+    private func path(_ name: String) -> String { "\(description)/\(name)" }
+
+    private func explained<Result>(_ body: () throws -> Result) throws -> Result {
+        do {
+            return try body()
+        } catch StorageError.system(_, _, let code) {
+            throw failure(description, code)
+        } catch StorageError.noSpace {
+            throw failure(description, ENOSPC)
+        }
+    }
+
+    private func failure(_ path: String, _ code: Int32) -> BackupError {
+        let reason: String =
+            switch code {
+            case ENOSPC, EDQUOT: "no space is left on its disk. Earlier backups are whole. Free some space"
+            case ENOTDIR: "it is not a folder. Name the folder of the backups"
+            case EACCES: "permission denied. Run this command as root or as the owner"
+            default: String(cString: strerror(code))
+            }
+        return .target(path, reason: reason)
+    }
+}
