@@ -56,6 +56,9 @@ struct FeatureChecks {
         } catch ClientError.refused(_, status: 404, _, _) {
             // The node has an older release.
             return []
+        } catch ClientError.refused(_, _, code: "NOT_ALLOWED", _) {
+            // The token only reads.
+            return []
         } catch {
             return [Finding(.warning, topic, "The node cannot report on its \(topic) now.")]
         }

@@ -27,6 +27,8 @@ struct HostFiles {
     var joinKey: String { "\(folder)/join.key" }
     /// Outlives the data directory, so that a lost disk does not lead to a second cluster.
     var clusterID: String { "\(folder)/cluster-id" }
+    /// Keeps a later run from creating an empty cluster, which would turn away the devices of the backup.
+    var restoreMark: String { "\(folder)/awaits-restore" }
 
     func exists(_ path: String) -> Bool { SystemFiles().exists(path) }
 

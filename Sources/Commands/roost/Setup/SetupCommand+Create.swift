@@ -23,7 +23,9 @@ extension SetupCommand {
         let certificate: Data? = try ownCertificate()
         try await check(settings, service)
         if let certificate { try files.write(certificate, to: files.certificate) }
+        if restore, !service.hasRing { try files.write(Data(), to: files.restoreMark) }
         try await install(settings, draft: draft, service)
+        if awaitsRestore, !service.hasRing { return printRestoreSteps(service) }
 
         let node: NodeOption = try service.option()
         if !service.hasRing {
@@ -34,12 +36,24 @@ extension SetupCommand {
         try await awaitCertificate(node)
         if !settings.servesHTTPS { print("Let your proxy forward to \(settings.listen), with WebSockets.") }
         print("Roost runs at \(settings.publicURL). To add a host: roost join-token")
-        guard domain != nil, try await node.get("/admin/v1/sign-up", as: SignUpState.self).mode != "closed" else {
+        guard domain != nil, !restore, try await node.get("/admin/v1/sign-up", as: SignUpState.self).mode != "closed"
+        else {
             return
         }
         print("")
         try await InviteCommand.invite(at: try await node.find().access.resources)
         print("For more people: roost invite")
+    }
+
+    private var awaitsRestore: Bool { restore || files.exists(files.restoreMark) }
+
+    private func printRestoreSteps(_ service: NodeService) {
+        print(
+            """
+            The node waits for a backup, and so do people's devices. Restore it, then run this command again:
+              roost restore BACKUP --expect 1 --data \(service.data)
+            To do without a backup, delete \(files.restoreMark) and leave out --restore.
+            """)
     }
 
     private func firstDraft() async throws -> SettingsDraft {
@@ -85,11 +99,13 @@ extension SetupCommand {
             throw Refused(
                 "\(service.data) holds a node that was set up by hand. Put its settings into \(files.settings).")
         }
+        guard !awaitsRestore else { return }
         guard !wasMember else {
             throw Refused(
                 """
                 This host was in a cluster, but its data is not in \(service.data). Check that the disk is mounted.
                 If the data is lost, get a token on another member: roost setup --join TOKEN --replace
+                If all hosts have lost their data, and you have a backup: roost setup --restore
                 To begin a new, empty cluster, delete the files in \(files.folder).
                 """)
         }

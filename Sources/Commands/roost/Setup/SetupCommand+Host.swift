@@ -75,6 +75,7 @@ extension SetupCommand {
         let ring = try await node.get("/admin/v1/ring", as: RingAnswer.self)
         try files.write(Data("\(ring.cluster)\n".utf8), to: files.clusterID)
         unlink(files.joinKey)
+        unlink(files.restoreMark)
         return ring
     }
 

@@ -25,6 +25,8 @@ struct SetupCommand: AsyncParsableCommand {
     var join: String?
     @Flag(help: "With --join: take the place of the dead member that has this node's name.")
     var replace = false
+    @Flag(help: "Start the node without a cluster, for roost restore. Devices wait meanwhile.")
+    var restore = false
     @Option(help: ArgumentHelp("The directory of another ACME authority.", valueName: "url"))
     var acmeDirectory: String?
     @Option(help: ArgumentHelp("Where the authority reaches you.", valueName: "e-mail"))
@@ -58,6 +60,7 @@ struct SetupCommand: AsyncParsableCommand {
             (join == nil || ways.isEmpty && domain == nil, "--join takes the domain and HTTPS from the cluster"),
             (domain?.hasPrefix("roost-join-") != true, "put --join before a token"),
             (join != nil || !replace, "--replace needs --join"),
+            (join == nil || !restore, "restore on the first host, then let the others join without --restore"),
             (tlsKey == nil || tlsCertificate != nil, "--tls-key needs --tls-certificate"),
             ((0...86400).contains(wait), "--wait must be 0 to 86400"),
             (SlotCount(slots) != nil, "--slots must be a power of two from \(SlotCount.least) to \(SlotCount.most)"),

@@ -47,10 +47,12 @@ struct MediaInput {
                 at: terms.begunAt)
         case .abandon(let token, _): uploads.end(token)
         case .delete(_, let account, let time): _ = file.delete(by: account, at: time)
-        case .copy(_, let other):
+        case .copy(_, let other), .adopt(_, let other):
             _ = other.isPart(other.partCount - 1, [0])
             file.merge(other)
-        case .readUpload, .find, .read: break
+        case .readUpload, .find, .read, .describe: break
+        case .restore(_, let other, let part): _ = other.isPart(part, [0])
+        case .list(let places, let last): return .files(FileIndex().page(of: places, after: last))
         case .compare(let digests): return .matches(digests.map(FileIndex().matches))
         }
         return .file(file)
@@ -71,11 +73,13 @@ struct MediaInput {
             [.begin(token, terms), .readUpload(token, offset: 0, count: 1), .abandon(token, by: user)],
             [.copy(id, file), .find(id), .read(id, offset: 0, count: 1), .delete(id, by: user, at: now)],
             [.compare([.places(16..<32, 1), .file(id, 2)])],
+            [.list(16..<32, after: id), .describe(id), .restore(id, file, part: 0), .adopt(id, file)],
         ]
         let others: [MediaFrame] = [
             .hello(MediaHello(cluster: node, from: node, to: node)), .answer(1, .file(file)),
             .answer(1, .upload(UploadStatus(terms: terms, offset: 1, isStored: false))),
             .answer(1, .refused(.wrongOffset(has: 1))), .answer(1, .matches([true, false])),
+            .answer(1, .files([.file(id, 2)])),
         ]
         return requests.map { FrameSequence($0.map { head(of: .request(1, $0)) }, .secondFormat) }
             + others.map { FrameSequence([head(of: $0)], .secondFormat) }

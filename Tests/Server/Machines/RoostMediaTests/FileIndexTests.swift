@@ -40,6 +40,21 @@ import Testing
         return (offers, sent)
     }
 
+    @Test func `pages list each file once, also if the last one of a page goes away`() {
+        var own = index(0..<1500)
+        func files(after last: FileID?) -> [FileID] {
+            own.page(of: FileIndex.places, after: last).compactMap { digest -> FileID? in
+                if case .file(let file, _) = digest { file } else { nil }
+            }
+        }
+        let first: [FileID] = files(after: nil)
+        let rest: [FileID] = files(after: first.last)
+        #expect(first.count == FileDigest.countMax)
+        #expect(first + rest == own.files(in: FileIndex.places).map(\.file))
+        for file in first.suffix(1) { own[file] = nil }
+        #expect(files(after: first.last) == rest)
+    }
+
     @Test(arguments: [1000, 10_000])
     func `a comparison costs a digest for each slot, and a few for each difference`(files: Int) {
         let own = index(0..<files)

@@ -19,12 +19,14 @@ import Testing
         .find(file([2])), .read(file([3]), offset: 0, count: 1),
         .delete(file([4]), by: user("carol"), at: 1_798_000_000_000), .copy(file([5]), stored),
         .compare([.places(FileIndex.places, .max), .places(16..<32, 0), .file(file([6]), 7)]),
+        .list(16..<32, after: nil), .list(FileIndex.places, after: file([7])), .describe(file([8])),
+        .restore(file([9]), stored, part: 1), .adopt(file([10]), stored),
     ]
 
     private static let answers: [MediaAnswer] =
         [
             .upload(UploadStatus(terms: terms(), offset: 100, isStored: true)), .file(stored), .bytes, .done,
-            .matches([true, false]),
+            .matches([true, false]), .files([.file(file([6]), 7)]),
         ]
         + [
             .gone, .ended, .takenOver(by: 12), .wrongOffset(has: 13), .tooLong, .wrongHash, .tooLarge(limit: 14),

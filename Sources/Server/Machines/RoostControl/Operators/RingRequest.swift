@@ -26,6 +26,8 @@ public enum RingRequest: Equatable, Sendable {
     case abort
     /// Raise the cluster's version.
     case raiseVersion(ClusterVersion)
+    /// Replace the restoration, unless somebody else has changed it.
+    case restore(from: Restoration?, to: Restoration?)
 }
 
 /// Why a request cannot be turned into a ring change.
@@ -91,6 +93,7 @@ extension ControlMachine {
         case .limit(let bytesPerSecond): return .limit(bytesPerSecond: bytesPerSecond)
         case .abort: return .abort
         case .raiseVersion(let version): return try raise(record, to: version)
+        case .restore(let old, let new): return .restore(from: old, to: new)
         }
     }
 

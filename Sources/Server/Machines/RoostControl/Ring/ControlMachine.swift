@@ -68,6 +68,7 @@ public struct ControlMachine: Sendable {
         let token: UInt64
         let expected: Int
         let slotCount: SlotCount
+        let restoration: Restoration?
         let deadline: Instant
     }
 
@@ -241,8 +242,8 @@ public struct ControlMachine: Sendable {
 
     /// Starts creating a cluster as soon as `expected` nodes are waiting. The ring's `slotCount` can never be changed.
     public mutating func initRequested(
-        token: UInt64, expected: Int, slotCount: SlotCount, timeout: TimeSpan = initTimeout, now: Instant,
-        into actions: inout [ControlAction]
+        token: UInt64, expected: Int, slotCount: SlotCount, restoration: Restoration? = nil,
+        timeout: TimeSpan = initTimeout, now: Instant, into actions: inout [ControlAction]
     ) {
         if let record {
             actions.append(.initAnswer(token: token, .exists(cluster: record.clusterID, epoch: record.number)))
@@ -253,7 +254,8 @@ public struct ControlMachine: Sendable {
             return
         }
         initialization = Initialization(
-            token: token, expected: max(1, expected), slotCount: slotCount, deadline: now + timeout)
+            token: token, expected: max(1, expected), slotCount: slotCount, restoration: restoration,
+            deadline: now + timeout)
         finishInitialization(now: now, into: &actions)
     }
 
@@ -272,7 +274,7 @@ public struct ControlMachine: Sendable {
         do throws(RingError) {
             let record = try EpochRecord.first(
                 clusterID: UniqueID.random(using: &random), members: members, slotCount: initialization.slotCount,
-                clusterVersion: versions.firstVersion(for: nodes.map(\.id)))
+                clusterVersion: versions.firstVersion(for: nodes.map(\.id)), restoration: initialization.restoration)
             undecided = record
             actions.append(.persist(record))
         } catch {

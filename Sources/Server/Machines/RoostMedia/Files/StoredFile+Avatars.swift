@@ -27,7 +27,7 @@ extension StoredFile {
 
     /// The profiles and groups that show the file, or did so, and whose hold ends before this time.
     public func avatarOwners(endingBefore end: WallTime) -> [Address] {
-        avatarHolds.filter { $0.until < end }.compactMap { Address(String($0.account.placeText)) }
+        avatarHolds.filter { $0.until < end }.map { $0.account.whole }
     }
 
     /// When the first hold of a profile or a group ends.

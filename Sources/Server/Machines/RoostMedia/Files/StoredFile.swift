@@ -128,6 +128,9 @@ public struct StoredFile: Equatable, Sendable {
         digests[index * SHA256.digestBytes..<(index + 1) * SHA256.digestBytes]
     }
 
+    /// The bytes of an existing part.
+    public func range(ofPart index: Int) -> Range<Int> { (index * FileID.partBytes..<length).prefix(FileID.partBytes) }
+
     /// The number of parts.
     public var partCount: Int { StoredFile.partCount(ofLength: length) }
 
@@ -137,8 +140,7 @@ public struct StoredFile: Equatable, Sendable {
     /// Whether these are the bytes of a part.
     public func isPart(_ index: Int, _ bytes: some Collection<UInt8>) -> Bool {
         guard (0..<partCount).contains(index) else { return false }
-        let count = min(FileID.partBytes, length - index * FileID.partBytes)
-        return bytes.count == count && digest(ofPart: index).elementsEqual(SHA256.hash(bytes))
+        return bytes.count == range(ofPart: index).count && digest(ofPart: index).elementsEqual(SHA256.hash(bytes))
     }
 
     /// The number of parts of a file of this length.

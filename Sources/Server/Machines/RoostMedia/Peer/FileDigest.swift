@@ -15,8 +15,7 @@ public enum FileDigest: Equatable, Sendable {
         switch self {
         case .places(let places, let value):
             writer.write(false)
-            writer.writeCount(places.lowerBound)
-            writer.writeCount(places.count)
+            writer.write(places: places)
             writer.writeFixed(value)
         case .file(let file, let value):
             writer.write(true)
@@ -29,9 +28,33 @@ public enum FileDigest: Equatable, Sendable {
         if try reader.readBool() {
             self = .file(try reader.readFileID(), try reader.readUInt64())
         } else {
-            let start: Int = try reader.readCount(limit: FileIndex.places.count)
-            let count: Int = try reader.readCount(limit: FileIndex.places.count - start)
-            self = .places(start..<start + count, try reader.readUInt64())
+            self = .places(try reader.readPlaces(), try reader.readUInt64())
         }
+    }
+}
+
+extension ByteWriter {
+    mutating func write(places: Range<Int>) {
+        writeCount(places.lowerBound)
+        writeCount(places.count)
+    }
+
+    mutating func write(digests: [FileDigest]) {
+        writeCount(digests.count)
+        for digest in digests { digest.write(to: &self) }
+    }
+}
+
+extension ByteReader {
+    mutating func readPlaces() throws(ByteReaderError) -> Range<Int> {
+        let start: Int = try readCount(limit: FileIndex.places.count)
+        let count: Int = try readCount(limit: FileIndex.places.count - start)
+        return start..<start + count
+    }
+
+    mutating func readDigests() throws(ByteReaderError) -> [FileDigest] {
+        var digests: [FileDigest] = []
+        for _ in 0..<(try readCount(limit: FileDigest.countMax)) { digests.append(try FileDigest(from: &self)) }
+        return digests
     }
 }

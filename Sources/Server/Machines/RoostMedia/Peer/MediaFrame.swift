@@ -17,6 +17,8 @@ public enum MediaFrame: Equatable, Sendable {
     public static let prefixBytes = 8
     /// The longest head: the record of the largest file has 2 MiB of digests.
     public static let headBytesMax = 2 * 1024 * 1024 + 16 * 1024
+    /// The longest body.
+    public static let bodyBytesMax: Int = FileID.partBytes
 
     private enum Kind: UInt8 {
         case hello = 1

@@ -14,6 +14,10 @@ extension MediaRequest {
         case delete = 9
         case copy = 10
         case compare = 11
+        case list = 12
+        case describe = 13
+        case restore = 14
+        case adopt = 15
     }
 
     func write(to writer: inout ByteWriter) {
@@ -64,8 +68,24 @@ extension MediaRequest {
             record.write(to: &writer)
         case .compare(let digests):
             writer.write(Kind.compare.rawValue)
-            writer.writeCount(digests.count)
-            for digest in digests { digest.write(to: &writer) }
+            writer.write(digests: digests)
+        case .list(let places, let last):
+            writer.write(Kind.list.rawValue)
+            writer.write(places: places)
+            writer.write(last != nil)
+            if let last { writer.writeRaw(last.bytes) }
+        case .describe(let file):
+            writer.write(Kind.describe.rawValue)
+            writer.writeRaw(file.bytes)
+        case .restore(let file, let record, let part):
+            writer.write(Kind.restore.rawValue)
+            writer.writeRaw(file.bytes)
+            record.write(to: &writer)
+            writer.writeCount(part)
+        case .adopt(let file, let record):
+            writer.write(Kind.adopt.rawValue)
+            writer.writeRaw(file.bytes)
+            record.write(to: &writer)
         }
     }
 
@@ -92,12 +112,13 @@ extension MediaRequest {
             self = .delete(
                 try reader.readFileID(), by: try reader.readUserName(), at: try reader.readWallTime())
         case .copy: self = .copy(try reader.readFileID(), try StoredFile(from: &reader))
-        case .compare:
-            var digests: [FileDigest] = []
-            for _ in 0..<(try reader.readCount(limit: FileDigest.countMax)) {
-                digests.append(try FileDigest(from: &reader))
-            }
-            self = .compare(digests)
+        case .compare: self = .compare(try reader.readDigests())
+        case .list: self = .list(try reader.readPlaces(), after: try reader.readBool() ? reader.readFileID() : nil)
+        case .describe: self = .describe(try reader.readFileID())
+        case .restore:
+            let (file, record) = (try reader.readFileID(), try StoredFile(from: &reader))
+            self = .restore(file, record, part: try reader.readCount(limit: record.partCount))
+        case .adopt: self = .adopt(try reader.readFileID(), try StoredFile(from: &reader))
         }
     }
 }
@@ -110,6 +131,7 @@ extension MediaAnswer {
         case done = 4
         case refused = 5
         case matches = 6
+        case files = 7
     }
 
     func write(to writer: inout ByteWriter) {
@@ -130,6 +152,9 @@ extension MediaAnswer {
             writer.write(Kind.matches.rawValue)
             writer.writeCount(matches.count)
             for isMatch in matches { writer.write(isMatch) }
+        case .files(let digests):
+            writer.write(Kind.files.rawValue)
+            writer.write(digests: digests)
         case .refused(let refusal):
             writer.write(Kind.refused.rawValue)
             refusal.write(to: &writer)
@@ -151,6 +176,7 @@ extension MediaAnswer {
             var matches: [Bool] = []
             for _ in 0..<(try reader.readCount(limit: FileDigest.countMax)) { matches.append(try reader.readBool()) }
             self = .matches(matches)
+        case .files: self = .files(try reader.readDigests())
         case .refused: self = .refused(try MediaRefusal(from: &reader))
         }
     }

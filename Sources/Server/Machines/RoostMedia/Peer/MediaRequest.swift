@@ -27,6 +27,14 @@ public enum MediaRequest: Equatable, Sendable {
     case copy(FileID, StoredFile)
     /// Compare these digests with this owner's files. Answered by `matches`. It needs cluster version 7.
     case compare([FileDigest])
+    /// List the files in some places of the index. Answered by `files`. It needs the capability `backup`.
+    case list(Range<Int>, after: FileID?)
+    /// Like `find`, but also for a file that is deleted or has lost its bytes. It needs the capability `backup`.
+    case describe(FileID)
+    /// Write the body as the next part of a file from a backup. Answered by `bytes`, or by `done` if the file is whole.
+    case restore(FileID, StoredFile, part: Int)
+    /// Keep the record of a file that a restore has put into the bucket. Answered by `done`.
+    case adopt(FileID, StoredFile)
 
     /// The file that the request is about; `nil` if it is about many.
     public var file: FileID? {
@@ -35,11 +43,13 @@ public enum MediaRequest: Equatable, Sendable {
             .readUpload(let token, _, _), .abandon(let token, _):
             token.file
         case .find(let file), .read(let file, _, _), .delete(let file, _, _), .copy(let file, _): file
-        case .compare: nil
+        case .describe(let file), .restore(let file, _, _), .adopt(let file, _): file
+        case .compare, .list: nil
         }
     }
 
     /// The most bytes that travel with one request or answer: a fraction of the memory that an upload may use.
+    /// Only `restore` carries more: a whole part.
     public static let bodyBytesMax = 256 * 1024
 }
 
@@ -55,6 +65,8 @@ public enum MediaAnswer: Equatable, Sendable {
     case done
     /// For each digest, whether the owner has the same.
     case matches([Bool])
+    /// Files with their digests. More follow if these are ``FileDigest/countMax``.
+    case files([FileDigest])
     /// The request is not carried out.
     case refused(MediaRefusal)
 

@@ -59,6 +59,20 @@ public struct FileIndex: Sendable {
     /// The files in some places.
     public func files(in places: Range<Int>) -> [IndexedFile] { self[places: places].flatMap(\.files) }
 
+    /// The next ``FileDigest/countMax`` files in some places. The file `last` need not exist any more.
+    public func page(of places: Range<Int>, after last: FileID?) -> [FileDigest] {
+        guard !table.isEmpty else { return [] }
+        let start = last.map(search) ?? (place: 0, position: 0, isFound: false)
+        var page: [FileDigest] = []
+        for place in places.clamped(to: start.place..<table.count) where page.count < FileDigest.countMax {
+            let skipped: Int = place == start.place ? start.position + (start.isFound ? 1 : 0) : 0
+            for entry in table[place].files.dropFirst(skipped).prefix(FileDigest.countMax - page.count) {
+                page.append(.file(entry.file, entry.digest))
+            }
+        }
+        return page
+    }
+
     /// Whether this node has the same as the sender of a digest.
     public func matches(_ other: FileDigest) -> Bool {
         switch other {

@@ -33,6 +33,9 @@ extension EpochRecord {
         case .raiseVersion(let version):
             guard version > clusterVersion else { throw .nothingToChange }
             draft.clusterVersion = version
+        case .restore(let old, let new):
+            guard restoration == old else { throw .restoredMeanwhile }
+            draft.restoration = new
         }
         let record = draft.record
         do throws(RingError) {
@@ -51,7 +54,7 @@ extension RingChange {
     fileprivate var movesReplicas: Bool {
         switch self {
         case .add, .addAll, .keep, .remove, .replace, .abort, .acceptLoss: true
-        case .pause, .resume, .limit, .raiseVersion: false
+        case .pause, .resume, .limit, .raiseVersion, .restore: false
         }
     }
 }

@@ -17,6 +17,7 @@ struct RecordDraft {
     private var rescue: Rescue
     var slots: [Entry]
     var clusterVersion: ClusterVersion
+    var restoration: Restoration?
 
     init(_ record: EpochRecord) {
         previous = record
@@ -24,6 +25,7 @@ struct RecordDraft {
         handoff = record.handoff
         rescue = record.rescue
         clusterVersion = record.clusterVersion
+        restoration = record.restoration
         func nodes(_ places: [UInt16]) -> [NodeID] { places.map { record.members[Int($0)].id } }
         slots = record.slots.map { entry in
             Entry(
@@ -46,7 +48,7 @@ struct RecordDraft {
                 SlotEntry(
                     version: entry.version, owners: entry.owners.compactMap { places[$0] },
                     next: entry.next.compactMap { places[$0] }, lossVersion: entry.lossVersion)
-            }, clusterVersion: clusterVersion)
+            }, clusterVersion: clusterVersion, restoration: restoration)
     }
 
     // MARK: Members

@@ -26,6 +26,8 @@ public enum RingChange: Equatable, Sendable {
     case acceptLoss([NodeID])
     /// Raises the cluster's version. Programs that do not support it cannot be members from then on.
     case raiseVersion(ClusterVersion)
+    /// Replaces the restoration, unless somebody else has changed it.
+    case restore(from: Restoration?, to: Restoration?)
 }
 
 extension RingChange {
@@ -39,7 +41,7 @@ extension RingChange {
         switch self {
         case .add(let member), .replace(_, with: let member): [member.id]
         case .addAll(let members, _): members.map(\.id)
-        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .raiseVersion: []
+        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .raiseVersion, .restore: []
         }
     }
 }
@@ -65,6 +67,8 @@ public enum RingChangeError: Error, Equatable, Sendable {
     case removedMeanwhile(String)
     /// No slot would lose its majority without these members.
     case nothingLost
+    /// The restoration is no longer the expected one.
+    case restoredMeanwhile
     /// The resulting record would break a rule.
     case invalid(RingError)
 }

@@ -3,8 +3,8 @@
 public typealias ClusterVersion = UInt8
 
 extension EpochRecord {
-    /// The versions that this program speaks on links: its own and the one before.
-    public static let supportedVersions: ClosedRange<ClusterVersion> = 6...7
+    /// The versions that this program speaks on links: its own and the two before.
+    public static let supportedVersions: ClosedRange<ClusterVersion> = 6...8
 
     /// The version of the first release. A program reads the stored data of every version from this one to its own.
     public static let oldestStoredVersion: ClusterVersion = 5
@@ -14,4 +14,7 @@ extension EpochRecord {
 
     /// From this version on, idle accounts leave the memory, and owners compare and copy only what differs.
     public static let scaleVersion: ClusterVersion = 7
+
+    /// From this version on, the record can hold a ``Restoration``.
+    public static let restorationVersion: ClusterVersion = 8
 }

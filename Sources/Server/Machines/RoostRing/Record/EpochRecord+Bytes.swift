@@ -44,6 +44,7 @@ extension EpochRecord {
             writer.writeCount(slot)
             writer.writeNumber(entry.lossVersion)
         }
+        restoration?.write(to: &writer)
         return writer.bytes
     }
 
@@ -105,11 +106,14 @@ extension EpochRecord {
             let slot = try reader.readCount(limit: slotCount.value - 1)
             slots[slot].lossVersion = try reader.readNumber()
         }
+        let isRestored: Bool = header.clusterVersion >= restorationVersion && reader.left >= Restoration.bytesMin
+        let restoration: Restoration? = isRestored ? try Restoration(from: &reader) : nil
         try reader.finish()
         return EpochRecord(
             clusterID: header.clusterID, number: number, previousHash: previousHash, ancestors: ancestors,
             members: members,
-            voters: voters, handoff: handoff, rescue: rescue, slots: slots, clusterVersion: header.clusterVersion)
+            voters: voters, handoff: handoff, rescue: rescue, slots: slots, clusterVersion: header.clusterVersion,
+            restoration: restoration)
     }
 
     private static func readMember(from reader: inout ByteReader) throws(ByteReaderError) -> Member {

@@ -62,6 +62,7 @@ extension EpochRecord {
         guard isCountable else { throw .invalid("the epoch or the version of a slot is above \(Limits.counterMax)") }
         guard number > 1 || previousHash == EpochRecord.noHash else { throw .invalid("epoch 1 has a previous record") }
         try EpochRecord.check(members)
+        try checkRestoration()
         guard ancestors.count == min(Epoch(1).distance(to: number), EpochRecord.ancestorsMax) else {
             throw .invalid("\(ancestors.count) ancestors of epoch \(number)")
         }

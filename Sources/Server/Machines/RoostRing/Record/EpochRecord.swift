@@ -25,6 +25,8 @@ public struct EpochRecord: Equatable, Sendable {
     public let slots: [SlotEntry]
     /// The version of the formats that members write to disk and gossip. Only an operator raises it; it never falls.
     public let clusterVersion: ClusterVersion
+    /// The backup that the cluster comes from; `nil` if it began empty.
+    public let restoration: Restoration?
 
     /// The number of slots, which is the same in all records of a cluster.
     public var slotCount: SlotCount {
@@ -46,7 +48,7 @@ public struct EpochRecord: Equatable, Sendable {
     /// Throws when there are no members or too many, when two share an id or a name, or when a field of one is invalid.
     public static func first(
         clusterID: ClusterID, members: [Member], slotCount: SlotCount = .standard,
-        clusterVersion: ClusterVersion = EpochRecord.supportedVersions.upperBound
+        clusterVersion: ClusterVersion = EpochRecord.supportedVersions.upperBound, restoration: Restoration? = nil
     ) throws(RingError) -> EpochRecord {
         let members = members.sorted { $0.id < $1.id }
         try check(members)
@@ -55,16 +57,19 @@ public struct EpochRecord: Equatable, Sendable {
         let slots = Placement.owners(members: members, slotCount: slotCount).map { owners in
             SlotEntry(version: 1, owners: owners.compactMap { places[$0] })
         }
-        return EpochRecord(
+        let record = EpochRecord(
             clusterID: clusterID, number: 1, previousHash: noHash, ancestors: [], members: members,
             voters: chooseVoters(members), handoff: HandoffSettings(), rescue: .none, slots: slots,
-            clusterVersion: clusterVersion)
+            clusterVersion: clusterVersion, restoration: restoration)
+        try record.checkRestoration()
+        return record
     }
 
     /// Creates a record from unchecked fields.
     init(
         clusterID: ClusterID, number: Epoch, previousHash: [UInt8], ancestors: [UInt64], members: [Member],
-        voters: [NodeID], handoff: HandoffSettings, rescue: Rescue, slots: [SlotEntry], clusterVersion: ClusterVersion
+        voters: [NodeID], handoff: HandoffSettings, rescue: Rescue, slots: [SlotEntry], clusterVersion: ClusterVersion,
+        restoration: Restoration?
     ) {
         self.clusterID = clusterID
         self.number = number
@@ -76,6 +81,7 @@ public struct EpochRecord: Equatable, Sendable {
         self.rescue = rescue
         self.slots = slots
         self.clusterVersion = clusterVersion
+        self.restoration = restoration
     }
 
     /// The SHA-256 of the encoding, computed on each call.

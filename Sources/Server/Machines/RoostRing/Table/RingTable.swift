@@ -12,6 +12,8 @@ public struct RingTable: Equatable, Sendable {
     public let slotCount: SlotCount
     /// The version of the formats that the cluster writes.
     public let clusterVersion: ClusterVersion
+    /// The backup that the cluster comes from; `nil` if it began empty.
+    public let restoration: Restoration?
     private let owned: [Owners]
     private let versions: [SlotVersion]
     private let lossVersions: [SlotVersion]
@@ -21,6 +23,7 @@ public struct RingTable: Equatable, Sendable {
         func nodes(_ places: [UInt16]) -> [NodeID] { places.map { record.members[Int($0)].id } }
         epoch = record.number
         clusterVersion = record.clusterVersion
+        restoration = record.restoration
         members = record.members
         slotCount = record.slotCount
         bytesPerSecondMax = record.handoff.bytesPerSecondMax

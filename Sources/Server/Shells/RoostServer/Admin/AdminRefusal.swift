@@ -62,6 +62,8 @@ struct AdminRefusal: Error {
             case .nothingToAbort: AdminRefusal(.conflict, "NOTHING_TO_ABORT", "no node is joining or leaving")
             case .nothingToChange:
                 AdminRefusal(.conflict, "NOTHING_TO_CHANGE", "nothing to change: the cluster is already in this state")
+            case .restoredMeanwhile:
+                AdminRefusal(.conflict, "OTHER_RESTORE", "another restore runs at the same time: wait for its end")
             case .nothingLost:
                 AdminRefusal(
                     .conflict, "NOTHING_LOST",

@@ -26,21 +26,7 @@ struct AdminResources: Sendable {
         router.post("/admin/v1/init") { request, context in
             await AdminResources.answer { () async throws(AdminRefusal) in
                 let body = try await AdminResources.body(InitRequest.self, of: request, context)
-                guard (1...Limits.membersMax).contains(body.expect) else {
-                    throw .badRequest("expect must be 1 to \(Limits.membersMax)")
-                }
-                let slots = body.slots ?? SlotCount.standard.value
-                guard let slotCount = SlotCount(slots) else {
-                    throw .badRequest(
-                        "slots must be a power of two from \(SlotCount.least) to \(SlotCount.most), not \(slots)")
-                }
-                let wait = body.waitS ?? InitRequest.waitSecondsMax
-                guard (0...InitRequest.waitSecondsMax).contains(wait) else {
-                    throw .badRequest("waitS must be 0 to \(InitRequest.waitSecondsMax)")
-                }
-                return AdminResources.answer(
-                    await control.initialize(
-                        expected: body.expect, slotCount: slotCount, timeout: .seconds(UInt64(wait))))
+                return AdminResources.json(RingAnswer(try await initialize(body)))
             }
         }
         router.get("/metrics") { _, _ in
@@ -158,9 +144,12 @@ struct AdminResources: Sendable {
             throw AdminRefusal(.notAMember(name))
         }
         let away = record.members.filter { dead.contains($0.id) && $0.id != member.id }.map(\.name).sorted()
+        let running: [Member] = record.members.filter { !dead.contains($0.id) }
+        let drained: Set<NodeID> = try await DrainResources.drained(among: running.map(\.id), asking: control.questions)
         return SafeToStopAnswer(
             node: name, StopSafety(of: member.id, in: RingTable(record), dead: dead.filter { $0 != member.id }),
-            dead: away, members: record.members.count)
+            dead: away, members: record.members.count
+        ).considering(drained: running.filter { drained.contains($0.id) }.map(\.name), running: running.map(\.name))
     }
 
     static func answer(_ body: () async throws(AdminRefusal) -> Response) async -> Response {
@@ -171,20 +160,44 @@ struct AdminResources: Sendable {
         }
     }
 
-    private static func answer(_ answer: InitAnswer) -> Response {
+    /// Like ``answer(_:)``, for work that throws other errors too.
+    static func refusing(_ body: () async throws -> Response) async throws -> Response {
+        do {
+            return try await body()
+        } catch let refusal as AdminRefusal {
+            return refuse(refusal)
+        }
+    }
+
+    /// Creates a cluster from the waiting nodes.
+    func initialize(_ body: InitRequest, restoration: Restoration? = nil) async throws(AdminRefusal) -> EpochRecord {
+        guard (1...Limits.membersMax).contains(body.expect) else {
+            throw .badRequest("expect must be 1 to \(Limits.membersMax)")
+        }
+        let slots = body.slots ?? SlotCount.standard.value
+        guard let slotCount = SlotCount(slots) else {
+            throw .badRequest(
+                "slots must be a power of two from \(SlotCount.least) to \(SlotCount.most), not \(slots)")
+        }
+        let wait = body.waitS ?? InitRequest.waitSecondsMax
+        guard (0...InitRequest.waitSecondsMax).contains(wait) else {
+            throw .badRequest("waitS must be 0 to \(InitRequest.waitSecondsMax)")
+        }
+        let answer: InitAnswer = await control.initialize(
+            expected: body.expect, slotCount: slotCount, restoration: restoration, timeout: .seconds(UInt64(wait)))
         switch answer {
         case .made(let record):
-            return json(RingAnswer(record))
+            return record
         case .exists(let cluster, let epoch):
-            return refuse(.conflict, "HAS_RING", "this node is already in cluster \(cluster), at epoch \(epoch)")
+            throw AdminRefusal(.conflict, "HAS_RING", "this node is already in cluster \(cluster), at epoch \(epoch)")
         case .busy:
-            return refuse(.conflict, "INIT_UNDER_WAY", "another init is already running on this node")
+            throw AdminRefusal(.conflict, "INIT_UNDER_WAY", "another init is already running on this node")
         case .tooFewNodes(let found, let expected):
-            return refuse(
+            throw AdminRefusal(
                 .serviceUnavailable, "TOO_FEW_NODES",
                 "found \(found) of \(expected) nodes: start the others with seeds that lead to this one")
         case .impossible(let error):
-            return refuse(.conflict, "IMPOSSIBLE", "these nodes cannot form a ring: \(error)")
+            throw AdminRefusal(.conflict, "IMPOSSIBLE", "these nodes cannot form a ring: \(error)")
         }
     }
 

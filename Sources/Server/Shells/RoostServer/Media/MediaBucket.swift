@@ -28,6 +28,8 @@ final class MediaBucket: Sendable {
 
     /// The work for the keeper, and when to begin it.
     let jobs: AsyncStream<(job: Job, start: ContinuousClock.Instant)>
+    /// Whether the bucket works, for the overview.
+    let monitor = ServiceMonitor(["s3"], failuresMin: 1)
     private let newJobs: AsyncStream<(job: Job, start: ContinuousClock.Instant)>.Continuation
     private let client: S3Client
     private let exchange: HTTPExchange
@@ -41,13 +43,6 @@ final class MediaBucket: Sendable {
         let hasWarned = Mutex(false)
         let surroundings = S3Client.Surroundings(
             credentials: credentials, seconds: { Clock.wallTime.seconds },
-            pause: { pause in
-                do {
-                    try await Task.sleep(for: pause)
-                } catch {
-                    // The node stops. The next attempt ends at once.
-                }
-            },
             foundVersions: {
                 guard !hasWarned.withLock({ Swift.exchange(&$0, with: true) }) else { return }
                 logger.warning(
@@ -87,6 +82,11 @@ final class MediaBucket: Sendable {
         } catch {
             // The reason is logged.
         }
+    }
+
+    /// Notices the end of an outage while nobody uses files.
+    func recheck() async {
+        if monitor.hasOutage { await check() }
     }
 
     func put(_ file: FileID, _ content: S3Content) async throws(S3Failure) {
@@ -129,11 +129,13 @@ final class MediaBucket: Sendable {
         do throws(S3Failure) {
             let value = try await body()
             count("done")
+            monitor.succeeded("s3")
             return value
         } catch {
             count("failed")
             // A node that stops ends its own requests, and a file may be deleted while it is being stored.
             let isExpected = Task.isCancelled || error == .contentGone
+            if !isExpected { monitor.failed("s3", "\(error)", isOutage: error.isOutage) }
             if !isExpected, repeated.withLock({ $0.shouldLog("\(error)", now: Clock.now) }) {
                 logger.error(
                     "S3 does not work: files wait on the nodes, and those that have moved cannot be read",

@@ -36,7 +36,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private let cluster = Mutex(ClusterID(high: 0, low: 0))
     private let node: NodeID
     private let loop: any EventLoop
-    private let store: MediaStore
+    let store: MediaStore
     private let counters: NodeCounters
     private let logger: Logger
     private let keeper = Mutex<Task<Void, Never>?>(nil)
@@ -218,6 +218,13 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         }
     }
 
+    /// This node, and all others that may have files.
+    func linkedNodes() async -> [NodeID] {
+        await withCheckedContinuation { continuation in
+            loop.execute { [self] in continuation.resume(returning: [node] + links.keys.sorted()) }
+        }
+    }
+
     /// The owners of a file; `nil` without a ring.
     func owners(of file: FileID) async -> Owners? {
         await currentRing().map { $0.owners(of: $0.slotCount.slot(of: "\(file)")) }
@@ -354,6 +361,7 @@ extension MediaRequest {
         switch self {
         case .find, .read, .readUpload: true
         case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .compare: false
+        case .list, .describe, .restore, .adopt: false
         }
     }
 }

@@ -79,12 +79,8 @@ extension MediaKeeper {
         let isFirstOwner = await gateway.owners(of: file)?.first == node
         guard isOldEnough || isFirstOwner else { return }
         do throws(S3Failure) {
-            if try await bucket.length(of: file) != record.length {
-                // Damaged bytes stay here until they are repaired.
-                guard let hash = await digest(of: file) else { return }
-                try await bucket.put(
-                    file, S3Content(length: record.length, hash: hash) { try await bytes(of: file, at: $0) })
-            }
+            // Damaged bytes stay here until they are repaired.
+            guard try await bucket.take(file, length: record.length, from: store) else { return }
         } catch {
             // The failure is logged. The next round tries again.
             return
@@ -107,21 +103,5 @@ extension MediaKeeper {
                 }
             }
         }
-    }
-
-    private func digest(of file: FileID) async -> [UInt8]? {
-        await withCheckedContinuation { continuation in
-            store.digest(file) { continuation.resume(returning: $0) }
-        }
-    }
-
-    private func bytes(of file: FileID, at offset: Int) async throws(S3Failure) -> ByteBuffer {
-        let bytes = await withCheckedContinuation { continuation in
-            store.perform(.read(file, offset: offset, count: MediaRequest.bodyBytesMax)) { _, bytes in
-                continuation.resume(returning: bytes)
-            }
-        }
-        guard bytes.readableBytes > 0 else { throw .contentGone }
-        return bytes
     }
 }

@@ -19,6 +19,8 @@ extension MediaKeeper {
     func compareWhenDue() async {
         await withDiscardingTaskGroup { tasks in
             while await sleep(MediaKeeper.schedulePause) {
+                // A copy from another owner would disturb the parts that a restore writes.
+                if await gateway.currentRing()?.restoration?.isUnderWay == true { continue }
                 while let (peer, slots) = gateway.comparisons.withLock({ $0.start(now: Clock.now) }) {
                     tasks.addTask {
                         let open: Set<Slot> = await settle(slots, with: peer)
@@ -138,7 +140,6 @@ extension MediaKeeper {
     private func ask(_ request: MediaRequest, of peer: NodeID) async -> MediaAnswer? {
         let kind: String = if case .compare = request { "digests" } else { "offer" }
         Counter(label: "roost_media_upkeep_requests_total", dimensions: [("kind", kind)]).increment()
-        let result = await gateway.ask(request, of: Owners([peer]), timeout: MediaKeeper.timeout)
-        return (result.accepted.first ?? result.refused.first)?.answer.answer
+        return await gateway.reply(to: request, of: peer)?.answer
     }
 }

@@ -2,9 +2,7 @@ import NIOCore
 import RoostCore
 import RoostFiles
 import RoostMedia
-import RoostRing
 import RoostStorage
-import RoostTransport
 import Synchronization
 
 /// Copies the files that other owners offer. After a failure they offer the file again.
@@ -66,18 +64,7 @@ extension MediaKeeper {
     func copy(
         _ part: Int, of file: FileID, _ record: StoredFile, from source: NodeID
     ) async -> MediaAnswer? {
-        let start = part * FileID.partBytes
-        let end = min(start + FileID.partBytes, record.length)
-        var bytes = ByteBuffer()
-        while start + bytes.readableBytes < end {
-            let offset = start + bytes.readableBytes
-            let request = MediaRequest.read(
-                file, offset: offset, count: min(MediaRequest.bodyBytesMax, end - offset))
-            let result = await gateway.ask(request, of: Owners([source]), timeout: MediaKeeper.timeout)
-            guard let body = result.accepted.first?.answer.body, body.readableBytes > 0 else { return nil }
-            bytes.writeImmutableBuffer(body)
-        }
-        let whole = bytes
+        guard let whole = await gateway.read(record.range(ofPart: part), of: file, from: source) else { return nil }
         let answer = await withCheckedContinuation { continuation in
             store.put(part: part, whole, of: file, record) { continuation.resume(returning: $0) }
         }

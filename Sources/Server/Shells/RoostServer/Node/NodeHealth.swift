@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRing
 import RoostTransport
 import Synchronization
 
@@ -10,10 +11,14 @@ final class NodeHealth: HealthService {
         case start
         /// It has no ring.
         case ring
+        /// Its cluster is being restored.
+        case restore
         /// It cannot reach the nodes that its clients need.
         case reach
         /// A write or sync of its log does not return.
         case disk
+        /// An operator drains it.
+        case drain
         /// It is stopping.
         case stop
     }
@@ -22,9 +27,12 @@ final class NodeHealth: HealthService {
         var lines: [String?] = Array(repeating: nil, count: Part.allCases.count)
         var pulses: [LoopLiveness] = []
         var cluster: ClusterID?
+        var arrears: [String] = []
+        var isDrained: Bool = false
         var observer: (@Sendable () -> Void)?
     }
 
+    let gate = RestorationGate()
     private let state = Mutex(State())
     private let recordsReplayed = Atomic<Int>(0)
 
@@ -63,10 +71,16 @@ final class NodeHealth: HealthService {
         return .init(phase: phase, obstacles: lines.compactMap { $0 } + stuck, isStuck: !stuck.isEmpty)
     }
 
-    /// Sets the cluster that the node belongs to.
-    func set(cluster: ClusterID?) {
-        state.withLock { $0.cluster = cluster }
+    /// Follows a new ring. Call it before the shards get the ring.
+    func adopt(_ record: EpochRecord) {
+        gate.follow(record.restoration)
+        state.withLock { $0.cluster = record.origin }
+        set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
+
+    func set(arrears: [String]) { state.withLock { $0.arrears = arrears } }
+
+    func set(isDrained: Bool) { state.withLock { $0.isDrained = isDrained } }
 
     /// Watches whether these event loops still do their work.
     func watch(_ pulses: [LoopLiveness]) {
@@ -74,6 +88,12 @@ final class NodeHealth: HealthService {
     }
 
     var cluster: ClusterID? { state.withLock { $0.cluster } }
+
+    var arrears: [String] { state.withLock { $0.arrears } }
+
+    var isDrained: Bool { state.withLock { $0.isDrained } }
+
+    var isRestoring: Bool { gate.isClosed }
 
     var obstacles: [String] {
         let (lines, pulses) = state.withLock { ($0.lines, $0.pulses) }

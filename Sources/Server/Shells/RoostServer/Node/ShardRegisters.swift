@@ -15,7 +15,15 @@ struct ShardRegisters: RegisterService {
         get async { await control.read { $0.record?.clusterVersion ?? 0 } >= EpochRecord.groupSignaturesVersion }
     }
 
+    var restoredAt: WallTime? {
+        get async { await control.read { $0.record?.restoration?.restoredAt } }
+    }
+
     func perform(_ request: RegisterRequest) async -> RegisterAnswer {
+        await control.health.gate.pass(request) { await forward(request) }
+    }
+
+    private func forward(_ request: RegisterRequest) async -> RegisterAnswer {
         let shard = shards[SlotCount.standard.slot(of: request.address.text).shard(of: shards.count)]
         return await withCheckedContinuation { continuation in
             shard.loop.execute {

@@ -51,7 +51,13 @@ final class MediaReader {
             // An incomplete index would make the other owner offer files that are here.
             guard shelf.isIndexed.load(ordering: .acquiring) else { throw .busy }
             return (.matches(digests.map { digest in shelf.withIndex { $0.matches(digest) } }), ByteBuffer())
-        case .begin, .claim, .append, .sync, .abandon, .delete, .copy:
+        case .list(let places, let last):
+            guard shelf.isIndexed.load(ordering: .acquiring) else { throw .busy }
+            return (.files(shelf.withIndex { $0.page(of: places, after: last) }), ByteBuffer())
+        case .describe(let file):
+            guard let record = try shelf.record(of: file) else { throw .gone }
+            return (.file(record), ByteBuffer())
+        case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .restore, .adopt:
             preconditionFailure("\(request) is for a thread that writes")
         }
     }

@@ -206,8 +206,8 @@ extension MediaRequest {
     /// Whether the request changes nothing.
     fileprivate var isRead: Bool {
         switch self {
-        case .readUpload, .find, .read, .compare: true
-        case .begin, .claim, .append, .sync, .abandon, .delete, .copy: false
+        case .readUpload, .find, .read, .compare, .list, .describe: true
+        case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .restore, .adopt: false
         }
     }
 }

@@ -93,7 +93,19 @@ final class MediaWriter {
             return try delete(file, by: account, at: time)
         case .copy(let file, let record):
             return try learn(record, of: file)
-        case .readUpload, .find, .read, .compare:
+        case .restore(let file, let record, let part):
+            do throws(MediaRefusal) {
+                return try put(part, body, of: file, record)
+            } catch {
+                // A repeated part is here already.
+                guard part + 1 < record.partCount, error == .wrongOffset(has: record.range(ofPart: part).upperBound)
+                else { throw error }
+                return .bytes
+            }
+        case .adopt(let file, let record):
+            guard shelf.filesMove else { throw .gone }
+            return try adopt(record, of: file)
+        case .readUpload, .find, .read, .compare, .list, .describe:
             preconditionFailure("\(request) is for a thread that reads")
         }
     }

@@ -29,7 +29,7 @@ struct MediaFrameDecoder {
     /// - Parameter isFromStranger: whether the first frame is a hello, which is short and has no body.
     init(isFromStranger: Bool) {
         headBytesMax = isFromStranger ? MediaFrameDecoder.helloBytesMax : MediaFrame.headBytesMax
-        bodyBytesMax = isFromStranger ? 0 : MediaRequest.bodyBytesMax
+        bodyBytesMax = isFromStranger ? 0 : MediaFrame.bodyBytesMax
     }
 
     /// Adds the bytes of one read and passes on every complete frame with its body.
@@ -64,7 +64,7 @@ struct MediaFrameDecoder {
         }
         start.removeAll(keepingCapacity: headBytes < 1024)
         headBytesMax = MediaFrame.headBytesMax
-        bodyBytesMax = MediaRequest.bodyBytesMax
+        bodyBytesMax = MediaFrame.bodyBytesMax
     }
 
     private mutating func readBody(_ input: inout ByteBuffer) {

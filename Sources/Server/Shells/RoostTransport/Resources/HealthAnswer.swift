@@ -11,10 +11,12 @@ struct HealthAnswer {
     static let paths = ["/livez", "/readyz"]
 
     /// The response at a path; `nil` if the path is no health check.
-    init?(path: some StringProtocol, health: any HealthService) {
+    init?(path: some StringProtocol, query: Substring, health: any HealthService) {
         switch path {
         case "/livez": self.init(faults: health.faults)
-        case "/readyz": self.init(obstacles: health.obstacles, cluster: health.cluster)
+        case "/readyz":
+            let isStrict: Bool = query.split(separator: "&").contains { $0.prefix { $0 != "=" } == "caught-up" }
+            self.init(obstacles: health.obstacles + (isStrict ? health.arrears : []), cluster: health.cluster)
         default: return nil
         }
     }

@@ -9,6 +9,26 @@ public protocol HealthService: Sendable {
     /// Reasons to send clients to other nodes; empty when ready.
     var obstacles: [String] { get }
 
-    /// The cluster that the node belongs to; `nil` before it has a ring.
+    /// The id by which clients know the node's cluster; `nil` before it has a ring.
     var cluster: ClusterID? { get }
+
+    /// What a restarted node has yet to fetch from the others; empty once it has caught up.
+    var arrears: [String] { get }
+
+    /// Whether a drain keeps new WebSockets away.
+    var isDrained: Bool { get }
+
+    /// Whether the cluster is being restored, so that an account may be missing only for now.
+    var isRestoring: Bool { get }
+}
+
+extension HealthService {
+    /// None by default.
+    public var arrears: [String] { [] }
+
+    /// False by default.
+    public var isDrained: Bool { false }
+
+    /// False by default.
+    public var isRestoring: Bool { false }
 }

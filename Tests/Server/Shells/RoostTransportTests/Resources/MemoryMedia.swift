@@ -106,7 +106,7 @@ extension MediaRequest {
         switch self {
         case .claim: true
         case .find, .read, .readUpload: end == .refused
-        case .begin, .append, .sync, .abandon, .delete, .copy, .compare: false
+        case .begin, .append, .sync, .abandon, .delete, .copy, .compare, .list, .describe, .restore, .adopt: false
         }
     }
 }
@@ -168,7 +168,7 @@ extension MemoryMedia.Owner {
             guard files[file] != nil else { throw .gone }
             records[file] = record
             return MediaReply(.done)
-        case .compare:
+        case .compare, .list, .describe, .restore, .adopt:
             throw .failed
         }
     }

@@ -184,6 +184,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         case (.upgrading(let head, .webSocket(let encoding, let token)), .end):
             upgrade(head, encoding: encoding, bearerToken: token, context)
         case (.serving, .head(let head)):
+            guard !awaitsRestore(head) else { return refuse(.restoring, context) }
             if loop != nil, case .refused(let refusal) = UpgradeRequest.read(head) {
                 refuse(refusal, context)
             } else if loop != nil, head.path == UpgradeRequest.path {
@@ -211,14 +212,21 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         isIdle = false
         if beginHealthCheck(head, context) { return }
         guard loop != nil else { return serve(head, context) }
+        guard !awaitsRestore(head) else { return refuse(.restoring, context) }
         switch UpgradeRequest.read(head) {
         case .other: serve(head, context)
         case .refused(let refusal): refuse(refusal, context)
         case .webSocket(let encoding, let token):
+            guard !health.isDrained else { return refuse(.drained, context) }
             if configuration.proxies.contains(peer) { place?.move(to: client(of: head)) }
             guard place?.mayStay ?? true else { return refuse(.noRoom, context) }
             state = .upgrading(head, .webSocket(encoding, bearerToken: token))
         }
+    }
+
+    /// A device whose account is not back yet would be told that its token is wrong. The router skips extra slashes.
+    private func awaitsRestore(_ head: HTTPRequestHead) -> Bool {
+        loop != nil && health.isRestoring && head.path.drop { $0 == "/" }.hasPrefix("v1/")
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -262,7 +270,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     }
 
     private func passOn(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        let transfer = MediaTransfer(head)
+        let transfer = MediaTransfer(head, bulkPrefixes: configuration.bulkPrefixes)
         if transfer == nil, let length = head.headers.first(name: "Content-Length") {
             guard let length = Int(length), length <= configuration.bodyBytesMax else {
                 return refuse(.bodyTooLarge(limit: configuration.bodyBytesMax), context)
@@ -427,6 +435,14 @@ extension HTTPRefusal {
         status: .tooManyRequests, code: .rateLimited,
         text: "too many requests from this address: wait for each response before the next request",
         headers: ["Retry-After": "2"])
+
+    fileprivate static let drained = HTTPRefusal(
+        status: .serviceUnavailable, code: .unavailable, text: "this node is drained: connect to another node",
+        headers: ["Retry-After": "1"])
+
+    fileprivate static let restoring = HTTPRefusal(
+        status: .serviceUnavailable, code: .unavailable,
+        text: "the server is being restored from a backup: try again later", headers: ["Retry-After": "5"])
 
     fileprivate static let noRoom = HTTPRefusal(
         status: .serviceUnavailable, code: .overloaded,

@@ -88,3 +88,11 @@ struct InvitationStore: Sendable {
         return zip(entries, found).compactMap { entry, invitation in invitation.map { (entry.id, $0) } }
     }
 }
+
+extension RegisterService {
+    /// Revokes all invitations that operators have made.
+    public func revokeOperatorsInvitations() async throws {
+        let store = InvitationStore(registers: self)
+        try await store.remove(try await store.all(of: nil).map(\.id), of: nil)
+    }
+}

@@ -1,0 +1,53 @@
+import RoostBackup
+import RoostConnection
+import RoostCore
+import RoostServer
+
+/// The cluster as a whole, over the admin port.
+struct ClusterRestoration: BackupCluster {
+    let admin: AdminClient
+    /// The number of waiting nodes that form the new cluster; `nil` if it exists already.
+    var expect: Int?
+    /// Their number of slots; `nil` for that of the backup.
+    var slots: Int?
+
+    func facts() async throws -> ClusterFacts {
+        let answer: ClusterFactsAnswer = try await Self.supported {
+            try await admin.get("/admin/v1/backup/cluster", as: ClusterFactsAnswer.self)
+        }
+        guard let cluster = UniqueID(answer.cluster), let origin = UniqueID(answer.origin) else {
+            throw Refused("The answer names no cluster. Check that --node is a node's admin port.")
+        }
+        return ClusterFacts(
+            cluster: cluster, origin: origin, generation: answer.generation, slots: answer.slots,
+            clusterVersion: answer.clusterVersion)
+    }
+
+    func checkRestore(of facts: ClusterFacts, backupAt: WallTime) async throws {
+        try await post("check", facts, backupAt)
+    }
+
+    func beginRestore(of facts: ClusterFacts, backupAt: WallTime) async throws {
+        try await post("begin", facts, backupAt)
+    }
+
+    func finishRestore() async throws {
+        _ = try await admin.post("/admin/v1/restoration/finish", json: [String: String]())
+    }
+
+    private func post(_ step: String, _ facts: ClusterFacts, _ time: WallTime) async throws {
+        // A short wait, which the client repeats: little continues after Ctrl-C.
+        let create: InitRequest? = expect.map { InitRequest(expect: $0, slots: slots ?? facts.slots, waitS: 2) }
+        let body = RestorationRequest(
+            origin: facts.origin, generation: facts.generation, backupAt: time, create: create)
+        _ = try await Self.supported { try await admin.post("/admin/v1/restoration/\(step)", json: body) }
+    }
+
+    private static func supported<Answer>(_ ask: () async throws -> Answer) async throws -> Answer {
+        do {
+            return try await ask()
+        } catch ClientError.refused(_, _, code: "NOT_FOUND", _) {
+            throw Refused("This node knows no backups. Use its admin port, and upgrade all nodes to release 0.6.")
+        }
+    }
+}

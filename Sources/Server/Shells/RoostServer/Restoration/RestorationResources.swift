@@ -1,0 +1,183 @@
+import HTTPTypes
+import Hummingbird
+import RoostControl
+import RoostCore
+import RoostNode
+import RoostRing
+import RoostTransport
+
+/// Describes the cluster for a backup, and takes it through the stages of a restore. Each request may be repeated.
+///
+/// The cluster is checked for accounts twice: before it closes, so that a mistake does not disturb one that is in use,
+/// and after all members have ended their changes, so that no sign-up slips in.
+struct RestorationResources: Sendable {
+    private static let topic = "restoration"
+    /// Longer than a change of a register can take.
+    private static let waitMax = Duration.seconds(20)
+
+    let admin: AdminResources
+    let registers: ShardRegisters
+    let accounts: AccountDirectory
+
+    private var control: ControlShell { admin.control }
+
+    func add(to router: Router<ResourceContext>) {
+        let gate: RestorationGate = control.health.gate
+        control.questions.answer(Self.topic) { _ in [gate.isQuiet ? 1 : 0] }
+        router.get("/admin/v1/backup/cluster") { _, _ in
+            try await AdminResources.refusing { AdminResources.json(try await facts()) }
+        }
+        router.post("/admin/v1/restoration/check") { request, context in
+            try await AdminResources.refusing {
+                let body = try await AdminResources.body(RestorationRequest.self, of: request, context)
+                let record: EpochRecord? = await control.record()
+                try await check(body, in: record)
+                return AdminResources.json(["resumes": record?.restoration?.stage == .filling])
+            }
+        }
+        router.post("/admin/v1/restoration/begin") { request, context in
+            try await AdminResources.refusing {
+                try await begin(try await AdminResources.body(RestorationRequest.self, of: request, context))
+                return AdminResources.json(ClusterFactsAnswer(try await adopted()))
+            }
+        }
+        router.post("/admin/v1/restoration/finish") { _, _ in
+            try await AdminResources.refusing {
+                try await finish()
+                return AdminResources.json(ClusterFactsAnswer(try await adopted()))
+            }
+        }
+    }
+
+    private func ring() async throws -> EpochRecord {
+        guard let record = await control.record() else { throw AdminRefusal.noRing }
+        return record
+    }
+
+    private func facts() async throws -> ClusterFactsAnswer {
+        let record: EpochRecord = try await ring()
+        guard record.restoration?.isUnderWay != true else {
+            throw AdminRefusal(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
+        }
+        let versions: KnownVersions = await control.read { $0.versions }
+        for member in record.members
+        where versions.offer(of: member.id)?.capabilities.contains(PeerCapability.backup.rawValue) == false {
+            throw AdminRefusal(
+                .conflict, "UNSUPPORTED_VERSION", "\(member.name) runs a release without backups: upgrade it first")
+        }
+        return ClusterFactsAnswer(record)
+    }
+
+    // MARK: Stages
+
+    private func check(_ request: RestorationRequest, in record: EpochRecord?) async throws {
+        let wanted: Restoration = try request.restoration(at: Clock.wallTime)
+        guard let record else {
+            if request.create == nil { throw AdminRefusal.nodesWait }
+            return
+        }
+        guard let current = record.restoration else {
+            guard try await isEmpty() else { throw AdminRefusal.hasAccounts }
+            guard record.clusterVersion >= EpochRecord.restorationVersion else { throw AdminRefusal.notFinalized }
+            return
+        }
+        if current.stage == .finished { throw AdminRefusal.restored(fromSameBackup: current.hasBackup(of: wanted)) }
+        if current.stage == .filling, !current.hasBackup(of: wanted) { throw AdminRefusal.otherBackup }
+    }
+
+    private func begin(_ request: RestorationRequest) async throws {
+        let wanted: Restoration = try request.restoration(at: Clock.wallTime)
+        let record: EpochRecord? = await control.record()
+        try await check(request, in: record)
+        if record == nil, let create = request.create {
+            _ = try await admin.initialize(create, restoration: wanted)
+            return
+        }
+        guard record?.restoration?.stage != .filling else { return }
+        let closing: Restoration = record?.restoration ?? wanted.at(.closing)
+        if record?.restoration == nil {
+            try await awaitMembers { try await answering { $0 != .silent } }
+            // The backup's list replaces theirs, so they would stay valid unseen.
+            try await registers.revokeOperatorsInvitations()
+            _ = try await admin.change(.restore(from: nil, to: closing))
+        }
+        try await awaitMembers { try await answering { $0 == .answered([1]) } }
+        let isStillEmpty: Bool = try await isEmpty()
+        _ = try await admin.change(.restore(from: closing, to: isStillEmpty ? wanted : nil))
+        guard !isStillEmpty else { return }
+        _ = try await adopted()
+        throw AdminRefusal.hasAccounts
+    }
+
+    private func finish() async throws {
+        guard let current = try await ring().restoration, current.stage != .closing else {
+            throw AdminRefusal.noRestoreBegun
+        }
+        if current.isUnderWay { _ = try await admin.change(.restore(from: current, to: current.at(.finished))) }
+    }
+
+    private func isEmpty() async throws -> Bool {
+        var next: Int? = 0
+        while let cursor = next {
+            let page: AccountDirectory.Page = try await accounts.page(at: cursor)
+            guard page.users.isEmpty else { return false }
+            next = page.next
+        }
+        return true
+    }
+
+    // MARK: Members
+
+    /// The ring, once all members use it. A dead one is not awaited: it starts with a ring that turns clients away.
+    private func adopted() async throws -> EpochRecord {
+        let record: EpochRecord = try await ring()
+        try await awaitMembers {
+            let current: [NodeID] = await control.statuses()
+                .filter { $0.epoch >= record.number && $0.state != .cutOff }.map(\.id)
+            return await control.read { $0.deadMembers } + current
+        }
+        return record
+    }
+
+    private func answering(_ isGood: (NodeQuestions.Answer) -> Bool) async throws -> [NodeID] {
+        let members: [NodeID] = try await ring().members.map(\.id)
+        return await control.questions.ask(all: members, Self.topic).filter { isGood($0.value) }.map(\.key)
+    }
+
+    /// Waits until `ready` returns all members.
+    private func awaitMembers(_ ready: () async throws -> [NodeID]) async throws {
+        let end: ContinuousClock.Instant = .now + Self.waitMax
+        while true {
+            let done: [NodeID] = try await ready()
+            let late: [String] = try await ring().members.filter { !done.contains($0.id) }.map(\.name).sorted()
+            if late.isEmpty { return }
+            guard .now < end else {
+                throw AdminRefusal(
+                    .serviceUnavailable, "UNAVAILABLE",
+                    "the restore waits for \(late.joined(separator: ", ")): see roost status, then run it again")
+            }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+}
+
+extension AdminRefusal {
+    static let noRestoreBegun = AdminRefusal(.conflict, "NOT_RESTORING", "no restore is under way: run roost restore")
+
+    fileprivate static let nodesWait = AdminRefusal(
+        .notFound, "NO_RING", "the nodes form no cluster yet: add --expect with their number, such as --expect 3")
+    fileprivate static let hasAccounts = AdminRefusal(
+        .conflict, "HAS_DATA",
+        "this cluster has data, so nothing was restored: start nodes with empty data directories, and restore there")
+    fileprivate static let notFinalized = AdminRefusal(
+        .conflict, "UNSUPPORTED_VERSION",
+        "a restore needs cluster version \(EpochRecord.restorationVersion): see roost upgrade status")
+    fileprivate static let otherBackup = AdminRefusal(
+        .conflict, "OTHER_RESTORE",
+        "this cluster has a part of another backup: restore that one again, or begin with empty data directories")
+
+    fileprivate static func restored(fromSameBackup: Bool) -> AdminRefusal {
+        guard fromSameBackup else { return hasAccounts }
+        return AdminRefusal(.conflict, "HAS_DATA", "this cluster has data: the restore of this backup is complete")
+    }
+}
