@@ -67,9 +67,13 @@ actor NodeMeter {
     }
 
     func measureMediaDisk() async throws {
-        let path: String =
+        let planned: String =
             settings.media.directory.isEmpty ? control.directory.path + "/media" : settings.media.directory
-        let space: DiskSpace = try await Self.diskThread.runIfActive { try SystemFiles().space(at: path) }
+        let (path, space): (String, DiskSpace) = try await Self.diskThread.runIfActive {
+            // The first upload creates the directory.
+            let path: String = PlannedDirectory(planned).existing
+            return (path, try SystemFiles().space(at: path))
+        }
         let disk = DiskFigures(
             path: path, freeBytes: space.freeBytes, totalBytes: space.totalBytes,
             reserveBytes: space.totalBytes / 100 * settings.media.freePercentMin)
