@@ -15,12 +15,13 @@ struct NodeCommand: AsyncParsableCommand {
             file. `roost config check` shows the result. Sizes and times take units, such as 10G or 30d.
 
             Stop a node with SIGTERM: it disconnects its clients, syncs everything to disk and exits with code 0. Ask \
-            `roost node safe-to-stop NAME` first whether users would notice.
+            `roost node safe-to-stop NAME` first whether users would notice. `roost node drain NAME` moves its \
+            clients to other nodes slowly.
 
             After exit code 3 or 64, starting the node again is of no use until an operator acts: the last line \
             says why.
             """,
-        subcommands: [SafeToStopCommand.self])
+        subcommands: [SafeToStopCommand.self, DrainCommand.self, UndrainCommand.self])
 
     @Option(help: "A YAML or JSON file with any of these settings.", completion: .file())
     var config: String?

@@ -2,7 +2,7 @@ import Foundation
 import Glibc
 import RoostOperator
 
-/// Shows a move's progress: one line that is redrawn on a terminal, a line every few seconds elsewhere, or JSON.
+/// Shows progress: one line that is redrawn on a terminal, a line every few seconds elsewhere, or JSON.
 struct ProgressDisplay {
     private let isJSON: Bool
     private let isTerminal = isatty(STDOUT_FILENO) == 1
@@ -17,17 +17,22 @@ struct ProgressDisplay {
     }
 
     mutating func show(_ view: MoveView) throws {
+        try show(ProgressReport(view), as: view.line(barWidth:))
+    }
+
+    /// Shows `report` as JSON, or else the line. That gets the width of its bar; 0 for none.
+    mutating func show(_ report: (any Encodable)?, as line: (Int) -> String) throws {
         if isTerminal && !isJSON {
-            Output.write("\r\u{1B}[K" + String(view.line(barWidth: 20).prefix(ProgressDisplay.columns - 1)))
+            Output.write("\r\u{1B}[K" + String(line(20).prefix(ProgressDisplay.columns - 1)))
             return
         }
         let pause = isJSON ? ProgressDisplay.jsonPause : ProgressDisplay.linePause
         if let shown, .now - shown < pause { return }
         shown = .now
-        if isJSON, let report = ProgressReport(view) {
+        if isJSON, let report {
             Output.line(try JSONLine.text("progress", report))
         } else if !isJSON {
-            Output.line(view.line())
+            Output.line(line(0))
         }
     }
 

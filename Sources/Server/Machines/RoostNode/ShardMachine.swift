@@ -29,6 +29,8 @@ public struct ShardMachine: Sendable {
     private var deletionCheck: DeletionCheck
     /// Whether the node can serve its clients.
     private var reach = ClusterReachability()
+    /// `nil` unless the shell waits until the shard has caught up.
+    private var catchUp: CatchUp?
     /// The cluster's time of day, derived from the clocks of several nodes.
     private var wallClocks = WallClocks()
 
@@ -192,6 +194,15 @@ public struct ShardMachine: Sendable {
         gateway.drain(reason: reason, spreadMilliseconds: spreadMilliseconds, now: now, into: &actions)
     }
 
+    /// The connected clients, with those whose sockets are closing.
+    public var clientCount: Int { gateway.clientCount }
+
+    /// Asks up to `count` clients to connect to another node, and returns how many it has asked.
+    public mutating func sendAway(_ count: Int, now: Instant, into actions: inout [ShardAction]) -> Int {
+        defer { schedule(now: now) }
+        return gateway.sendAway(count, now: now, into: &actions)
+    }
+
     /// Starts a register operation that the shell asked for.
     public mutating func registerRequested(
         _ request: RegisterRequest, token: UInt64, now: Instant, into actions: inout [ShardAction]
@@ -261,6 +272,18 @@ public struct ShardMachine: Sendable {
         replica.forgetSessions(of: peer, now: now)
         presence.restarted(peer, replica: &replica)
         schedule(now: now)
+    }
+
+    /// Returns how many slots may lack something that was `sent` before the start, and has them compared with other
+    /// owners; `nil` while the node is cut off. Call it a few times a second, until it returns 0.
+    public mutating func checkCatchUp(now: Instant) -> Int? {
+        guard let ring, reach.state == .whole else { return nil }
+        var check: CatchUp = catchUp.take() ?? CatchUp(node: node)
+        let behind: [Slot] = check.behind(
+            among: ring.slots(ofShard: shard, of: shardCount), in: ring, isReachable: gateway.mayReach)
+        for slot in check.due(of: behind, now: now) { handoff.compare(slot, now: now) }
+        if !behind.isEmpty { catchUp = check }
+        return behind.count
     }
 
     private mutating func updateReachability(now: Instant) {
@@ -371,6 +394,7 @@ public struct ShardMachine: Sendable {
         case .sequencer:
             sequencer.replied(reply, from: peer, now: now)
         case .copier, .comparer, .obsoleteCopies:
+            if case .compared(let slot, true) = reply.kind { catchUp?.confirm([slot]) }
             handoff.replied(reply, from: peer, replica: &replica, now: now, into: &actions)
         case .gateway:
             gateway.replied(reply, from: peer, now: now, into: &actions)
@@ -395,6 +419,7 @@ public struct ShardMachine: Sendable {
             gateway.tellIdentity(of: user, answer: nil, now: now, into: &actions)
         }
         reportLosses(into: &actions)
+        catchUp?.confirm(replica.justMergedSlots())
         handoff.logAnswered(replica: &replica, now: now, into: &actions)
         sequenceGroups(now: now, into: &actions)
         // Must come last: the end of a merge must log all waiting marks. It would miss those that are appended here,

@@ -70,6 +70,16 @@ import Testing
         #expect(moved == [128, 128, 44])
     }
 
+    @Test func `a drain asks no client twice, although its socket is still closing`() {
+        var shard: ShardMachine = cluster.machines[0][0]
+        var actions: [ShardAction] = []
+        var counts: [Int] = []
+        for _ in 0..<3 { counts.append(shard.sendAway(200, now: cluster.now, into: &actions)) }
+        let closed: Int = actions.count(where: isClose)
+        #expect(counts == [200, 100, 0])
+        #expect(closed == Self.count)
+    }
+
     @Test func `a node that stops or is cut off closes its sessions in portions`() {
         let drained = portions(of: isClose) { $0.drain(reason: "", spreadMilliseconds: 9, now: $1, into: &$2) }
         #expect(drained == [64, 64, 64, 64, 44])

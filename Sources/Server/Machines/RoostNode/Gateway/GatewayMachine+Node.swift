@@ -5,7 +5,7 @@ import RoostRing
 import RoostServerCore
 import RoostSession
 
-/// The settings and counts of a gateway, and the closing of all its sessions.
+/// The settings and counts of a gateway, and the closing of its sessions.
 extension GatewayMachine {
     mutating func limitSends(device: Rate?, account: Rate?, unknownRecipients: Rate?) {
         deviceRate = device
@@ -19,6 +19,11 @@ extension GatewayMachine {
     mutating func setDeviceIdleDays(_ days: Int) { deviceIdleDays = days }
 
     mutating func setLoopIdle(_ isIdle: Bool) { isLoopIdle = isIdle }
+
+    var clientCount: Int { sessions.count }
+
+    /// Whether the link to a node is up, or is still being dialled.
+    func mayReach(_ peer: NodeID) -> Bool { !unreachable.contains(peer) }
 
     func count(into counts: inout ShardMachine.Counts) {
         counts.sessions = sessions.count
@@ -48,11 +53,30 @@ extension GatewayMachine {
                 step(token, now: now, into: &actions) { $0.expel(.unavailable, error, into: &$1) }
                 continue
             }
-            reportAcks(of: token, into: &actions)
-            let pause = UInt32(random.below(Int(farewell.spreadMilliseconds) + 1))
-            step(token, now: now, into: &actions) { machine, output in
-                machine.drain(reason: farewell.reason, reconnectAfterMilliseconds: pause, into: &output)
-            }
+            sayBye(to: token, farewell, now: now, into: &actions)
+        }
+    }
+
+    /// Closes up to `count` sessions for a drain, and returns how many. The drain's pace spreads the clients, so they
+    /// hardly need to wait.
+    mutating func sendAway(_ count: Int, now: Instant, into actions: inout [ShardAction]) -> Int {
+        var tokens: [GatewayToken] = []
+        for index in sessions.values.indices {
+            guard tokens.count < count else { break }
+            if !sessions.values[index].machine.isOver { tokens.append(sessions.keys[index]) }
+        }
+        for token in tokens { sayBye(to: token, ("this node is being drained", 100), now: now, into: &actions) }
+        return tokens.count
+    }
+
+    private mutating func sayBye(
+        to token: GatewayToken, _ farewell: (reason: String, spreadMilliseconds: UInt32), now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        reportAcks(of: token, into: &actions)
+        let pause = UInt32(random.below(Int(farewell.spreadMilliseconds) + 1))
+        step(token, now: now, into: &actions) { machine, output in
+            machine.drain(reason: farewell.reason, reconnectAfterMilliseconds: pause, into: &output)
         }
     }
 }

@@ -19,6 +19,8 @@ public struct ClientPortConfiguration: Sendable {
     public var headBytesMax = Limits.httpHeadBytesMax
     /// The longest request body, in bytes.
     public var bodyBytesMax = Limits.httpBodyBytesMax
+    /// Paths that begin with one of these carry bodies of any length, like those of media.
+    public var bulkPrefixes: [String] = []
 
     /// Encrypts all connections; `nil` for plain HTTP.
     public var tls: ClientPortTLS?

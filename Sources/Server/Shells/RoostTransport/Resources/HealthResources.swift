@@ -7,7 +7,8 @@ struct HealthResources: Sendable {
     let health: any HealthService
 
     func check(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        guard let answer = HealthAnswer(path: request.uri.path, health: health) else {
+        let query: Substring = Substring(request.uri.query ?? "")
+        guard let answer = HealthAnswer(path: request.uri.path, query: query, health: health) else {
             throw ResourceError(.notFound, .notFound, "no such path")
         }
         return Response(

@@ -16,7 +16,10 @@ extension HTTPEdgeHandler {
 
     /// Answers once the request is complete. The next request on the connection is classified again.
     func answerHealthCheck(_ request: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        guard let answer = HealthAnswer(path: request.path, health: health) else { return refuse(.malformed, context) }
+        let query: Substring = request.uri.dropFirst(request.path.count + 1)
+        guard let answer = HealthAnswer(path: request.path, query: query, health: health) else {
+            return refuse(.malformed, context)
+        }
         let isLast = closesAfterAnswer || !request.isKeepAlive || request.version != .http1_1
         var headers: HTTPHeaders = [
             "Content-Type": answer.contentType, "Content-Length": "\(answer.body.readableBytes)",

@@ -16,9 +16,10 @@ struct MediaTransfer {
     private var bytes = 0
 
     /// Begins to count; `nil` if the request is for another resource.
-    init?(_ head: HTTPRequestHead) {
+    init?(_ head: HTTPRequestHead, bulkPrefixes: [String]) {
         let path = head.uri.prefix { $0 != "?" }
-        guard path == MediaTransfer.path || path.hasPrefix(MediaTransfer.path + "/") else { return nil }
+        let isMedia: Bool = path == MediaTransfer.path || path.hasPrefix(MediaTransfer.path + "/")
+        guard isMedia || bulkPrefixes.contains(where: { path.hasPrefix($0) }) else { return nil }
         awaitsContinue = head.headers.first(name: "Expect")?.lowercased() == "100-continue"
     }
 

@@ -1,0 +1,163 @@
+import Foundation
+import HTTPTypes
+import Hummingbird
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostRing
+import RoostTransport
+
+/// The admin resources that drain any node of the cluster.
+struct DrainResources: Sendable {
+    /// What one node asks of another. The answer is always a `DrainReport`.
+    private enum Order: Codable, Sendable {
+        case report
+        case begin(pace: DrainPace)
+        case end
+    }
+
+    private struct Body: Decodable {
+        let node: String
+        let noticeS: Int?
+        let overS: Int?
+        let force: Bool?
+    }
+
+    private static let topic: String = "drain"
+
+    let drain: ClientDrain
+    let control: ControlShell
+    let questions: NodeQuestions
+
+    func add(to router: Router<ResourceContext>) {
+        questions.answer(DrainResources.topic) { [drain] bytes in
+            switch try JSONDecoder().decode(Order.self, from: Data(bytes)) {
+            case .report: break
+            case .begin(let pace): try await drain.begin(pace)
+            case .end: drain.end()
+            }
+            return Array(try JSONEncoder().encode(drain.report))
+        }
+        router.get("/admin/v1/drain") { request, _ in
+            await AdminResources.answer { () async throws(AdminRefusal) in
+                AdminResources.json(try await send(.report, to: try await find(in: request)))
+            }
+        }
+        router.get("/admin/v1/drain/plan") { request, _ in
+            await AdminResources.answer { () async throws(AdminRefusal) in
+                let pace: DrainPace = try DrainPace(
+                    noticeS: number("noticeS", in: request), overS: number("overS", in: request))
+                return AdminResources.json(try await plan(for: try await find(in: request), pace))
+            }
+        }
+        router.post("/admin/v1/drain") { request, context in
+            await AdminResources.answer { () async throws(AdminRefusal) in
+                AdminResources.json(try await begin(try await AdminResources.body(Body.self, of: request, context)))
+            }
+        }
+        router.post("/admin/v1/undrain") { request, context in
+            await AdminResources.answer { () async throws(AdminRefusal) in
+                let body: Body = try await AdminResources.body(Body.self, of: request, context)
+                return AdminResources.json(try await send(.end, to: try await find(body.node)))
+            }
+        }
+    }
+
+    private func begin(_ body: Body) async throws(AdminRefusal) -> DrainReport {
+        let pace: DrainPace = try DrainPace(noticeS: body.noticeS, overS: body.overS)
+        let node: Target = try await find(body.node)
+        if let obstacle = try await plan(for: node, pace).obstacle, body.force != true {
+            throw AdminRefusal(.conflict, "NO_OTHER_NODE", obstacle)
+        }
+        return try await send(.begin(pace: pace), to: node)
+    }
+
+    private func plan(for node: Target, _ pace: DrainPace) async throws(AdminRefusal) -> DrainPlan {
+        let statuses: [NodeStatus] = await control.statuses()
+        let present: [NodeStatus] = statuses.filter { $0.state != .unreachable && $0.state != .stopped }
+        guard let status = present.first(where: { $0.id == node.id }) else { throw node.silence }
+        // This refuses a node of an older release.
+        _ = try await send(.report, to: node)
+        let drained: Set<NodeID> = try await DrainResources.drained(among: present.map(\.id), asking: questions)
+        return DrainPlan(status, pace: pace, among: statuses, drained: drained)
+    }
+
+    // MARK: Other nodes
+
+    /// Those of the nodes that report a drain, in any phase.
+    static func drained(among nodes: [NodeID], asking questions: NodeQuestions) async throws(AdminRefusal) -> Set<
+        NodeID
+    > {
+        var drained: Set<NodeID> = []
+        for (id, answer) in await questions.ask(all: nodes, topic, encode(.report)) {
+            if case .answered(let bytes) = answer, try !decode(bytes).isOpen { drained.insert(id) }
+        }
+        return drained
+    }
+
+    private func send(_ order: Order, to node: Target) async throws(AdminRefusal) -> DrainReport {
+        switch await questions.ask(node.id, DrainResources.topic, DrainResources.encode(order)) {
+        case .answered(let bytes): return try DrainResources.decode(bytes)
+        case .unsupported: throw node.olderRelease
+        case .silent:
+            if case .report = order { throw node.silence }
+            throw AdminRefusal(
+                .serviceUnavailable, "OUTCOME_UNKNOWN",
+                "\(node.name) has not answered, but may have obeyed: try again. A restart ends any drain")
+        }
+    }
+
+    private static func encode(_ order: Order) -> [UInt8] {
+        do {
+            return Array(try JSONEncoder().encode(order))
+        } catch {
+            preconditionFailure("whole numbers were not encodable as JSON: \(error)")
+        }
+    }
+
+    private static func decode(_ bytes: [UInt8]) throws(AdminRefusal) -> DrainReport {
+        do {
+            return try JSONDecoder().decode(DrainReport.self, from: Data(bytes))
+        } catch {
+            throw AdminRefusal(
+                .serviceUnavailable, "OUTCOME_UNKNOWN", "cannot read a node's answer: ask one of the newest release")
+        }
+    }
+
+    // MARK: Requests
+
+    private func number(_ name: Substring, in request: Request) throws(AdminRefusal) -> Int? {
+        guard let text = request.uri.queryParameters[name] else { return nil }
+        guard let number = Int(text) else { throw .badRequest("\(name) must be a whole number of seconds") }
+        return number
+    }
+
+    /// Without `node` in the query, the request is about this node.
+    private func find(in request: Request) async throws(AdminRefusal) -> Target {
+        try await find(request.uri.queryParameters["node"].map { String($0) } ?? control.local.name)
+    }
+
+    private func find(_ text: String) async throws(AdminRefusal) -> Target {
+        let name: String = text.excerpt(bytesMax: 255).lowercased()
+        guard name != control.local.name else { return Target(id: control.local.id, name: name) }
+        guard let record = await control.record() else { throw .noRing }
+        guard let member = record.members.first(where: { $0.name == name }) else {
+            throw AdminRefusal(.notFound, "NO_SUCH_NODE", "no member is called \(name): roost status lists them")
+        }
+        return Target(id: member.id, name: name)
+    }
+}
+
+/// The node that a request names.
+private struct Target {
+    let id: NodeID
+    let name: String
+
+    var silence: AdminRefusal { AdminRefusal(.conflict, "NODE_DEAD", "\(name) does not answer: see roost status") }
+
+    var olderRelease: AdminRefusal {
+        AdminRefusal(
+            .conflict, "OLDER_RELEASE",
+            "\(name) runs a release before 0.6, which cannot drain: just stop it, and its clients move within 2 s")
+    }
+}
