@@ -4,5 +4,4 @@ description: A chat server with end-to-end encryption, as a cluster of identical
 # The release workflow replaces both with the version of the program.
 version: 0.0.0
 appVersion: latest
-# The image has no shell, so preStop needs Kubernetes' own `sleep`.
 kubeVersion: ">=1.30.0-0"

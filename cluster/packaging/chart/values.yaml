@@ -38,7 +38,11 @@ resources:
     cpu: 500m
     memory: 512Mi
 
-# The time that a restarted node gets to fetch what it has missed, before a rollout stops the next one.
+# A stopping pod gives load balancers the first time to follow. Its clients then leave over the second time.
+drain:
+  noticeSeconds: 30
+  overSeconds: 30
+# How long a restarted node must have been ready and caught up, before a rollout stops the next one.
 minReadySeconds: 60
 # false lets pods share a machine. Its failure can then take all copies of a message.
 onePodPerMachine: true

@@ -1,4 +1,8 @@
 {{- $scheme := empty .Values.tlsSecret | ternary "HTTP" "HTTPS" }}
+{{- /* `helm upgrade --reuse-values` brings no defaults for values that an earlier chart lacked. */}}
+{{- $drain := .Values.drain | default dict }}
+{{- $notice := dig "noticeSeconds" 30 $drain | int }}
+{{- $over := dig "overSeconds" 30 $drain | int }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -21,7 +25,7 @@ spec:
       automountServiceAccountToken: false
       # Their variables would begin with ROOST_, like settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: {{ add $notice $over 30 }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
@@ -64,14 +68,23 @@ spec:
             httpGet: {path: /livez, port: clients, scheme: {{ $scheme }}}
             timeoutSeconds: 5
             failureThreshold: 6
+          # A rollout or an eviction must not stop the next owner before this one has fetched what it missed.
           readinessProbe:
-            httpGet: {path: /readyz, port: clients, scheme: {{ $scheme }}}
+            httpGet: {path: "/readyz?caught-up", port: clients, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:
-            # The node serves until load balancers have stopped sending clients to it.
+            # The pod stops whatever the answer is, so --force lets even the last one serve during the notice.
             preStop:
-              sleep: {seconds: 30}
+              exec:
+                command:
+                  - /usr/bin/roost
+                  - node
+                  - drain
+                  - --data=/var/lib/roost/data
+                  - --notice={{ $notice }}
+                  - --over={{ $over }}
+                  - --force
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false
