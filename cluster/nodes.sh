@@ -149,6 +149,11 @@ launch() {
         --cluster-key "$run_dir/cluster.key" --seeds "$(seeds "$@")" "${node_options[@]}"
 }
 
+# read_node_options NUMBER: sets `node_options` to those with which `launch` has started this running node.
+read_node_options() {
+    mapfile -d '' -t node_options < <(sed -z '1,/^--seeds$/d' "/proc/$(live_pid "$1")/cmdline" | sed -z 1d)
+}
+
 # detach DIRECTORY COMMAND…: starts a roost whose data is in DIRECTORY/data. It gets a new session, so that Ctrl-C does
 # not stop it.
 detach() {
@@ -207,6 +212,21 @@ wait_until_all() {
     for index in "$@"; do
         echo "waiting for n$index"
         wait_until 60 "$index" "$path" || { show_log_tail "$index"; return 1; }
+    done
+}
+
+# wait_for_end NUMBER…: kills those of these stopping nodes that still run after 15 s.
+wait_for_end() {
+    local deadline=$((SECONDS + 15)) index pid
+    for index in "$@"; do
+        echo "waiting for n$index"
+        while pid=$(live_pid "$index"); do
+            if ((SECONDS >= deadline)); then
+                echo "n$index did not stop in time and was killed"
+                kill -KILL "$pid" 2>/dev/null || true
+            fi
+            sleep 0.1
+        done
     done
 }
 

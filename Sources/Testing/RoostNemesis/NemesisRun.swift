@@ -1,5 +1,4 @@
 import Foundation
-import NIOHTTP1
 import RoostConnection
 import RoostCore
 
@@ -45,8 +44,7 @@ package struct NemesisRun {
                 .init(address: $0.address, clockAheadSeconds: $0.clockAheadMs / 1000)
             }
             progress("making \(options.workload.pairs) accounts")
-            let users = try await register(cluster)
-            try await addContacts(users, at: cluster.addresses)
+            let users = try await WorkloadAccounts(nodes: cluster.addresses).make(options.workload.pairs)
             let workload = try await Workload.make(
                 options.workload, nodes: cluster.addresses, users: users, seed: options.seed)
             let files = try FileWorkload(user: users[0], nodes: cluster.addresses, seed: options.seed)
@@ -70,36 +68,6 @@ package struct NemesisRun {
     }
 
     private var elapsed: Double { began.duration(to: .now) / .seconds(1) }
-
-    private func register(_ cluster: Cluster) async throws -> [Credentials] {
-        var users: [Credentials] = []
-        let addresses = cluster.addresses
-        for first in stride(from: 0, to: options.workload.pairs, by: 2) {
-            let batch = first..<min(first + 2, options.workload.pairs)
-            users += try await withThrowingTaskGroup(of: (Int, Credentials).self) { group in
-                for index in batch {
-                    let node = NodeResources(addresses[index % addresses.count])
-                    group.addTask { (index, try await node.register("user-\(index)", password: "correct horse")) }
-                }
-                var made: [(Int, Credentials)] = []
-                for try await one in group { made.append(one) }
-                return made.sorted { $0.0 < $1.0 }.map(\.1)
-            }
-        }
-        return users
-    }
-
-    /// Each reader adds its sender as a contact. Hostile clients may use up the share of a mailbox that strangers have,
-    /// and a reader who is away gets more messages than one stranger may send.
-    private func addContacts(_ users: [Credentials], at nodes: [NodeAddress]) async throws {
-        for (index, writer) in users.enumerated() {
-            let reader = users[(index + 1) % users.count]
-            guard reader.user != writer.user else { continue }
-            let path = "/v1/contacts/\(writer.user)"
-            let answer = try await NodeResources(nodes[index % nodes.count]).request(.PUT, path, token: reader.token)
-            guard answer.isSuccess else { throw answer.refusal(of: path) }
-        }
-    }
 
     /// Runs the nemeses. Every sent message must arrive, however this ends.
     private mutating func runNemeses(

@@ -65,6 +65,12 @@ struct RoostNemesisCommand: AsyncParsableCommand {
     @Option(help: "Write the report as JSON to this file.")
     var json: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "Start no nodes and cause no faults: run the checked load on this cluster until SIGTERM.", valueName: "urls"
+        ))
+    var loadOn: String?
+
     func run() async throws {
         var options = long ? NemesisOptions.long(roost: roost) : NemesisOptions(roost: roost)
         options.seed = seed
@@ -83,9 +89,15 @@ struct RoostNemesisCommand: AsyncParsableCommand {
         let stopRequest = StopRequest()
         let signals = [SIGINT, SIGTERM].map { RoostNemesisCommand.watch($0, stopRequest) }
         defer { for signal in signals { signal.cancel() } }
-        var run = try NemesisRun(options, stopRequest: stopRequest) { line in
-            FileHandle.standardError.write(Data("\(line)\n".utf8))
+        let progress: (String) -> Void = { FileHandle.standardError.write(Data("\($0)\n".utf8)) }
+        if let loadOn {
+            let load: LoadRun = try LoadRun(options, urls: loadOn)
+            let report: LoadReport = try await load.run(until: stopRequest, progress: progress)
+            print(report.text)
+            if let json { try JSONEncoder().encode(report).write(to: URL(filePath: json)) }
+            throw report.totals.isFaultless ? ExitCode.success : ExitCode.failure
         }
+        var run = try NemesisRun(options, stopRequest: stopRequest, progress: progress)
         let report = try await run.run()
         print(report.text)
         if let json { try report.write(to: json) }
@@ -97,7 +109,7 @@ struct RoostNemesisCommand: AsyncParsableCommand {
         signal(number, SIG_IGN)
         let source = DispatchSource.makeSignalSource(signal: number)
         source.setEventHandler {
-            FileHandle.standardError.write(Data("ending: the nodes are stopped, and the report follows\n".utf8))
+            FileHandle.standardError.write(Data("ending: the report follows\n".utf8))
             stopRequest.make()
         }
         source.resume()

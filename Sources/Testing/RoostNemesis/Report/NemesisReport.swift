@@ -67,17 +67,7 @@ package struct NemesisReport: Codable, Sendable {
         }
         lines.append("")
         if let joins = joinLatency { lines.append(joins) }
-        lines.append(
-            "acknowledged \(totals.acknowledged), received \(totals.received), lost \(totals.lost), misordered "
-                + "\(totals.misordered), damaged \(totals.damaged), foreign \(totals.foreign), wrong refusals "
-                + "\(totals.wrongRefusals)")
-        lines.append(
-            "delivered again: \(totals.duplicatesDiscarded) to readers with a watermark, which discarded them; "
-                + "\(totals.duplicatesShown) to readers without one")
-        let refusals = totals.refusals.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }
-        lines.append(
-            "connections lost \(totals.reconnects); expected refusals: "
-                + (refusals.isEmpty ? "none" : refusals.joined(separator: ", ")))
+        lines += totals.lines
         lines.append("files stored \(filesStored), read back \(filesChecked), refused \(filesRefused)")
         lines.append("idle accounts were loaded at least \(accountLoads) times")
         lines.append(queuesAreEmpty ? "the queues are empty" : "the queues are NOT empty")

@@ -40,6 +40,23 @@ package struct WorkloadTotals: Codable, Equatable, Sendable {
         lost + misordered + damaged + foreign + wrongRefusals == 0 && violations.isEmpty
     }
 
+    /// The counters for a person.
+    var lines: [String] {
+        let codes: [String] = refusals.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }
+        let expected: String = codes.isEmpty ? "none" : codes.joined(separator: ", ")
+        return [
+            """
+            acknowledged \(acknowledged), received \(received), lost \(lost), misordered \(misordered), damaged \
+            \(damaged), foreign \(foreign), wrong refusals \(wrongRefusals)
+            """,
+            """
+            delivered again: \(duplicatesDiscarded) to readers with a watermark, which discarded them; \
+            \(duplicatesShown) to readers without one
+            """,
+            "connections lost \(reconnects); expected refusals: \(expected)",
+        ]
+    }
+
     mutating func violated(_ text: @autoclosure () -> String) {
         if violations.count < WorkloadTotals.violationsMax { violations.append(text()) }
     }

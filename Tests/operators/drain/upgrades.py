@@ -1,0 +1,96 @@
+"""./cluster/upgrade on a cluster of its own."""
+
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+from case import arguments
+from harness.nodes import ROOT
+from harness.operating import run
+from harness.waiting import PATIENCE, wait_for
+
+RELEASE_0_2 = "d05c1f2b"
+
+
+def old_program() -> pathlib.Path:
+    if ready := os.environ.get("ROOST_OLD_BIN"):
+        return pathlib.Path(ready).resolve()
+    tree = ROOT / ".build" / "release-0.2"
+    tree.mkdir(parents=True, exist_ok=True)
+    archive = subprocess.run(["git", "-C", ROOT, "archive", RELEASE_0_2], stdout=subprocess.PIPE, check=False)
+    assert archive.returncode == 0, f"Commit {RELEASE_0_2} is missing: run git fetch --unshallow, or set ROOST_OLD_BIN."
+    subprocess.run(["tar", "-x", "-C", tree], input=archive.stdout, check=True)
+    subprocess.run(["swift", "build", "--product", "roost"], cwd=tree, check=True)
+    return tree / ".build/debug/roost"
+
+
+class LocalCluster(unittest.TestCase):
+    def start(self, program: pathlib.Path) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="roost-upgrade-")))
+        self.variables = {
+            "ROOST_NEMESIS_BIN": str(arguments.roost.with_name("roost-nemesis")), **os.environ,
+            "ROOST_BIN": str(program), "ROOST_CLUSTER_DIR": str(self.folder), "ROOST_CLUSTER_PORT": str(arguments.port)}
+        self.addCleanup(self.script, "down", "--wipe")
+        for name in "n1", "n2", "n3":
+            self.launch(name)
+        self.roost("init", "--expect", 3, "--slots", 64)
+
+    def launch(self, name: str) -> None:
+        self.script("launch", name, "--loops", 1, "--password-cost", 4)
+        log = self.folder / name / "log"
+        wait_for(f"the banner of {name}", lambda: "WebSocket" in log.read_text().rpartition("cluster/launch")[2])
+
+    def script(self, name: str, *words: object, code: int = 0) -> str:
+        return run(ROOT / "cluster" / name, *words, code=code, env=self.variables, timeout=5 * PATIENCE)
+
+    def roost(self, *words: object, at: str = "n1", code: int = 0) -> str:
+        return run(arguments.roost, *words, "--data", self.folder / at / "data", code=code)
+
+    def upgrade(self, *words: object, drains: int) -> None:
+        output = self.script("upgrade", "--over", 1, "--rate", 100, *words)
+        self.assertRegex(output, r"acknowledged ([1-9]\d*), received \1, lost 0, misordered 0, damaged 0")
+        self.assertEqual(output.count("✓ Draining"), drains, output)
+        print(output)
+
+
+class SameRelease(LocalCluster):
+    def test_every_node_restarts_under_load_with_its_options(self) -> None:
+        self.start(arguments.roost)
+        self.assertIn("nothing to go back to", self.script("upgrade", "--back", code=1))
+        self.assertIn("is not a roost", self.script("upgrade", "--to", self.folder / "missing", code=1))
+        self.upgrade(drains=3)
+        self.assertEqual([node["boot"] for node in json.loads(self.roost("status", "--json"))], [2, 2, 2])
+        self.assertEqual((self.folder / "n3/log").read_text().count("password-cost is low"), 2)
+
+
+class FromOldRelease(LocalCluster):
+    def versions(self) -> tuple[int, set[str]]:
+        report = json.loads(self.roost("upgrade", "status", "--json"))
+        return report["clusterVersion"], {member["release"] for member in report["members"]}
+
+    def test_up_and_back_and_up_for_good(self) -> None:
+        old, new = old_program(), run(arguments.roost, "--version").strip()
+        self.start(old)
+        self.upgrade("--to", arguments.roost, drains=0)
+        self.assertEqual(self.versions(), (6, {new}))
+        self.upgrade("--back", drains=3)
+        self.assertEqual(self.versions(), (6, {"0.2.0"}))
+        self.upgrade("--to", arguments.roost, "--finalize", drains=0)
+        self.assertGreater(self.versions()[0], 6)
+        self.assertIn("was finalized", self.script("upgrade", "--back", code=1))
+        self.assertIn("runs its former program again", self.script("upgrade", "--to", old, "--rate", 10, code=1))
+        self.assertEqual(self.versions()[1], {new})
+
+    def test_an_old_node_takes_clients_but_cannot_drain(self) -> None:
+        self.start(old_program())
+        self.script("kill", "n1")
+        self.variables["ROOST_BIN"] = str(arguments.roost)
+        self.launch("n1")
+        for name in "n1", "n2":
+            wait_for("all links", lambda at=name: self.roost("status", "--json", at=at).count('"serving"') == 3, 0.5)
+            self.assertIn("release before 0.6", self.roost("node", "drain", "n2", at=name, code=1))
+        self.assertIn("Clients go to n2, n3", self.roost("node", "drain", "n1", "--notice", 0))
+        self.assertEqual(self.roost("status", "--json", at="n2").count('"serving"'), 3)
