@@ -40,7 +40,7 @@ test("the search for import cycles follows every form of import, but no type", (
 });
 
 test("no modules import each other in a circle", () => {
-    const modules = sourceFiles().filter(({ path }) => path.endsWith(".js"));
+    const modules = [...sourceFiles(), ...sourceFiles("/dashboard")].filter(({ path }) => path.endsWith(".js"));
     const imports = new Map(modules.map(({ path, bytes }) => [path, importsOf(path, `${bytes}`)]));
     holds(imports.get("/device/device.js")?.includes("/device/state.js"), "the imports were read");
     same(findCycle(imports), [], "Move what both sides need to a module of its own. The cycle");

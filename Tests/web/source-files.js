@@ -5,12 +5,13 @@ import { fileURLToPath } from "node:url";
 export const root = fileURLToPath(new URL("../../Sources/Web", import.meta.url));
 
 /**
- * The files of the browser client except the service worker, with the paths at which a node serves them.
+ * The files of the browser client except the service worker and the dashboard, with their paths on a node.
  *
  * @returns {{ path: string, bytes: any }[]}
  */
 export const sourceFiles = (folder = "") => readdirSync(root + folder).flatMap((/** @type {string} */ name) => {
     const path = `${folder}/${name}`;
+    if (path === "/dashboard") return [];
     if (!name.includes(".")) return sourceFiles(path);
     if (/\.(json|ts)$/.test(name) || path === "/worker.js") return [];
     return { path: path.replace("index.html", ""), bytes: readFileSync(root + path) };

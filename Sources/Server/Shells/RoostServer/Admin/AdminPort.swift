@@ -9,6 +9,7 @@ import RoostServerCore
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle
+import Synchronization
 
 /// The admin port: a listener with its own event loop, which also runs its tasks. It opens first and closes last. It
 /// answers no matter what clients, disks, name servers and the rest of the node do.
@@ -18,6 +19,8 @@ final class AdminPort: Sendable {
     private let responder: AdminResponder
     private let service: ServiceGroup
     private let running: Task<Void, any Error>
+    private let refreshing = Mutex<Task<Void, any Error>?>(nil)
+    private let hosts: [String]
 
     /// The limit for an answer. It is long because giving a name out again reads the contacts of every account.
     private static let answerDeadline = TimeSpan.seconds(600)
@@ -37,15 +40,19 @@ final class AdminPort: Sendable {
             throw SettingsError.invalid("admin-listen", settings.access.adminListen, "host:port")
         }
         let (listeners, announce) = AsyncThrowingStream.makeStream(of: Int.self)
+        let audit = AuditTrail(node: settings.name, logger: logger)
+        let files = AdminFiles(directory: directory, logger: logger)
         let responder = AdminResponder(
-            AdminGuard(token: token, hosts: settings.access.adminHosts + [host]),
-            audit: AuditTrail(node: settings.name, logger: logger))
+            AdminGuard(token: token, hosts: settings.access.adminHosts + [host]), audit: audit,
+            door: DashboardDoor(adminToken: token, files: files, audit: audit), readToken: ReadToken(files: files),
+            encryption: OptionalTLS(proxies: settings.access.trustedProxies))
         let (service, running) = start(
             responder, .hostname(host, port: port), health: health, logger: logger, announce)
         do {
             for try await port in listeners {
                 let operators = AdminPort(
-                    address: HostPort.join(host, port), responder: responder, service: service, running: running)
+                    address: HostPort.join(host, port), hosts: settings.access.adminHosts, responder: responder,
+                    service: service, running: running)
                 operators.publish(settings, in: directory, logger)
                 return operators
             }
@@ -56,9 +63,11 @@ final class AdminPort: Sendable {
     }
 
     private init(
-        address: String, responder: AdminResponder, service: ServiceGroup, running: Task<Void, any Error>
+        address: String, hosts: [String], responder: AdminResponder, service: ServiceGroup,
+        running: Task<Void, any Error>
     ) {
         self.address = address
+        self.hosts = hosts
         self.responder = responder
         self.service = service
         self.running = running
@@ -70,11 +79,14 @@ final class AdminPort: Sendable {
     ) -> (ServiceGroup, Task<Void, any Error>) {
         var configuration = ClientPortConfiguration()
         configuration.answerDeadline = AdminPort.answerDeadline
+        configuration.stallDeadline = AdminPort.answerDeadline
+        configuration.bulkPrefixes = AdminCaller.bulkPrefixes
         configuration.connections = AdminPort.connections
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let port = ClientPort(configuration: configuration, health: health)
         let application = Application(
-            responder: responder, server: port.server(), configuration: .init(address: address, serverName: nil),
+            responder: responder, server: responder.encryption.server(of: port),
+            configuration: .init(address: address, serverName: nil),
             onServerRunning: { listener in
                 port.guardListener(listener, spare: ReservedDescriptors(), logger: logger)
                 announce.yield(listener.localAddress?.port ?? 0)
@@ -97,6 +109,25 @@ final class AdminPort: Sendable {
     /// The record of the changes that operators ask for.
     var audit: AuditTrail { responder.audit }
 
+    /// Adds what needs the rest of the node: the cluster's read token, and the certificate of the client port.
+    func connect(
+        _ router: Router<ResourceContext>, registers: ShardRegisters, questions: NodeQuestions, tls: ClientPortTLS?
+    ) {
+        let task = responder.readToken.start(router, registers: registers, questions: questions)
+        refreshing.withLock { $0 = task }
+        responder.encryption.tls = tls
+        guard let tls, let (host, port) = HostPort.split(address), host != "localhost",
+            IPAddress(host)?.isLoopback != true,
+            let name: String = hosts.first(where: tls.certificate.domains.contains) ?? hosts.first
+        else { return }
+        responder.door.advertise("https://\(HostPort.join(name, port))")
+    }
+
+    /// Call it before the shards stop.
+    func disconnect() {
+        refreshing.withLock { $0 }?.cancel()
+    }
+
     /// Starts to serve these resources.
     func serve(_ router: Router<ResourceContext>) {
         responder.serve(router.buildResponder())
@@ -112,13 +143,14 @@ final class AdminPort: Sendable {
     private static func token(in directory: DataDirectory) throws -> String {
         let known = try directory.readText(NodePorts.tokenFileName)?.filter { !$0.isWhitespace } ?? ""
         guard known.utf8.count < tokenBytes else { return known }
-        var random = SystemRandomNumberGenerator()
-        let token = (0..<tokenBytes / 8).map { _ in
-            let digits = String(random.next(), radix: 16)
-            return String(repeating: "0", count: 16 - digits.count) + digits
-        }.joined()
+        let token: String = newSecret()
         try directory.writeText(NodePorts.tokenFileName, token + "\n")
         return token
+    }
+
+    /// 256 random bits in hexadecimal.
+    static func newSecret() -> String {
+        (0..<tokenBytes / 8).map { _ in hexadecimal(SystemRandomNumberGenerator.seed()) }.joined()
     }
 
     /// Writes the port's address into the data directory, where commands on this machine look for it.

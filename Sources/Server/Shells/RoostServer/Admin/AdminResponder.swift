@@ -10,10 +10,17 @@ import Synchronization
 /// passes here, so this is the one place that records them.
 final class AdminResponder: HTTPResponder {
     let audit: AuditTrail
+    let door: DashboardDoor
+    let readToken: ReadToken
+    let encryption: OptionalTLS
     private let operators: AdminGuard
     private let resources = Mutex<RouterResponder<ResourceContext>?>(nil)
 
-    init(_ operators: AdminGuard, audit: AuditTrail) {
+    init(_ operators: AdminGuard, audit: AuditTrail, door: DashboardDoor, readToken: ReadToken, encryption: OptionalTLS)
+    {
+        self.door = door
+        self.readToken = readToken
+        self.encryption = encryption
         self.audit = audit
         self.operators = operators
     }
@@ -24,23 +31,64 @@ final class AdminResponder: HTTPResponder {
     }
 
     func respond(to request: Request, context: ResourceContext) async throws -> Response {
-        if let refusal = operators.refusal(of: request.head, at: context.localAddress) {
-            return AdminResources.refuse(AdminRefusal(refusal))
+        var response: Response
+        do {
+            let hasTLS: Bool = await encryption.secures(request.head, context)
+            let caller: AdminCaller = try operators.caller(of: request.head, at: context.localAddress, hasTLS: hasTLS) {
+                readToken.matches($0) ? .reader : door.holder(of: $0)
+            }
+            response =
+                switch caller {
+                case .admin:
+                    try await record(request, of: caller, as: AuditEntry.claimedName(in: request.head), context)
+                case .manager(let name): try await record(request, of: caller, as: name, context)
+                case .reader, .visitor: try await forward(Self.withoutNames(request), of: caller, context)
+                }
+        } catch let refusal as AdminGuard.Refusal {
+            response = AdminResources.refuse(AdminRefusal(refusal))
         }
-        guard let resources = resources.withLock({ $0 }) else { return AdminResources.refuse(.starting) }
-        guard AuditEntry.isDue(for: request.head) else {
-            return try await resources.respond(to: request, context: context)
+        response.headers[.cacheControl] = response.headers[.cacheControl] ?? "no-store"
+        response.headers[.xContentTypeOptions] = "nosniff"
+        return request.method == .head ? response.createHeadResponse() : response
+    }
+
+    private func record(
+        _ request: Request, of caller: AdminCaller, as name: String?, _ context: ResourceContext
+    ) async throws -> Response {
+        guard AuditEntry.isDue(for: request.head), resources.withLock({ $0 != nil }) else {
+            return try await forward(request, of: caller, context)
         }
         var request: Request = request
         let body = Data(try await request.collectBody(upTo: context.maxUploadSize).readableBytesView)
         var status: Int = HTTPResponse.Status.internalServerError.code
         defer {
             audit.record(
-                AuditEntry(request.head, body: body, status: status, from: context.clientAddress, node: audit.node))
+                AuditEntry(
+                    request.head, by: name, body: body, status: status, from: context.clientAddress, node: audit.node))
         }
-        let response: Response = try await resources.respond(to: request, context: context)
+        let response: Response = try await forward(request, of: caller, context)
         status = response.status.code
         return response
+    }
+
+    private func forward(_ request: Request, of caller: AdminCaller, _ context: ResourceContext) async throws
+        -> Response
+    {
+        do throws(AdminRefusal) {
+            if let response = try await door.respond(to: request, of: caller, context) { return response }
+        } catch {
+            return AdminResources.refuse(error)
+        }
+        guard let resources = resources.withLock({ $0 }) else { return AdminResources.refuse(.starting) }
+        return try await resources.respond(to: request, context: context)
+    }
+
+    /// The overview is the only readable resource that can name a person.
+    private static func withoutNames(_ request: Request) -> Request {
+        var head: HTTPRequest = request.head
+        guard head.resourcePath == "/admin/v1/overview" else { return request }
+        head.path = head.resourcePath + "?names=no"
+        return Request(head: head, body: request.body)
     }
 }
 
@@ -62,11 +110,23 @@ extension AdminRefusal {
                 AdminRefusal(
                     .unauthorized, "TOKEN_MISSING",
                     "this needs a token: send Authorization: Bearer with the content of \(NodePorts.tokenFileName) from the"
-                        + " data directory")
+                        + " data directory. In a browser, open /dashboard")
             case .tokenWrong:
                 AdminRefusal(
                     .unauthorized, "TOKEN_WRONG",
                     "wrong token: use \(NodePorts.tokenFileName) from this node's data directory")
+            case .tokenEnded:
+                AdminRefusal(
+                    .unauthorized, "TOKEN_WRONG",
+                    "this token has ended or is wrong: roost read-token and roost dashboard give valid ones")
+            case .notAllowed:
+                AdminRefusal(
+                    .forbidden, "NOT_ALLOWED",
+                    "this token does not allow that: use \(NodePorts.tokenFileName) from this node's data directory")
+            case .needsTLS:
+                AdminRefusal(
+                    .forbidden, "NEEDS_TLS",
+                    "the dashboard needs https://, except on localhost: roost dashboard shows how to open a tunnel")
             case .notJSON:
                 AdminRefusal(.unsupportedMediaType, "NOT_JSON", "a change needs Content-Type: application/json")
             }

@@ -13,7 +13,7 @@ public struct AuditEntry: Codable, Equatable, Sendable {
     public let node: String
     /// The IP address of the caller.
     public let from: String
-    /// The caller's login name, by its own word.
+    /// The caller's login name, by its own word; in the dashboard, the name for which the link was made.
     public let by: String?
     /// The method and the path.
     public let request: String
@@ -26,22 +26,26 @@ public struct AuditEntry: Codable, Equatable, Sendable {
     private static let fields: [String] = [
         "action", "verb", "user", "name", "withoutPassword", "node", "with", "bytesPerSecond", "version", "expect",
         "slots", "mode", "usersInvite", "uses", "lifetimeS", "groups", "from", "about", "all", "ids",
-        "users",
+        "users", "overS", "noticeS", "force", "readOnly", "stayS", "replace",
     ]
     private static let detailsBytesMax = 4096
+    static let nameBytesMax: Int = 64
 
-    /// Whether a request may change something.
+    /// Whether a request may change something. The pieces of a backup would push all else out of the record.
     static func isDue(for head: HTTPRequest) -> Bool {
-        head.method != .get && head.method != .head && head.path != "/admin/v1/ring/plan"
+        !head.onlyReads && !head.isBulk && head.path != "/admin/v1/ring/plan"
     }
 
-    init(_ head: HTTPRequest, body: Data, status: Int, from address: IPAddress, node: String) {
-        let path = String((head.path ?? "").prefix { $0 != "?" })
+    static func claimedName(in head: HTTPRequest) -> String? {
+        head.headerFields.first { $0.name.canonicalName == "roost-operator" }?.value.excerpt(bytesMax: nameBytesMax)
+    }
+
+    init(_ head: HTTPRequest, by name: String?, body: Data, status: Int, from address: IPAddress, node: String) {
         id = String(SystemRandomNumberGenerator.seed(), radix: 36)
         atMs = WallClock.now
         from = "\(address)"
-        by = head.headerFields.first { $0.name.canonicalName == "roost-operator" }?.value.excerpt(bytesMax: 64)
-        request = "\(head.method) \(path)".excerpt(bytesMax: 160)
+        by = name
+        request = "\(head.method) \(head.resourcePath)".excerpt(bytesMax: 160)
         details = Self.details(of: body).excerpt(bytesMax: Self.detailsBytesMax)
         (self.node, self.status) = (node, status)
     }

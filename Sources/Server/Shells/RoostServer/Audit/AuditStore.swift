@@ -55,6 +55,13 @@ struct AuditStore: Sendable {
         return AuditAnswer(entries: all.sorted { $0.atMs < $1.atMs }, complete: !pages.contains(nil))
     }
 
+    /// The entries of the open page and of the page before it, oldest first.
+    func latest() async throws -> [AuditEntry] {
+        guard let open: Page = try await registers.record(Page.self) else { return [] }
+        guard open.number > 0 else { return open.entries }
+        return (await entries(at: "\((open.number - 1) % Self.archivedPages)") ?? []) + open.entries
+    }
+
     private func entries(at key: String) async -> [AuditEntry]? {
         do {
             return try await registers.record(Page.self, key: key)?.entries ?? []

@@ -36,7 +36,7 @@ public struct BucketSettings: Equatable, Sendable {
     }
 
     /// The address of the bucket; `nil` for none.
-    private func bucket() throws(SettingsError) -> S3Bucket? {
+    public func bucket() throws(SettingsError) -> S3Bucket? {
         guard !store.isEmpty else { return nil }
         guard let style = S3Bucket.Style(rawValue: style) else { throw .invalid("s3-style", style, "path or host") }
         let name = String(store.dropFirst(BucketSettings.scheme.count))
@@ -61,7 +61,7 @@ public struct BucketSettings: Equatable, Sendable {
     }
 
     /// Reads the keys. The result returns the current ones.
-    func keys() throws -> @Sendable () -> S3Credentials {
+    public func keys() throws -> @Sendable () -> S3Credentials {
         do {
             if credentials.isEmpty {
                 let keys = try S3Credentials(environment: ProcessInfo.processInfo.environment)

@@ -1,7 +1,7 @@
 import HTTPTypes
 import RoostCore
 
-/// Protects the admin port: only requests with the token are answered, and none from web pages.
+/// Protects the admin port: only requests with a token are answered, and none from web pages but the dashboard.
 ///
 /// The token alone would be enough. The other rules stop a page in an operator's browser early, even under a domain
 /// name that the page's owner points at this machine (DNS rebinding).
@@ -18,6 +18,12 @@ public struct AdminGuard: Sendable {
         case tokenWrong
         /// The request would change something, but does not declare its body as JSON.
         case notJSON
+        /// A browser would use the dashboard over a network without TLS.
+        case needsTLS
+        /// The read token or the login is not valid, or no longer.
+        case tokenEnded
+        /// The token does not open this resource.
+        case notAllowed
     }
 
     private let token: [UInt8]
@@ -32,7 +38,39 @@ public struct AdminGuard: Sendable {
         self.hosts = hosts.map { $0.lowercased() }
     }
 
-    /// Checks a request; `nil` when it may be answered.
+    /// Finds out who has sent a request, and checks that it may be answered.
+    /// - Parameters:
+    ///   - request: the head of the request.
+    ///   - local: the address at which it arrived.
+    ///   - hasTLS: whether the caller has sent it with TLS.
+    ///   - holder: looks up the read token or that of a login.
+    /// - Returns: the caller.
+    /// - Throws: the first rule that the request breaks.
+    public func caller(
+        of request: HTTPRequest, at local: IPAddress, hasTLS: Bool, holder: (String) -> AdminCaller?
+    ) throws(Refusal) -> AdminCaller {
+        let shown: String = request.shownToken ?? ""
+        let isVisit: Bool = AdminCaller.visitor.mayAsk(request)
+        let isBrowser: Bool = isVisit || shown.utf8.starts(with: AdminCaller.sessionPrefix.utf8)
+        guard isBrowser || shown.utf8.starts(with: AdminCaller.readPrefix.utf8) else {
+            if let refusal = refusal(of: request, at: local) { throw refusal }
+            return .admin
+        }
+        let authority: String = request.authority?.lowercased() ?? ""
+        let ownOrigin: String = "\(hasTLS ? "https" : "http")://\(authority)"
+        guard request.headerFields[.origin] ?? ownOrigin == ownOrigin else { throw .fromWebPage }
+        let host: Substring = AdminGuard.host(of: authority)
+        guard knows(host, at: local) else { throw .unknownHost }
+        // The browser's view counts: a tunnel or a container's port does not arrive on loopback.
+        let isLocal: Bool = host == "localhost" || IPAddress(text: host.utf8)?.isLoopback == true
+        guard hasTLS || isLocal || !isBrowser else { throw .needsTLS }
+        guard let caller: AdminCaller = isVisit ? .visitor : holder(shown) else { throw .tokenEnded }
+        guard caller.mayAsk(request) else { throw .notAllowed }
+        guard AdminGuard.declaresBody(request) else { throw .notJSON }
+        return caller
+    }
+
+    /// Checks a request that needs the admin token; `nil` when it may be answered.
     /// - Parameters:
     ///   - request: the head of the request.
     ///   - local: the address at which it arrived.
@@ -40,13 +78,16 @@ public struct AdminGuard: Sendable {
     public func refusal(of request: HTTPRequest, at local: IPAddress) -> Refusal? {
         guard request.headerFields[.origin] == nil else { return .fromWebPage }
         guard knows(AdminGuard.host(of: request.authority ?? ""), at: local) else { return .unknownHost }
-        guard let shown = UpgradeRequest.bearerToken(in: request.headerFields[.authorization]) else {
-            return .tokenMissing
-        }
+        guard let shown = request.shownToken else { return .tokenMissing }
         guard constantTimeEqual(Array(shown.utf8), token) else { return .tokenWrong }
-        guard request.method != .get, request.method != .head else { return nil }
+        return AdminGuard.declaresBody(request) ? nil : .notJSON
+    }
+
+    /// A web form can send neither of the two types.
+    private static func declaresBody(_ request: HTTPRequest) -> Bool {
+        guard !request.onlyReads else { return true }
         let type = request.headerFields[.contentType]?.lowercased().prefix { $0 != ";" && $0 != " " }
-        return type == "application/json" ? nil : .notJSON
+        return type == "application/json" || type == "application/octet-stream" && request.isBulk
     }
 
     private func knows(_ host: Substring, at local: IPAddress) -> Bool {

@@ -49,6 +49,16 @@ import Testing
         #expect(try refusal(host: host) == .unknownHost)
     }
 
+    @Test func `only the pieces of a backup may be binary`() throws {
+        let fields: HTTPFields = [.authorization: "Bearer secret", .contentType: "application/octet-stream"]
+        let piece = HTTPRequest(
+            method: .post, scheme: "http", authority: "localhost", path: "/admin/v1/restore/files", headerFields: fields
+        )
+        let local = try #require(IPAddress("10.0.0.1"))
+        #expect(operators.refusal(of: piece, at: local) == nil)
+        #expect(try refusal(.post, fields) == .notJSON)
+    }
+
     @Test func `a request without a host is refused`() throws {
         #expect(try refusal(host: nil) == .unknownHost)
     }

@@ -11,6 +11,7 @@ import Testing
     private static func paths() throws -> [String] {
         let found = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
         return found.filter { $0.contains(".") && !$0.hasSuffix(".json") && !$0.hasSuffix(".d.ts") }
+            .filter { !$0.hasPrefix("dashboard/") }
     }
 
     // Tests/web/served.js compares the contents.
@@ -70,6 +71,7 @@ import Testing
     @Test(arguments: [
         "/package.json", "/screens", "/screens/", "/screens/../index.html", "/screens/%2e%2e/index.html",
         "/..%2fPackage.swift", "//screens/main.js", "/screens/main.js/", "/Screens/main.js", "/v1", "/v1/",
+        "/dashboard", "/dashboard/main.js",
     ])
     func `nothing else is found`(path: String) async throws {
         try await TestServer.run { server in

@@ -3,7 +3,7 @@ import Foundation
 /// A directory that a node will use, and create if necessary. Looking at it changes nothing.
 struct PlannedDirectory {
     /// The directory itself, or the nearest one above it that exists.
-    private let existing: String
+    let existing: String
 
     init(_ path: String) {
         var path = path.hasPrefix("/") ? path : "./" + path

@@ -13,18 +13,28 @@ struct WebFile: Sendable {
     /// The SHA-256 of `bytes`, in base64url.
     let hash: String
 
-    private static let workerPath = "/worker.js"
+    static let workerPath = "/worker.js"
+
+    /// The files that only the admin port serves.
+    static let dashboard: [WebFile] = embedded(ofDashboard: true)
 
     /// Every file of the client.
     static let all: [WebFile] = {
-        var files: [WebFile] = []
-        while let file = roost_web_file(files.count)?.pointee {
-            let content = Array(UnsafeBufferPointer(start: file.bytes, count: file.size))
-            files.append(WebFile(path: String(cString: file.path), content: content))
-        }
+        let files: [WebFile] = embedded(ofDashboard: false)
         let page = files.filter { $0.path != workerPath }
         return files.map { $0.path == workerPath ? $0.listing(page) : $0 }
     }()
+
+    private static func embedded(ofDashboard: Bool) -> [WebFile] {
+        var (files, index): ([WebFile], Int) = ([], 0)
+        while let file = roost_web_file(index)?.pointee {
+            index += 1
+            let path = String(cString: file.path)
+            guard path.hasPrefix("/dashboard/") == ofDashboard else { continue }
+            files.append(WebFile(path: path, content: Array(UnsafeBufferPointer(start: file.bytes, count: file.size))))
+        }
+        return files
+    }
 
     private init(path: String, content: [UInt8]) {
         let isCode = path.hasSuffix(".js") || path.hasSuffix(".css")

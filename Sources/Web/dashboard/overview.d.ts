@@ -1,0 +1,70 @@
+// The fields of GET /admin/v1/overview that the dashboard reads.
+
+type Severity = "ok" | "notice" | "warning" | "critical";
+type Latency = { p50Ms?: number; p99Ms?: number };
+type Traffic = { messagesIn: number; messagesOut: number; logins: number; refusals: Record<string, number> };
+export type Disk = { freeBytes: number; totalBytes: number; reserveBytes: number; hoursLeft?: number };
+export type Point = { atMs: number } & Record<string, number | undefined>;
+export type Move =
+    { planned: number; left: number; isPaused: boolean; bytesPerSecondMax: number; secondsLeft?: number };
+
+export interface Problem {
+    kind: string;
+    severity: Severity;
+    sinceMs?: number;
+    sentence: string;
+    command?: string;
+    hint?: string;
+}
+
+export interface Member {
+    name: string;
+    state: string;
+    standing?: string;
+    severity: Severity;
+    answers: boolean;
+    absence?: string;
+    sinceMs?: number;
+    release?: string;
+    zone: string;
+    sessions: number;
+    memoryBytes?: number;
+    safeToStop?: boolean;
+    stopReason?: string;
+    figures?: {
+        logDisk?: Disk;
+        mediaDisk?: Disk;
+        certificates: { port: string; daysLeft: number }[];
+    };
+}
+
+export interface Ring {
+    epoch: number;
+    members: string[];
+    arcs: { owners: number[]; next: number[]; slots: number; state: string }[];
+    move?: Move;
+}
+
+export interface Overview {
+    atMs: number;
+    node: string;
+    severity: Severity;
+    headline: string;
+    problems: Problem[];
+    silent: string[];
+    nodes: Member[];
+    accounts: number;
+    sessions: number;
+    slots: Record<string, number>;
+    backup?: { atMs: number };
+    backupKnown: boolean;
+    sent: Latency;
+    sync: Latency;
+    pauseMaxMs: number;
+    traffic: Traffic;
+    waiting: { messages: number; oldestAtMs?: number; fullest?: { user: string; messages: number }[] };
+    ring?: Ring;
+    changes: { atMs: number; text: string }[];
+    services: { name: string; failingOn: string[]; failingSinceMs?: number; reason?: string }[];
+    history: Point[];
+}

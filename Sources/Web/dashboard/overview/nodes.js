@@ -1,0 +1,103 @@
+import { make, tool } from "../../screens/make.js";
+import { list, plural } from "../../screens/words.js";
+import { badge, facts, hint, meter, panel, table } from "../parts.js";
+import { bytes, capital, duration, moment, unknown } from "../units.js";
+import { addNodes, openNode } from "./actions.js";
+
+/** @typedef {import("../overview").Overview} Overview */
+/** @typedef {import("../overview").Member} Member */
+
+/** @type {Record<string, string>} */
+const states = {
+    refused: "Not running", hanging: "Hangs", noRoute: "Unreachable", partition: "Cut off", cutOff: "Cut off",
+    unknown: "No answer", waiting: "Waits to join", drained: "Takes no clients", draining: "Stopping",
+};
+
+/** @param {Member} node */
+function stateOf({ answers, absence = "unknown", state, standing = "member" }) {
+    if (!answers) return states[absence] ?? capital(absence);
+    if (state !== "serving") return states[state] ?? capital(state);
+    return capital(standing === "member" ? state : standing);
+}
+
+/** @param {Overview} view @param {boolean} mayAct */
+export function nodesPanel(view, mayAct) {
+    const more = (/** @type {string} */ name) => tool("more", `Actions for ${name}`, { click: () => openNode(name) });
+    const rows = view.nodes.map((node) => [
+        node.name, badge(stateOf(node), node.severity), node.sinceMs ? moment(node.sinceMs, view.atMs) : unknown,
+        node.release ?? unknown, node.zone || unknown, bytes(node.figures?.logDisk?.freeBytes), bytes(node.memoryBytes),
+        ...(mayAct ? [node.standing && more(node.name)] : []),
+    ]);
+    const titles = ["Node", "State", "Since", "Release", "Zone", "Free disk", "Memory", ...(mayAct ? ["Actions"] : [])];
+    const waiting = view.nodes.filter(({ standing, answers }) => answers && !standing).map(({ name }) => name);
+    return panel("Nodes", "", table(titles, rows, "nodes"),
+        view.silent.length > 0 &&
+            hint(`No answer from ${list(view.silent)}. The figures are those of the other nodes.`),
+        mayAct && view.ring && waiting.length > 0 && make("div", { class: "btns" },
+            [...(waiting.length > 1 ? [waiting] : []), ...waiting.map((name) => [name])].map((names) =>
+                make("button", { class: "btn", type: "button", click: () => addNodes(names) },
+                    `Add ${list(names)}…`))));
+}
+
+/** @param {Overview} view */
+export function stopPanel({ nodes }) {
+    const running = nodes.filter(({ answers, standing }) => answers && standing);
+    const safe = running.filter(({ safeToStop }) => safeToStop).map(({ name }) => name);
+    const needed = running.filter(({ safeToStop }) => !safeToStop);
+    const reasons = [...new Set(needed.map(({ stopReason }) => stopReason))].map((reason) => {
+        const names = needed.filter(({ stopReason }) => stopReason === reason).map(({ name }) => name);
+        return make("p", { class: "small" }, make("b", {}, `Not ${names.join(" or ")}`), `: ${reason}.`);
+    });
+    const answer = safe.length === 0 ? "No node" : needed.length === 0 ? "Any one node" : safe.join(" or ");
+    return panel("May be stopped now", "third", make("p", { class: "figure" }, answer), reasons,
+        safe.length > 0 &&
+            hint("Each slot then keeps a majority. Stop one node at a time, and wait until it is back."));
+}
+
+/** @param {Overview} view */
+export function copiesPanel({ slots, accounts, ring }) {
+    if (!ring) return panel("Copies", "third", hint("There is no cluster yet."));
+    /** @param {number} count @param {number} users @param {string} severity */
+    const share = (count, users, severity) => (count === 0 ? ["nobody"] : [
+        make("span", { class: "soft" }, plural(count, "slot", "slots")),
+        badge(plural(users, "user", "users"), severity),
+    ]);
+    return panel("Copies", "third", make("p", { class: "figure" }, plural(accounts, "account", "accounts")),
+        facts([
+            ["No majority", ...share(slots.withoutMajority, slots.usersWithoutMajority, "critical")],
+            ["Only one copy", ...share(slots.oneCopy, slots.usersOneCopy, slots.copies > 1 ? "warning" : "notice")],
+            ["A copy is missing", ...share(slots.missingCopies, slots.usersMissingCopies, "warning")],
+        ]),
+        slots.missingCopies > 0 && hint("Numbers of users are estimates."));
+}
+
+/**
+ * The disk that will be full first, or else the one with the least room.
+ *
+ * @param {string} title @param {Member[]} nodes @param {"logDisk" | "mediaDisk"} kind
+ */
+function tightestDisk(title, nodes, kind) {
+    const [tightest] = nodes.flatMap(({ name, figures }) => {
+        const disk = figures?.[kind];
+        if (!disk) return [];
+        const room = disk.freeBytes - disk.reserveBytes;
+        return { name, room, total: disk.totalBytes, hours: room > 0 ? disk.hoursLeft ?? Infinity : 0 };
+    }).sort((left, right) => left.hours - right.hours || left.room - right.room);
+    if (!tightest) return [title, unknown];
+    const { name, room, total, hours } = tightest;
+    const severity = hours < 4 ? "critical" : hours < 24 ? "warning" : "ok";
+    const end = hours === 0 ? `${name} is full` : `${name} is full in ${duration(hours * 3_600_000)}`;
+    return [title, hours === Infinity ? `${bytes(room)} left` : end, meter(1 - room / total, severity)];
+}
+
+/** @param {Overview} view */
+export function diskPanel({ nodes, backup, backupKnown, atMs }) {
+    const days = Math.min(...nodes.flatMap(({ figures }) => figures?.certificates ?? [])
+        .map(({ daysLeft }) => daysLeft));
+    const left = days > 0 ? `${duration(days * 86_400_000)} left` : badge("expired", "critical");
+    return panel("Disks and backup", "third", facts([
+        tightestDisk("Messages", nodes, "logDisk"), tightestDisk("Media", nodes, "mediaDisk"),
+        ["Last backup", backup ? `${duration(atMs - backup.atMs)} ago` : backupKnown ? "never" : "not known"],
+        ["Certificates", days === Infinity ? "none" : left],
+    ]));
+}

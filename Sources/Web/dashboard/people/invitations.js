@@ -1,0 +1,88 @@
+import { openForm } from "../../screens/dialogs.js";
+import { icon, make } from "../../screens/make.js";
+import { action, button, choice, field, selection } from "../../screens/parts.js";
+import { list, span } from "../../screens/words.js";
+import { get, post } from "../admin.js";
+import { hint, into, load, nothing, sheet, showLink } from "../parts.js";
+import { moment } from "../units.js";
+
+/** @typedef {{ mode: string, usersInvite: boolean, ignoredBy?: string[] }} Rules */
+/** @typedef {{ id: string, inviter?: string, uses: number, used: number, expiresAtMs: number }} Invitation */
+
+const modes = [
+    { value: "open", text: "Everybody" }, { value: "invitation", text: "Invited people" },
+    { value: "closed", text: "Nobody" },
+];
+const daySeconds = 86_400;
+
+/** @param {Rules} rules @param {() => void} changed */
+function drawRules({ mode, usersInvite, ignoredBy = [] }, changed) {
+    const act = () => {
+        const wish = { mode, usersInvite };
+        const content = [
+            selection({ text: "Who may sign up", value: mode, options: modes, change: into(wish, "mode") }),
+            choice({ text: "Users may invite", isOn: usersInvite, change: into(wish, "usersInvite") }),
+            hint("A change holds at once on all nodes. You can always add users yourself."),
+        ];
+        openForm({ title: "Sign-up", deed: "Save", content, save: () => post("sign-up", wish).then(changed) });
+    };
+    return [
+        make("div", { class: "box-rows" },
+            action({ text: "Who may sign up", value: modes.find(({ value }) => value === mode)?.text, act }),
+            action({ text: "Who may invite", value: usersInvite ? "Users and operators" : "Only operators", act })),
+        mode === "closed" && hint("Invitations do not work while nobody may sign up."),
+        mode !== "open" && ignoredBy.length > 0 &&
+            make("p", { class: "hint no" },
+                `The older release on ${list(ignoredBy)} lets everybody sign up. Upgrade it.`),
+    ];
+}
+
+/** @param {() => void} changed */
+function invite(changed) {
+    const uses = make("input", { id: "uses", type: "number", min: 1, max: 1000, value: 1, required: true });
+    const from = make("input", { id: "from" });
+    const wish = { lifetimeS: 7 * daySeconds };
+    const content = [
+        field("For how many people", uses), field("From (optional)", from, "The name in the greeting."),
+        selection({
+            text: "Works for", value: wish.lifetimeS, change: into(wish, "lifetimeS"),
+            options: [1, 7, 30].map((days) => ({ value: days * daySeconds, text: span(days * daySeconds) })),
+        }),
+    ];
+    const save = async () => {
+        const made =
+            await post("invitations", { ...wish, uses: uses.valueAsNumber, from: from.value.trim() || undefined });
+        changed();
+        showLink("Your invitation", `It works until ${moment(made.expiresAtMs, Date.now())}.`, made.link);
+    };
+    openForm({ title: "Make an invitation", deed: "Make the link", content, save });
+}
+
+/** @param {Invitation} invitation @param {() => void} changed */
+function row({ id, inviter, uses, used, expiresAtMs }, changed) {
+    const revoke = () => openForm({
+        title: "Revoke this invitation?", deed: "Revoke", isBad: true,
+        content: [make("p", { class: "soft" }, "Its link stops working. Accounts that were made with it stay.")],
+        save: () => post(`invitations/${id}/revoke`).then(changed),
+    });
+    return make("li", { class: "row" }, make("span", { class: "grow" }, `Used by ${used} of ${uses}`,
+        make("span", { class: "hint" }, `From ${inviter ?? "an operator"}, until ${moment(expiresAtMs, Date.now())}`)),
+    button("Revoke…", revoke, "text-btn small"));
+}
+
+/** @param {AbortSignal} signal */
+export function invitationsPage(signal) {
+    const [rules, open] = [make("div", { class: "stack" }), make("div", { class: "stack" })];
+    function refresh() {
+        void load(rules, async () => drawRules(await get("sign-up", { signal }), refresh));
+        void load(open, async () => {
+            /** @type {{ invitations: Invitation[] }} */
+            const { invitations } = await get("invitations", { signal });
+            if (invitations.length === 0) return [nothing("No invitation is open.")];
+            return [make("ul", { class: "box-rows" }, invitations.map((invitation) => row(invitation, refresh)))];
+        });
+    }
+    refresh();
+    return sheet("Invitations", button([icon("plus", "s"), "Invite"], () => invite(refresh), "btn main"),
+        make("h2", {}, "Sign-up"), rules, make("h2", {}, "Open invitations"), open);
+}

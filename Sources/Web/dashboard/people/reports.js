@@ -1,0 +1,60 @@
+import { openForm } from "../../screens/dialogs.js";
+import { make } from "../../screens/make.js";
+import { button, selection } from "../../screens/parts.js";
+import { get, post } from "../admin.js";
+import { hint, into, load, nothing, sheet } from "../parts.js";
+import { moment, number } from "../units.js";
+import { openUser } from "./user.js";
+
+/**
+ * @typedef {{ id: string, reporter: string, reportedAtMs: number, user: string, text: string, reason: string,
+ *     group?: string }} Complaint
+ */
+
+const shownMax = 100;
+
+/** @param {Complaint} report @param {() => void} changed */
+function close({ id, reporter, user }, changed) {
+    const scopes = [{ ids: [id] }, { from: reporter }, { about: user }];
+    const options = ["Only this one", `All from ${reporter}`, `All about ${user}`]
+        .map((text, value) => ({ value, text }));
+    const wish = { scope: 0 };
+    const content = [
+        make("p", { class: "soft" }, "A closed report is deleted. Nobody is told."),
+        selection({ text: "Reports", value: 0, options, change: into(wish, "scope") }),
+    ];
+    const save = () => post("reports/close", scopes[wish.scope]).then(changed);
+    openForm({ title: "Close the report?", deed: "Close the report", content, save });
+}
+
+/** @param {Complaint} report @param {() => void} changed */
+function card(report, changed) {
+    const { reporter, reportedAtMs, user, text, reason, group } = report;
+    const person = (/** @type {string} */ name) => button(name, () => openUser(name), "inline");
+    return make("article", { class: "panel" },
+        make("p", {}, person(reporter), " says that ", person(user), group ? ` wrote in ${group}:` : " wrote:"),
+        make("blockquote", { dir: "auto" }, text),
+        reason && make("p", { class: "small" }, "Reason: ", make("bdi", {}, reason)),
+        make("div", { class: "heading" }, hint(`Reported: ${moment(reportedAtMs, Date.now())}`),
+            button("Close…", () => close(report, changed))));
+}
+
+/** @param {AbortSignal} signal */
+export function reportsPage(signal) {
+    const cards = make("div", { class: "stack" });
+    function refresh() {
+        void load(cards, async () => {
+            /** @type {{ reports: Complaint[] }} */
+            const { reports } = await get("reports", { signal });
+            if (reports.length === 0) return [nothing("No report is open.")];
+            return [
+                hint("Each text is the reporter's claim: nodes cannot read messages. To act, choose a name."),
+                ...reports.slice(0, shownMax).map((report) => card(report, refresh)),
+                reports.length > shownMax &&
+                    hint(`These are the oldest ${shownMax} of ${number(reports.length)} reports.`),
+            ];
+        });
+    }
+    refresh();
+    return sheet("Reports", null, cards);
+}
