@@ -75,6 +75,14 @@ operators() {
     operator python3 "Lists, imports, reports and the operators' record" accounts
     operator openssl "Settings as people write them" settings
     operator python3-pip "Single sign-on" single-sign-on
+    operator "prometheus iproute2 openssl strace libfaketime python3-pip" "Alerts and the game day" game-day
+    operator python3 "The overview and its first sentence" overview
+    operator python3 "Drains and rolling upgrades" drain
+    operator python3-pip "Backups and their faults" backup
+    operator "pebble python3-pip" "Restores, with files and secrets" restoring
+    operator "chromium python3-pip" "Devices go on after a restore" restored
+    check_with "chromium python3-pip openssl" "Operators use the dashboard" \
+        in_own_network Tests/web/app/dashboard "${size[@]}" "$roost"
     check_with "chromium python3-pip" "People join in the browser" \
         in_own_network Tests/web/app/joining "${size[@]}" "$roost"
 }
