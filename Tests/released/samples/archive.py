@@ -5,7 +5,9 @@ import pathlib
 import subprocess
 
 NAME = "data.tar.xz"
-PARTS = ["cluster.key", "data.key", "n0/data", "n1/data", "n2/data", "terminals", "browser.json", "roost.yaml"]
+PARTS = [
+    "cluster.key", "data.key", "n0/data", "n1/data", "n2/data", "terminals", "browser.json", "roost.yaml",
+    "backup.key", "backups"]
 
 
 def pack(folder: pathlib.Path, sample: pathlib.Path) -> None:

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from harness import nodes
+from harness.waiting import wait_for
 from requesting import admin_request, request
 
 METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
@@ -28,6 +29,8 @@ def routes(node: nodes.Node, paths: set[str]) -> Iterator[str]:
 
 def metrics(node: nodes.Node) -> Iterator[str]:
     """The type and the labels of each metric that the node shows."""
+    # The gauges of the whole cluster follow the backup of outputs.py within a few seconds.
+    wait_for("the age of the backup", lambda: b"\nroost_backup_age" in admin_request(node, "GET", "/metrics")[1], 0.2)
     text = admin_request(node, "GET", "/metrics")[1].decode()
     for name, kind in re.findall(r"^# TYPE (\w+) (\w+)", text, re.MULTILINE):
         yield from (name, f"{name} is a {kind}")

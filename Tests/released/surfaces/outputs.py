@@ -48,6 +48,8 @@ class Outputs:
             ["listen", "--user", "bob", "--count", 3, "--save", "inbox"],
             ["config check", "/dev/null"], ["sign-up", *data], ["invite", *data], ["invite list", *data],
             ["user list", *data], ["user reset-password", "dave", *data], ["audit", *data], ["certificate", *data],
+            ["backup", "backups", "--pace", 100, *data], ["backup verify", "backups"], ["backup list", "backups"],
+            ["read-token", *data], ["dashboard", *data], ["node undrain", "n0", *data],
         ]:
             text = self.build.run(*command.split(), *arguments, "--json").stdout.strip()
             while text:
@@ -65,10 +67,12 @@ class Outputs:
         yield f"roost node, wrong usage: {run('node', '--no-such-flag').returncode}"
         yield f"roost config check, mistake: {run('config', 'check', '--loops', 'many').returncode}"
         yield f"roost node safe-to-stop, not safe: {run('node', 'safe-to-stop', 'n0', '--data', data).returncode}"
+        yield f"roost restore, has data: {run('restore', 'backups', '--data', data).returncode}"
         process = self.node.process
         self.node.kill(signal.SIGTERM)
         yield f"roost node, stopped: {process.returncode}"
         yield f"roost send, not sent in time: {run(*send, 'bob', 'hello', '--timeout', 1).returncode}"
+        yield f"roost status --check, no answer: {run('status', '--check', '--data', data).returncode}"
         addresses = ["--listen", f"127.0.0.1:{PORT}", "--peer-listen", f"127.0.0.1:{PORT + 1}"]
         yield f"roost node, no data key: {run('node', '--name', 'n0', '--data', data, *addresses).returncode}"
 
