@@ -8,6 +8,8 @@ final class PopulationRun {
     var population: Population
     /// The CPU microseconds of a delivery on a day without idle accounts.
     var costAlone: Double?
+    /// After a restore, each account also has an event of its group.
+    var isRestored = false
     private var report: PopulationReport
 
     init(_ options: PopulationOptions) throws {

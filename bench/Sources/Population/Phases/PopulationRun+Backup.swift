@@ -14,7 +14,10 @@ extension PopulationRun {
         let manager = FileManager.default
         if manager.fileExists(atPath: backupFolder) { try manager.removeItem(atPath: backupFolder) }
         let files: [File] = try await uploadFiles()
-        let figures: [Figure] = try await backUpTwice() + restoreOnFiveNodes() + check()
+        var figures: [Figure] = try await backUpTwice()
+        // These figures take minutes, and must not be lost if the restore fails.
+        for figure in figures { FileHandle.standardError.write(Data("\(figure.text)\n".utf8)) }
+        figures += try await restoreOnFiveNodes() + check()
         for (turn, file) in files.enumerated() {
             let node = NodeResources(cluster.node(1 + turn % 5).address, token: file.owner.token.text)
             guard try await node.get(file.path) == file.bytes else { throw BenchFailure("\(file.path) has changed") }
@@ -88,7 +91,15 @@ extension PopulationRun {
         let start = ContinuousClock.now
         try await cluster.operate("restore", backupFolder)
         try await watch.untilReady()
-        return [Figure("restore on five nodes", start.duration(to: .now).seconds, .seconds)]
+        let ready: Double = start.duration(to: .now).seconds
+        isRestored = true
+        try await requireAllAccounts()
+        let memory: Double = try await cluster.values("roost_memory_bytes").max() ?? 0
+        return [
+            Figure("restore on five nodes", ready, .seconds),
+            Figure("until all groups have told their members", start.duration(to: .now).seconds, .seconds),
+            Figure("memory of the fullest node", memory / 1e6, .megabytes),
+        ]
     }
 }
 

@@ -33,8 +33,9 @@ extension PopulationRun {
 
     /// A client sees what a majority has. The nodes' own counts show whether a third copy is missing.
     func requireAllAccounts() async throws {
-        let waiting = try population.idleAccounts * (Circle.size - 1) * Circle(0, .idle).waiting.count
-        let end = ContinuousClock.now + .seconds(Waiting.timeoutSeconds)
+        let each = try (Circle.size - 1) * Circle(0, .idle).waiting.count + (isRestored ? 1 : 0)
+        let waiting = population.idleAccounts * each
+        let end = ContinuousClock.now + (isRestored ? cluster.patience : .seconds(Waiting.timeoutSeconds))
         for (metric, wanted) in [("roost_accounts", population.accounts), ("roost_mailbox_pending_messages", waiting)] {
             try await ClusterWatch(cluster).until("\(metric) has three copies of \(wanted)") {
                 let counts = try await cluster.values(metric).map { Int($0) }
@@ -46,7 +47,7 @@ extension PopulationRun {
     }
 
     private func check(_ member: Resident, of circle: Circle, at node: NodeAddress) async throws {
-        let messages = try await ResidentSession(member, at: node).messages
+        let messages = try await ResidentSession(member, at: node).messages.filter { !isRestored || !$0.from.isGroup }
         let others = circle.others(than: member)
         let areIntact = others.allSatisfy { other in
             let own = messages.filter { $0.from == other.address }

@@ -114,6 +114,15 @@ struct GroupSequencer: Sendable {
 
     private mutating func start(_ group: Address, rank: Int?, replica: inout ReplicaMachine, now: Instant) {
         guard let rank else { return forget(group) }
+        // After a restore, every group has an event to publish. They take turns, unless a message waits.
+        if let restored = ring?.restoration?.groupVersion, let list = replica.list(of: group), list.version == restored,
+            list.hasUnpublishedChanges, replica.queue(of: group).messages == 0
+        {
+            guard groups[group] == nil else { return }
+            let turn: TimeSpan = .milliseconds(15) * UInt64(groups.count * (rank + 1))
+            groups[group] = Work()
+            return waitForOthers(in: group, rank: rank, generation: replica.generation(of: group), now: now + turn)
+        }
         if groups[group] == nil {
             guard replica.hasPendingWork(group) else { return }
             groups[group] = Work()
