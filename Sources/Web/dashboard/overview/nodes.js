@@ -24,7 +24,8 @@ function stateOf({ answers, absence = "unknown", state, standing = "member" }) {
 export function nodesPanel(view, mayAct) {
     const more = (/** @type {string} */ name) => tool("more", `Actions for ${name}`, { click: () => openNode(name) });
     const rows = view.nodes.map((node) => [
-        node.name, badge(stateOf(node), node.severity), node.sinceMs ? moment(node.sinceMs, view.atMs) : unknown,
+        node.name, badge(stateOf(node), node.state === "cutOff" ? "critical" : node.severity),
+        node.sinceMs ? moment(node.sinceMs, view.atMs) : unknown,
         node.release ?? unknown, node.zone || unknown, bytes(node.figures?.logDisk?.freeBytes), bytes(node.memoryBytes),
         ...(mayAct ? [node.standing && more(node.name)] : []),
     ]);

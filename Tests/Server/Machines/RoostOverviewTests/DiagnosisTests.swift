@@ -21,6 +21,10 @@ import Testing
         Trouble(.critical, "n2 and n3 are not running, so 30 % of users (about 15,000) cannot log in…start roost`") {
             $0.lose(.refused, 1, 2)
         },
+        Trouble(.critical, "are not running, so all users (about 50,000) cannot log in") {
+            $0.lose(.refused, 2, 3, 4)
+            for node in 0...1 { $0.nodes[node].state = "cutOff" }
+        },
         Trouble(.warning, "n3 hangs…`sudo systemctl restart roost`") { $0.lose(.hanging, 2) },
         Trouble(.warning, "n1 cannot reach n3 (a network partition, or a host is down)…`ping 10.0.0.3`") {
             $0.lose(.noRoute, 2)

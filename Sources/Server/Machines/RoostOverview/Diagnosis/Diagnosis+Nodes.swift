@@ -18,7 +18,10 @@ extension Diagnosis {
         if view.slots.missingCopies == 0 { finding.effect = "slots cannot move, but everybody is served" }
         if view.slots.withoutMajority > 0 {
             (finding.kind, finding.severity) = (.noMajority, .critical)
-            finding.effect = "\(users(ofSlots: view.slots.withoutMajority)) cannot log in or get messages"
+            // A node that is cut off refuses all clients, also those whose slots it reaches.
+            let isClosed: Bool = members.allSatisfy { !$0.answers || $0.state == "cutOff" }
+            let slots: Int = isClosed ? view.slots.total : view.slots.withoutMajority
+            finding.effect = "\(users(ofSlots: slots)) cannot log in or get messages"
             finding.hint = "Only if disks are lost for good: `roost forget NODE… --accept-loss`."
         }
         switch first.absence {
