@@ -122,8 +122,10 @@ extension PeerFrame {
                 }
             }
             guard case .subscribe(let subscribe) = request.kind else { return [] }
+            let restored = RestoredData(page: CopyPage(items: [.lastSeen(subscribe.user, at: 1)], next: nil))
             let kinds: [ReplicaRequest.Kind] = [
                 .forget(session: subscribe.session), .confirm(token: subscribe.session),
+                .listAccounts(token: subscribe.session, after: nil), .restore(token: subscribe.session, restored),
             ]
             let news: [IdentityMessage] = [
                 .begun(subscribe.user, subscribe.session), .heard(subscribe.session, shard: 0, of: 1),
@@ -143,7 +145,7 @@ extension PeerFrame {
                             slot: push.slot, key: push.key, sender: push.sender, number: push.number.next, watermark: 0),
                     ]
                 case .collected: [.behind, .confirmed]
-                case .replicated: [.replicatedNewStream]
+                case .replicated: [.replicatedNewStream, .accounts(AccountListing(entries: [], isLast: true))]
                 default: []
                 }
             return kinds.map { .message(.reply(.init(token: reply.token, kind: $0))) }
