@@ -87,7 +87,7 @@ struct BackupWriter {
             if known[key]?.entry.version == versions[name] { keep(key) } else { changed.append(name) }
         }
         // Messages wait while a node's event loop reads, so a gentle run asks for little at a time.
-        let batch: Int = run.pacePercent == 100 ? 256 : 16
+        let batch: Int = run.pacePercent == 100 ? 256 : 64
         while let first = changed.first {
             let answer = try await run.accounts.read(Array(changed.prefix(batch)), slot: slot)
             guard !answer.isEmpty, changed.starts(with: answer.map(\.name)) else {

@@ -8,7 +8,8 @@ import RoostOperator
 extension BackupCommand {
     struct Create: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Add a backup to a target, and delete the oldest.")
-        private static let niceness: Int32 = 15
+        /// With much more, a backup on a busy host would take hours.
+        private static let niceness: Int32 = 5
         /// Guesses at a command, which must not become folders full of secrets.
         private static let verbs: Set<String> = [
             "-", "check", "help", "info", "ls", "now", "prune", "restore", "run", "show", "start", "status", "stop",
@@ -22,7 +23,7 @@ extension BackupCommand {
         @Flag(help: "Leave out the files that users have sent.")
         var withoutMedia = false
         @Option(help: ArgumentHelp("The share of the time in which it works. 100 never rests.", valueName: "percent"))
-        var pace = "25"
+        var pace = "50"
         @OptionGroup var node: NodeOption
 
         private var percent: Int { Int(pace.filter { !"% ".contains($0) }) ?? 0 }
