@@ -36,8 +36,10 @@ extension PopulationRun {
         let each = try (Circle.size - 1) * Circle(0, .idle).waiting.count + (isRestored ? 1 : 0)
         let waiting = population.idleAccounts * each
         let end = ContinuousClock.now + (isRestored ? cluster.patience : .seconds(Waiting.timeoutSeconds))
+        // A node counts all accounts in its cache for each request, and the groups of a restore fill that cache.
+        let pause: Duration = isRestored ? .seconds(15) : .milliseconds(100)
         for (metric, wanted) in [("roost_accounts", population.accounts), ("roost_mailbox_pending_messages", waiting)] {
-            try await ClusterWatch(cluster).until("\(metric) has three copies of \(wanted)") {
+            try await ClusterWatch(cluster).until("\(metric) has three copies of \(wanted)", every: pause) {
                 let counts = try await cluster.values(metric).map { Int($0) }
                 if counts.reduce(0, { $0 + min($1, wanted) }) >= 3 * wanted { return true }
                 guard .now < end else { throw BenchFailure("\(metric) is \(counts), not three copies of \(wanted)") }
