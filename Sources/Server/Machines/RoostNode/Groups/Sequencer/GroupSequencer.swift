@@ -146,7 +146,13 @@ struct GroupSequencer: Sendable {
                 forget(group)
                 continue
             }
-            if rank == 0 || generation == work.generationSeen {
+            // A shard that is behind with restored groups would only slow down with more rounds.
+            if rounds.count >= 32, !work.hasNewWork, !work.progress.isOpen, let list = replica.list(of: group),
+                list.version == ring?.restoration?.groupVersion, list.hasUnpublishedChanges
+            {
+                let delay: TimeSpan = .milliseconds(UInt64(groups.count * (1 + 4 * rank)))
+                groups[group]?.checkAt = now + delay
+            } else if rank == 0 || generation == work.generationSeen {
                 beginRound(group, closes: true, now: now)
             } else if isPending {
                 // Another owner is making progress.
