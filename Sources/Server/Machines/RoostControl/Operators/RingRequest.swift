@@ -28,6 +28,8 @@ public enum RingRequest: Equatable, Sendable {
     case raiseVersion(ClusterVersion)
     /// Replace the restoration, unless somebody else has changed it.
     case restore(from: Restoration?, to: Restoration?)
+    /// Replace the list of regions by one that continues it.
+    case regions([Region])
 }
 
 /// Why a request cannot be turned into a ring change.
@@ -94,6 +96,7 @@ extension ControlMachine {
         case .abort: return .abort
         case .raiseVersion(let version): return try raise(record, to: version)
         case .restore(let old, let new): return .restore(from: old, to: new)
+        case .regions(let list): return .regions(list)
         }
     }
 

@@ -36,6 +36,8 @@ extension EpochRecord {
         case .restore(let old, let new):
             guard restoration == old else { throw .restoredMeanwhile }
             draft.restoration = new
+        case .regions(let list):
+            try draft.setRegions(list)
         }
         let record = draft.record
         do throws(RingError) {
@@ -54,7 +56,7 @@ extension RingChange {
     fileprivate var movesReplicas: Bool {
         switch self {
         case .add, .addAll, .keep, .remove, .replace, .abort, .acceptLoss: true
-        case .pause, .resume, .limit, .raiseVersion, .restore: false
+        case .pause, .resume, .limit, .raiseVersion, .restore, .regions: false
         }
     }
 }

@@ -18,6 +18,7 @@ struct RecordDraft {
     var slots: [Entry]
     var clusterVersion: ClusterVersion
     var restoration: Restoration?
+    var regions: [Region]
 
     init(_ record: EpochRecord) {
         previous = record
@@ -26,6 +27,7 @@ struct RecordDraft {
         rescue = record.rescue
         clusterVersion = record.clusterVersion
         restoration = record.restoration
+        regions = record.regions
         func nodes(_ places: [UInt16]) -> [NodeID] { places.map { record.members[Int($0)].id } }
         slots = record.slots.map { entry in
             Entry(
@@ -48,7 +50,7 @@ struct RecordDraft {
                 SlotEntry(
                     version: entry.version, owners: entry.owners.compactMap { places[$0] },
                     next: entry.next.compactMap { places[$0] }, lossVersion: entry.lossVersion)
-            }, clusterVersion: clusterVersion, restoration: restoration)
+            }, clusterVersion: clusterVersion, restoration: restoration, regions: regions)
     }
 
     // MARK: Members

@@ -28,6 +28,8 @@ public enum RingChange: Equatable, Sendable {
     case raiseVersion(ClusterVersion)
     /// Replaces the restoration, unless somebody else has changed it.
     case restore(from: Restoration?, to: Restoration?)
+    /// Replaces the list of regions by one that continues it.
+    case regions([Region])
 }
 
 extension RingChange {
@@ -41,7 +43,7 @@ extension RingChange {
         switch self {
         case .add(let member), .replace(_, with: let member): [member.id]
         case .addAll(let members, _): members.map(\.id)
-        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .raiseVersion, .restore: []
+        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .raiseVersion, .restore, .regions: []
         }
     }
 }
@@ -69,6 +71,8 @@ public enum RingChangeError: Error, Equatable, Sendable {
     case nothingLost
     /// The restoration is no longer the expected one.
     case restoredMeanwhile
+    /// The list of regions does not continue the ring's.
+    case regionsDiffer
     /// The resulting record would break a rule.
     case invalid(RingError)
 }

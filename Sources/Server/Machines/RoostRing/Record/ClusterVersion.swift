@@ -3,8 +3,8 @@
 public typealias ClusterVersion = UInt8
 
 extension EpochRecord {
-    /// The versions that this program speaks on links: its own and the two before.
-    public static let supportedVersions: ClosedRange<ClusterVersion> = 6...8
+    /// The versions that this program speaks on links: its own and at least the two before.
+    public static let supportedVersions: ClosedRange<ClusterVersion> = 6...9
 
     /// The version of the first release. A program reads the stored data of every version from this one to its own.
     public static let oldestStoredVersion: ClusterVersion = 5
@@ -17,4 +17,7 @@ extension EpochRecord {
 
     /// From this version on, the record can hold a ``Restoration``.
     public static let restorationVersion: ClusterVersion = 8
+
+    /// From this version on, the record can list regions.
+    public static let regionsVersion: ClusterVersion = 9
 }

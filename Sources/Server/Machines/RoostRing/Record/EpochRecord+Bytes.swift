@@ -44,6 +44,10 @@ extension EpochRecord {
             writer.writeCount(slot)
             writer.writeNumber(entry.lossVersion)
         }
+        if !regions.isEmpty {
+            writer.write([Region].mark)
+            regions.write(to: &writer)
+        }
         restoration?.write(to: &writer)
         return writer.bytes
     }
@@ -106,6 +110,11 @@ extension EpochRecord {
             let slot = try reader.readCount(limit: slotCount.value - 1)
             slots[slot].lossVersion = try reader.readNumber()
         }
+        var regions: [Region] = []
+        if header.clusterVersion >= regionsVersion, bytes.suffix(reader.left).first == [Region].mark {
+            _ = try reader.readByte()
+            regions = try [Region](from: &reader)
+        }
         let isRestored: Bool = header.clusterVersion >= restorationVersion && reader.left >= Restoration.bytesMin
         let restoration: Restoration? = isRestored ? try Restoration(from: &reader) : nil
         try reader.finish()
@@ -113,7 +122,7 @@ extension EpochRecord {
             clusterID: header.clusterID, number: number, previousHash: previousHash, ancestors: ancestors,
             members: members,
             voters: voters, handoff: handoff, rescue: rescue, slots: slots, clusterVersion: header.clusterVersion,
-            restoration: restoration)
+            restoration: restoration, regions: regions)
     }
 
     private static func readMember(from reader: inout ByteReader) throws(ByteReaderError) -> Member {

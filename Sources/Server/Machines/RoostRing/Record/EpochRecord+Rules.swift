@@ -63,6 +63,7 @@ extension EpochRecord {
         guard number > 1 || previousHash == EpochRecord.noHash else { throw .invalid("epoch 1 has a previous record") }
         try EpochRecord.check(members)
         try checkRestoration()
+        try checkRegions()
         guard ancestors.count == min(Epoch(1).distance(to: number), EpochRecord.ancestorsMax) else {
             throw .invalid("\(ancestors.count) ancestors of epoch \(number)")
         }

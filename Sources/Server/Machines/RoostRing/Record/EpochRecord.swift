@@ -27,6 +27,8 @@ public struct EpochRecord: Equatable, Sendable {
     public let clusterVersion: ClusterVersion
     /// The backup that the cluster comes from; `nil` if it began empty.
     public let restoration: Restoration?
+    /// All regions of the service, including this cluster; empty if it was never linked.
+    public let regions: [Region]
 
     /// The number of slots, which is the same in all records of a cluster.
     public var slotCount: SlotCount {
@@ -48,7 +50,8 @@ public struct EpochRecord: Equatable, Sendable {
     /// Throws when there are no members or too many, when two share an id or a name, or when a field of one is invalid.
     public static func first(
         clusterID: ClusterID, members: [Member], slotCount: SlotCount = .standard,
-        clusterVersion: ClusterVersion = EpochRecord.supportedVersions.upperBound, restoration: Restoration? = nil
+        clusterVersion: ClusterVersion = EpochRecord.supportedVersions.upperBound, restoration: Restoration? = nil,
+        regions: [Region] = []
     ) throws(RingError) -> EpochRecord {
         let members = members.sorted { $0.id < $1.id }
         try check(members)
@@ -60,8 +63,9 @@ public struct EpochRecord: Equatable, Sendable {
         let record = EpochRecord(
             clusterID: clusterID, number: 1, previousHash: noHash, ancestors: [], members: members,
             voters: chooseVoters(members), handoff: HandoffSettings(), rescue: .none, slots: slots,
-            clusterVersion: clusterVersion, restoration: restoration)
+            clusterVersion: clusterVersion, restoration: restoration, regions: regions)
         try record.checkRestoration()
+        try record.checkRegions()
         return record
     }
 
@@ -69,7 +73,7 @@ public struct EpochRecord: Equatable, Sendable {
     init(
         clusterID: ClusterID, number: Epoch, previousHash: [UInt8], ancestors: [UInt64], members: [Member],
         voters: [NodeID], handoff: HandoffSettings, rescue: Rescue, slots: [SlotEntry], clusterVersion: ClusterVersion,
-        restoration: Restoration?
+        restoration: Restoration?, regions: [Region]
     ) {
         self.clusterID = clusterID
         self.number = number
@@ -82,6 +86,7 @@ public struct EpochRecord: Equatable, Sendable {
         self.slots = slots
         self.clusterVersion = clusterVersion
         self.restoration = restoration
+        self.regions = regions
     }
 
     /// The SHA-256 of the encoding, computed on each call.

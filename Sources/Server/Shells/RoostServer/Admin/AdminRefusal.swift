@@ -64,6 +64,8 @@ struct AdminRefusal: Error {
                 AdminRefusal(.conflict, "NOTHING_TO_CHANGE", "nothing to change: the cluster is already in this state")
             case .restoredMeanwhile:
                 AdminRefusal(.conflict, "OTHER_RESTORE", "another restore runs at the same time: wait for its end")
+            case .regionsDiffer:
+                AdminRefusal(.conflict, "REGIONS_DIFFER", "the regions have changed meanwhile: see roost region list")
             case .nothingLost:
                 AdminRefusal(
                     .conflict, "NOTHING_LOST",
