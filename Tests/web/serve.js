@@ -10,10 +10,10 @@ import { releaseOf, root, sourceFiles } from "./source-files.js";
 
 const types = /** @type {Record<string, string>} */ ({
     ".css": "text/css", ".html": "text/html; charset=utf-8", ".js": "text/javascript", ".svg": "image/svg+xml",
-    ".png": "image/png", ".webmanifest": "application/manifest+json",
+    ".json": "application/json", ".png": "image/png", ".webmanifest": "application/manifest+json",
 });
 /** The same as in WebFileResource.swift. */
-const policy = "default-src 'self'; img-src 'self' blob:; object-src 'none'; base-uri 'none'; "
+const policy = "default-src 'self'; img-src 'self' blob:; media-src 'self' blob:; object-src 'none'; base-uri 'none'; "
     + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker";
 
 /** What a node appends to the service worker. */
@@ -39,6 +39,7 @@ export async function serve(node, port) {
             onward.on("response", (/** @type {any} */ answer) => {
                 response.writeHead(answer.statusCode, answer.headers);
                 answer.pipe(response);
+                response.on("close", () => answer.destroy());
             });
             onward.on("error", () => response.headersSent ? response.destroy() : response.writeHead(502).end());
             request.on("close", () => request.complete || onward.destroy());

@@ -13,7 +13,7 @@ export const sourceFiles = (folder = "") => readdirSync(root + folder).flatMap((
     const path = `${folder}/${name}`;
     if (path === "/dashboard") return [];
     if (!name.includes(".")) return sourceFiles(path);
-    if (/\.(json|ts)$/.test(name) || path === "/worker.js") return [];
+    if (name.endsWith(".ts") || ["/package.json", "/tsconfig.json", "/worker.js"].includes(path)) return [];
     return { path: path.replace("index.html", ""), bytes: readFileSync(root + path) };
 });
 

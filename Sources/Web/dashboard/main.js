@@ -1,3 +1,5 @@
+import { pickLanguage } from "../languages/choice.js";
+import { useLanguage } from "../languages/text.js";
 import { openForm, toast } from "../screens/dialogs.js";
 import { make, refill, tool } from "../screens/make.js";
 import { explain } from "../screens/words.js";
@@ -11,6 +13,8 @@ import { invitationsPage } from "./people/invitations.js";
 import { reportsPage } from "./people/reports.js";
 import { usersPage } from "./people/users.js";
 import { moment } from "./units.js";
+
+useLanguage(pickLanguage("en", navigator.languages), {});
 
 /** @type {{ hash: string, title: string, draw: (signal: AbortSignal, feed: Feed) => HTMLElement }[]} */
 const pages = [

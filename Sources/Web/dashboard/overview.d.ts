@@ -38,6 +38,15 @@ export interface Member {
     };
 }
 
+export interface Region {
+    name: string;
+    state: string;
+    members: number;
+    reached: number;
+    roundTripMs?: number;
+    waiting: number;
+}
+
 export interface Ring {
     epoch: number;
     members: string[];
@@ -53,6 +62,8 @@ export interface Overview {
     problems: Problem[];
     silent: string[];
     nodes: Member[];
+    region?: string;
+    regions?: Region[];
     accounts: number;
     sessions: number;
     slots: Record<string, number>;

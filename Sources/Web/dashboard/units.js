@@ -1,4 +1,4 @@
-import { clock, dayOf, listTime, plural } from "../screens/words.js";
+import { clock, dayOf, listTime } from "../screens/words.js";
 
 // Figures as text. What is not known is a dash, never 0.
 
@@ -35,3 +35,6 @@ export const moment = (ms, nowMs) => (dayOf(ms) === dayOf(nowMs) ? clock(ms) : `
 
 /** @param {string} text */
 export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** @param {number} count @param {string} one @param {string} many */
+export const plural = (count, one, many) => `${count.toLocaleString()} ${count === 1 ? one : many}`;

@@ -1,3 +1,4 @@
+import { t } from "../languages/text.js";
 import { make } from "./make.js";
 import { button } from "./parts.js";
 import { go } from "./route.js";
@@ -16,36 +17,37 @@ export function* cardsOf(home) {
     const toDevices = () => go("settings", "devices");
     if (client.trust.newDevices.length > 0) {
         yield {
-            key: "A device was added to your account", text: "It reads all your messages from now on.",
-            yes: ["See or remove it", toDevices], no: ["It is mine", () => client.knowDevices()],
+            key: t("A device was added to your account"), text: t("It reads all your messages from now on."),
+            yes: [t("See or remove it"), toDevices], no: [t("It is mine"), () => client.knowDevices()],
         };
     }
     if (client.trust.isRestoreNew) {
         const [backupAtMs = 0] = client.trust.lostMs ?? [];
         yield {
-            key: "The server was restored from a backup",
-            text: `Messages since ${fullDate(backupAtMs)}, ${clock(backupAtMs)} may be missing. `
-                + "Changes of groups, blocks, devices and your password may be undone.",
-            yes: ["Devices", toDevices], no: ["Close", () => client.knowRestore()],
+            key: t("The server was restored from a backup"),
+            text: t("Messages since {date}, {time} may be missing. Changes of groups, blocks, devices and your "
+                + "password may be undone.", { date: fullDate(backupAtMs), time: clock(backupAtMs) }),
+            yes: [t("Devices"), toDevices], no: [t("Close"), () => client.knowRestore()],
         };
     }
     if (endingDevices.length > 0) {
         const soonest = fullDate(Math.min(...endingDevices.map(({ endsAtMs }) => endsAtMs)));
+        const devices = list(endingDevices.map(({ name }) => name || t("A device without a name")));
         const dismiss = () => {
             home.endingDevices = [];
             home.note();
         };
         yield {
-            key: `${list(endingDevices.map(({ name }) => name || "A device without a name"))}: away for long`,
-            text: `What stays away is logged out from ${soonest} on. Open Roost there to keep it.`,
-            yes: ["Devices", toDevices], no: ["Not now", dismiss],
+            key: t("{devices}: away for long", { devices }),
+            text: t("What stays away is logged out from {date} on. Open Roost there to keep it.", { date: soonest }),
+            yes: [t("Devices"), toDevices], no: [t("Not now"), dismiss],
         };
     }
     if (notifier.state === "undecided" && home.chats.size > 0) {
         yield {
-            key: "Shall Roost tell you when somebody writes?",
-            text: "Also while this tab is closed. Your browser will ask you once.",
-            yes: ["Yes, tell me", () => notifier.turnOn()], no: ["Not now", () => notifier.turnOff()],
+            key: t("Shall Roost tell you when somebody writes?"),
+            text: t("Also while this tab is closed. Your browser will ask you once."),
+            yes: [t("Yes, tell me"), () => notifier.turnOn()], no: [t("Not now"), () => notifier.turnOff()],
         };
     }
 }

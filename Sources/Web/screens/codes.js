@@ -1,3 +1,4 @@
+import { t } from "../languages/text.js";
 import { icon, make, makeSvg } from "./make.js";
 import { qrCode } from "./qr-code.js";
 
@@ -44,11 +45,11 @@ export function scanner(found) {
             if (text) found(text);
         } catch {
             view.replaceChildren(make("p", { class: "hint no", role: "alert" },
-                "Roost cannot use the camera. Allow it in your browser, or go on without it."));
+                t("Roost cannot use the camera. Allow it in your browser, or go on without it.")));
         }
         button.disabled = false;
     };
-    const button = make("button", { class: "btn", type: "button", click }, icon("qr", "s"), "Scan");
+    const button = make("button", { class: "btn", type: "button", click }, icon("qr", "s"), t("Scan"));
     return { button, view };
 }
 

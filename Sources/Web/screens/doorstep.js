@@ -1,8 +1,15 @@
-import { make, picture } from "./make.js";
+import { t } from "../languages/text.js";
+import { icon, make, picture } from "./make.js";
 
 // The frame of the screens that come before the conversations.
 
 /** @typedef {import("./make.js").Child} Child */
+
+let noteShown = () => {};
+/** @type {Promise<void>} */
+export const firstScreen = new Promise((resolve) => {
+    noteShown = resolve;
+});
 
 /**
  * Replaces the whole screen.
@@ -13,12 +20,19 @@ export function show(screen) {
     for (const old of document.querySelectorAll(".gate, .app, dialog")) old.remove();
     document.title = "Roost";
     document.body.append(screen);
+    noteShown();
 }
+
+/** Without HTTPS the browser could not keep the choice. */
+const languageButton = () => isSecureContext && make("button", {
+    class: "text-btn small language", type: "button",
+    click: async () => (await import("./language.js")).chooseLanguage(),
+}, icon("globe", "s"), t("Language"));
 
 /** @param {HTMLElement} content */
 export const showDoorstep = (content) => show(make("main", { class: "gate" },
     make("img", { src: "art/dusk.svg", alt: "" }),
-    make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Roost" }, content)));
+    make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Roost" }, content, languageButton())));
 
 export const logo = () => make("p", { class: "logo" }, picture("logo", ""), "Roost");
 

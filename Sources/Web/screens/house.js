@@ -1,18 +1,13 @@
+import { number, t, tParts } from "../languages/text.js";
+import { watchCalls } from "./calls.js";
 import { ChatList } from "./chat-list.js";
-import { Details } from "./details.js";
-import { ask, toast } from "./dialogs.js";
+import { toast } from "./dialogs.js";
 import { fill, icon, make, refill } from "./make.js";
-import { NewChat, NewGroup } from "./new-chat.js";
 import { Pane } from "./pane.js";
+import { hasPanes, loadPanes, makePane } from "./panes.js";
 import { button } from "./parts.js";
-import { Request } from "./request.js";
-import { Room } from "./room.js";
 import { go, goInstead, pathTo, route } from "./route.js";
-import { Search } from "./search.js";
-import { lookForRelease, watchReleases } from "./service-worker.js";
-import { Settings } from "./settings.js";
-import { SettingsPage } from "./settings-page.js";
-import { explain } from "./words.js";
+import { lookForRelease, registration, watchReleases } from "./service-worker.js";
 
 /** The name of a user, a group or a page. */
 const namePattern = /^~?[a-z0-9._-]*[a-z0-9_-][a-z0-9._-]*$/;
@@ -24,7 +19,8 @@ export class House extends Pane {
     #keys = { list: "", main: "", side: "" };
     /** @type {(() => void) | undefined} */
     #loadRelease;
-    #skip = make("a", { class: "skip", href: "#write" }, "Skip to the message field");
+    #lacksPane = false;
+    #skip = make("a", { class: "skip", href: "#write" }, t("Skip to the message field"));
     #banner = make("div", { class: "banner", role: "status", hidden: true });
 
     begin() {
@@ -34,6 +30,7 @@ export class House extends Pane {
             document.getElementById("write")?.focus();
         });
         this.before(this.#banner);
+        watchCalls(this.home);
         this.listen(window, "hashchange", () => this.#arrange());
         this.listen(document, "keydown", (event) => this.#press(event));
         this.listen(window, "online", () => this.home.client.hurry());
@@ -45,6 +42,8 @@ export class House extends Pane {
             this.#loadRelease = load;
             this.home.note();
         });
+        // Without a worker nothing else keeps the panes for a time without the network.
+        registration.then((current) => (current ? undefined : loadPanes())).catch(() => {});
         this.#arrange();
     }
 
@@ -55,7 +54,7 @@ export class House extends Pane {
 
     draw() {
         const { unread } = this.home;
-        document.title = unread > 0 ? `(${unread}) Roost` : "Roost";
+        document.title = unread > 0 ? `(${number(unread)}) Roost` : "Roost";
         if (this.#keys.main.startsWith("none")) this.#place("main", this.#emptyKey, () => this.#nothing());
         const { symbol = "", text = "", next = undefined } = this.#notice() ?? {};
         if (this.#banner.dataset.text === text) return;
@@ -67,15 +66,20 @@ export class House extends Pane {
     #notice() {
         const { problem, isAway } = this.home;
         if (problem) {
-            const next = button("Start again", () => location.reload(), "text-btn");
-            return { symbol: "alert", text: `Roost has stopped. ${problem}`, next };
+            const next = button(t("Start again"), () => location.reload(), "text-btn");
+            return { symbol: "alert", text: t("Roost has stopped. {reason}", { reason: problem }), next };
+        }
+        if (this.#lacksPane && !isAway) {
+            // Browsers do not try a failed module again.
+            const next = button(t("Start again"), () => location.reload(), "text-btn");
+            return { symbol: "alert", text: t("A part of Roost could not be loaded."), next };
         }
         if (isAway) {
-            const reason = navigator.onLine ? "Connecting again…" : "You are offline.";
-            return { symbol: "away", text: `${reason} What you write goes out later.` };
+            const reason = navigator.onLine ? t("Connecting again…") : t("You are offline.");
+            return { symbol: "away", text: `${reason} ${t("What you write goes out later.")}` };
         }
-        const next = this.#loadRelease && button("Load it", this.#loadRelease, "text-btn");
-        return next && { symbol: "again", text: "A new version of Roost is ready.", next };
+        const next = this.#loadRelease && button(t("Load it"), this.#loadRelease, "text-btn");
+        return next && { symbol: "again", text: t("A new version of Roost is ready."), next };
     }
 
     get #emptyKey() {
@@ -92,10 +96,13 @@ export class House extends Pane {
             return;
         }
         const hasMain = ["chat", "request"].includes(place) || (place === "settings" && name !== "");
+        const needed = [place, place === "settings" ? "page" : detail];
+        this.setAttribute("aria-busy", `${!hasPanes(needed)}`);
+        if (!hasPanes(needed)) return void this.#load(needed);
         this.dataset.depth = detail === "details" ? "side" : hasMain ? "main" : "list";
 
         const list = ["settings", "search", "new", "new-group"].includes(place) ? place : "chats";
-        this.#place("list", list, () => this.#list(list));
+        this.#place("list", list, () => (list === "chats" ? new ChatList(home) : makePane(list, home)));
 
         // On a wide window a conversation stays while its person searches for another.
         const stays = ["search", "new", "new-group"].includes(place) && this.#keys.main.startsWith("chat ");
@@ -107,7 +114,7 @@ export class House extends Pane {
         this.#skip.hidden = !document.getElementById("write");
 
         const side = place === "chat" && detail === "details" ? name : "";
-        if (side) this.#place("side", side, () => new Details(home, side));
+        if (side) this.#place("side", side, () => makePane("details", home, side));
         else {
             this.#panes.side?.remove();
             this.#panes.side = undefined;
@@ -122,19 +129,7 @@ export class House extends Pane {
      * @param {string} secret
      */
     async #join(group, secret) {
-        const answer = await ask({
-            title: "Do you want to come into this group?", keep: "Stay out",
-            text: "Everybody in the group will see your name and what you write there.",
-            choices: [{ value: "join", text: "Come in" }],
-        });
-        if (!answer) return goInstead("");
-        try {
-            this.home.learn(group, await this.home.client.joinGroup(group, secret));
-            goInstead("chat", group);
-        } catch (error) {
-            toast(explain(error));
-            goInstead("");
-        }
+        await (await import("./group-invitation.js")).joinByLink(this.home, group, secret);
     }
 
     /** @param {"list" | "main" | "side"} place @param {string} key @param {() => HTMLElement} build */
@@ -147,37 +142,41 @@ export class House extends Pane {
         this.#panes[place] = pane;
     }
 
-    /** @param {string} place */
-    #list(place) {
-        switch (place) {
-            case "settings": return new Settings(this.home);
-            case "search": return new Search(this.home);
-            case "new": return new NewChat(this.home);
-            case "new-group": return new NewGroup(this.home);
-            default: return new ChatList(this.home);
+    /** @param {string[]} panes */
+    async #load(panes) {
+        // Modules of two releases must not meet.
+        if (this.#loadRelease && !navigator.serviceWorker?.controller) return location.reload();
+        try {
+            await loadPanes(panes);
+        } catch (error) {
+            console.warn(error);
+            this.#lacksPane = true;
+            toast(t("A part of Roost could not be loaded."));
+            this.home.note();
+            return goInstead("");
         }
+        if (!this.isGone) this.#arrange();
     }
 
     /** @param {string} place @param {string} name */
     #main(place, name) {
-        if (place === "chat") return new Room(this.home, name);
-        if (place === "request") return new Request(this.home, name);
-        return place === "settings" ? new SettingsPage(this.home, name) : this.#nothing();
+        if (place === "chat" || place === "request") return makePane(place, this.home, name);
+        return place === "settings" ? makePane("page", this.home, name) : this.#nothing();
     }
 
     #nothing() {
-        const keys = navigator.userAgent.includes("Mac") ? "⌘ K" : "Ctrl K";
+        const keys = navigator.userAgent.includes("Mac") ? "⌘ K" : t("Ctrl K");
         const content = this.home.list.length > 0 ? [
-            make("p", {}, "Choose a chat",
-                make("span", { class: "keys" }, ", or press ", make("kbd", {}, keys), " to search")),
+            make("p", {}, t("Choose a chat")),
+            make("p", { class: "keys" }, tParts("Press {keys} to search", { keys: make("kbd", { dir: "ltr" }, keys) })),
         ] : [
-            make("h1", { class: "big" }, "Whom would you like to write to?"),
-            make("p", {}, "Ask for their user name, or tell them yours. You are ", make("b", {}, this.home.user),
-                ` at ${location.host}.`),
+            make("h1", { class: "big" }, t("Whom would you like to write to?")),
+            make("p", {}, t("Ask for their user name, or tell them yours."), " ", tParts("You are {user} at {server}.",
+                { user: make("b", { dir: "ltr" }, this.home.user), server: location.host })),
             make("div", { class: "btns" },
-                make("a", { class: "btn main", href: "#/new" }, icon("compose", "s flip"), "New chat")),
+                make("a", { class: "btn main", href: "#/new" }, icon("compose", "s flip"), t("New chat"))),
         ];
-        return make("section", { class: "pane room", "aria-label": "Conversation" },
+        return make("section", { class: "pane room", "aria-label": t("Conversation") },
             make("div", { class: "none" }, content));
     }
 
@@ -218,7 +217,7 @@ export class House extends Pane {
      * @param {boolean} isUnread
      */
     #step(step, isUnread) {
-        const { list } = this.home;
+        const list = this.home.list.filter((chat) => !chat.isArchived);
         const [, open] = route();
         const at = list.findIndex(({ name }) => name === open);
         const order = step > 0 ? list.slice(at + 1) : list.slice(0, Math.max(0, at)).reverse();

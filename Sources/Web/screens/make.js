@@ -96,7 +96,7 @@ const initials = (title) =>
  */
 export function egg(name, title, classes = "") {
     const shape = name.startsWith("~") ? "egg box" : "egg";
-    const attributes = { class: `${shape} ${classes}`, "data-egg": eggOf(name), "aria-hidden": true };
+    const attributes = { class: `${shape} ${classes}`, "data-egg": eggOf(name), "data-of": name, "aria-hidden": true };
     return make("span", attributes, initials(title));
 }
 

@@ -1,3 +1,5 @@
+import { t } from "../languages/text.js";
+
 // What differs on Apple's devices.
 
 /** All browsers there use WebKit. An iPad says that it is a Mac. */
@@ -13,6 +15,6 @@ const isInstalled = /** @type {any} */ (navigator).standalone === true
 export const isIosBrowser = isIos && !isInstalled;
 export const isIosHomeScreen = isIos && isInstalled;
 
-export const howToInstall = "Tap Share, then Add to Home Screen.";
-export const howToMove = "Roost on the home screen begins empty. Log in there, then add it here in Settings, Devices, "
-    + "with “Bring my chats along”.";
+export const howToInstall = t("Tap Share, then Add to Home Screen.");
+export const howToMove = t("Roost on the home screen begins empty. Log in there, then add it here in Settings, "
+    + "Devices, with “Bring my chats along”.");

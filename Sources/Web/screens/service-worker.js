@@ -1,5 +1,7 @@
 // The page's side of the service worker.
 
+import { firstScreen } from "./doorstep.js";
+
 const address = "worker.js";
 
 /**
@@ -21,9 +23,14 @@ async function register() {
     // The page's policy lets no text become the address of a script, except through this.
     const { trustedTypes } = /** @type {any} */ (window);
     const scripts = trustedTypes?.createPolicy("worker", { createScriptURL: () => address });
+    // The worker loads all files, which must not slow the first screen down.
+    await firstScreen;
     await serviceWorker.register(scripts?.createScriptURL(address) ?? address, { type: "module" });
     return serviceWorker.ready;
 }
+
+/** For a page without a worker, whose further modules would come from another release. */
+let outdate = () => {};
 
 /**
  * Tells when another release is ready. Without `load` it takes over when all tabs are closed.
@@ -31,6 +38,7 @@ async function register() {
  * @param {(load: () => void) => void} offer
  */
 export async function watchReleases(offer) {
+    outdate = () => offer(() => location.reload());
     const current = await registration;
     const check = () => {
         if (current?.waiting) offer(() => current.waiting?.postMessage({ takeOver: true }));
@@ -50,6 +58,7 @@ let checkedTag = "";
 export async function lookForRelease() {
     try {
         const tag = (await fetch(address, { method: "HEAD" })).headers.get("ETag");
+        if (tag && checkedTag && tag !== checkedTag && !navigator.serviceWorker?.controller) outdate();
         if (tag !== checkedTag) await (await registration)?.update();
         checkedTag = tag;
     } catch {

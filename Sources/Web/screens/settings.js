@@ -1,4 +1,6 @@
+import { t } from "../languages/text.js";
 import { ask } from "./dialogs.js";
+import { chooseLanguage } from "./language.js";
 import { fill, icon, make } from "./make.js";
 import { Pane } from "./pane.js";
 import { head } from "./parts.js";
@@ -6,13 +8,13 @@ import { go, pathTo, route } from "./route.js";
 
 /** The pages of settings. `settings-page.js` has their content. */
 export const pages = [
-    { name: "profile", title: "Profile", symbol: "user" },
-    { name: "privacy", title: "Privacy", symbol: "eye" },
-    { name: "devices", title: "Devices", symbol: "laptop" },
-    { name: "notifications", title: "Notifications", symbol: "bell" },
-    { name: "storage", title: "Storage", symbol: "store" },
-    { name: "blocked", title: "Blocked people", symbol: "block" },
-    { name: "invite", title: "Invite somebody", symbol: "invite" },
+    { name: "profile", title: t("Profile"), symbol: "user" },
+    { name: "privacy", title: t("Privacy"), symbol: "eye" },
+    { name: "devices", title: t("Devices"), symbol: "laptop" },
+    { name: "notifications", title: t("Notifications"), symbol: "bell" },
+    { name: "storage", title: t("Storage"), symbol: "store" },
+    { name: "blocked", title: t("Blocked people"), symbol: "block" },
+    { name: "invite", title: t("Invite somebody"), symbol: "invite" },
 ];
 
 /** The list of settings. */
@@ -21,13 +23,16 @@ export class Settings extends Pane {
         icon(symbol), make("span", { class: "grow" }, title)));
 
     begin() {
+        const language = make("button", { class: "row", type: "button", click: chooseLanguage },
+            icon("globe"), make("span", { class: "grow" }, t("Language")));
         const leave = make("button", { class: "row", type: "button", click: () => this.#leave() },
-            icon("leave", "flip"), make("span", { class: "grow" }, "Log out"));
-        fill(this, { class: "pane list", role: "navigation", "aria-label": "Settings" },
-            head("Settings", { href: "#/", label: "Back to chats" }), this.alert,
+            icon("leave", "flip"), make("span", { class: "grow" }, t("Log out")));
+        fill(this, { class: "pane list", role: "navigation", "aria-label": t("Settings") },
+            head(t("Settings"), { href: "#/", label: t("Back to chats") }), this.alert,
             make("div", { class: "scroll", tabindex: -1 },
-                make("ul", { class: "rows" }, [...this.#links, leave].map((row) => make("li", {}, row)))),
-            make("p", { class: "hint foot-note" }, `You are ${this.home.user} at ${location.host}.`));
+                make("ul", { class: "rows" }, [...this.#links, language, leave].map((row) => make("li", {}, row)))),
+            make("p", { class: "hint foot-note" },
+                t("You are {user} at {server}.", { user: this.home.user, server: location.host })));
         this.listen(window, "hashchange", () => this.draw());
     }
 
@@ -42,13 +47,14 @@ export class Settings extends Pane {
 
     async #leave() {
         const answer = await ask(this.home.client.trust.devices.length > 1 ? {
-            title: "Log out of this browser?", text: "Your messages are deleted here. They stay on your other devices.",
-            keep: "Stay", choices: [{ value: "leave", text: "Log out", isBad: true }],
+            title: t("Log out of this browser?"),
+            text: t("Your messages are deleted here. They stay on your other devices."),
+            keep: t("Stay"), choices: [{ value: "leave", text: t("Log out"), isBad: true }],
         } : {
-            title: "Log out of your only device?", keep: "Stay",
-            text: "Your messages are deleted for good. At your next login you begin with a new identity, and your "
-                + "contacts are told. To keep your identity, stay logged in or add another device first.",
-            choices: [{ value: "add", text: "Add a device" }, { value: "leave", text: "Log out", isBad: true }],
+            title: t("Log out of your only device?"), keep: t("Stay"),
+            text: t("Your messages are deleted for good. At your next login you begin with a new identity, and your "
+                + "contacts are told. To keep your identity, stay logged in or add another device first."),
+            choices: [{ value: "add", text: t("Add a device") }, { value: "leave", text: t("Log out"), isBad: true }],
         });
         if (answer === "add") go("settings", "devices");
         if (answer === "leave") await this.attempt(() => this.home.logOut());

@@ -1,5 +1,6 @@
 import { toBase64Url, utf8 } from "../encryption/bytes.js";
 import { sha256 } from "../encryption/primitives.js";
+import { loadLanguage } from "../languages/choice.js";
 
 // The files of one release, so that the page opens at once, and without the server.
 
@@ -44,3 +45,10 @@ export function answer(request, { paths, hash }) {
     const kept = caches.match(pathname, { cacheName: prefix + hash, ignoreVary: true });
     return kept.then((response) => response ?? fetch(request));
 }
+
+/**
+ * Call it before each notification: the person may have chosen another language since the worker started.
+ *
+ * @param {Release} release
+ */
+export const loadKeptLanguage = (release) => loadLanguage((path) => answer(new Request(path), release) ?? fetch(path));

@@ -61,14 +61,23 @@ def test_new_release_waits_for_the_person(world):
     mira.context.route("**/screens/room.js", lambda route: route.fulfill(body=""))
     module = copy / "Sources/Web/screens/chat-list.js"
     module.write_text(module.read_text().replace("Nobody here yet", "A newer release"))
+    late = copy / "Sources/Web/screens/settings.js"
+    late.write_text(late.read_text().replace('t("Privacy")', '"Newer privacy"'))
     same(mira.until("""navigator.serviceWorker.ready.then((known) => known.update()).then(({ installing }) =>
         installing && new Promise((done) => installing.onstatechange = () => done(installing.state)))"""), "redundant")
     mira.context.unroute_all()
     mira.page.reload()
     mira.see(".banner", "new version")
     mira.see("h2", "Nobody here yet")
+    # What loads on demand comes from the release of its page.
+    mira.go("settings")
+    same(mira.see("a[href$=privacy]").inner_text(), "Privacy")
+    mira.go("")
     mira.push("Load it")
     mira.see("h2", "A newer release")
+    mira.context.route("**/*.js", lambda route: route.abort())
+    mira.go("settings")
+    mira.see("a", "Newer privacy")
     same(len(mira.page.evaluate("caches.keys()")), 1)
 
 

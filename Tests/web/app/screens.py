@@ -1,7 +1,7 @@
 """A tour of every screen, for the test of accessibility and for the screenshots."""
 
 from world import DESKTOP
-from axe_playwright_python.base import AXE_SCRIPT
+from review import barriers
 
 # The key in a slot has 32 bytes. With another one, the message cannot be read.
 WRONG_KEY = "(bytes) => bytes.length === 32 ? new Uint8Array(32) : bytes"
@@ -179,19 +179,6 @@ def trouble(world, mira, jonas, ada):
     mira.say("")
     mira.see(".banner")
     yield "offline", mira
-
-
-def barriers(page, asks_axe):
-    """What axe finds, and what scrolls sideways."""
-    if not page.evaluate("'axe' in window"):
-        page.evaluate(f"() => {{ {AXE_SCRIPT}\n }}")
-    return page.evaluate("""async (asksAxe) => [
-        ...(asksAxe ? (await axe.run({ resultTypes: ["violations"], preload: false })).violations : [])
-            .map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 150)}`),
-        ...[...document.querySelectorAll("body, .scroll, dialog")]
-            .filter((part) => part.scrollWidth > part.clientWidth)
-            .map((part) => `too wide: ${part.cloneNode().outerHTML}`),
-    ]""", asks_axe)
 
 
 def test_axe_finds_nothing_on_any_screen(world):

@@ -1,6 +1,7 @@
 """A cluster, a Chromium, and the people who use them. Installs what it needs from PyPI."""
 
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -32,6 +33,12 @@ def until(what, condition):
 
 def same(actual, expected):
     assert actual == expected, f"{actual!r}, expected {expected!r}"
+
+
+@functools.cache
+def catalog(language):
+    path = nodes.ROOT / f"Sources/Web/languages/{language}.json"
+    return json.loads(path.read_text()) if path.exists() else {}
 
 
 class World(contextlib.ExitStack):
@@ -103,7 +110,7 @@ class World(contextlib.ExitStack):
             context.add_init_script(NO_WORKER)
         if script:
             context.add_init_script(script)
-        return Tab(context, name, url or self.urls[node])
+        return Tab(context, name, url or self.urls[node], options["locale"].split("-")[0])
 
     def person(self, name, **options):
         return self.visit(self.new_name(name), **options).sign_up()
@@ -145,16 +152,30 @@ class World(contextlib.ExitStack):
 class Tab:
     """What a person does and sees."""
 
-    def __init__(self, context, name, url):
+    language = "en"
+
+    def __init__(self, context, name, url, language="en"):
+        self.language = language
         self.context, self.name, self.url = context, name, url.split("#")[0]
         self.page = context.new_page()
         self.page.goto(url, wait_until="commit")
 
     def another(self, path=""):
-        return Tab(self.context, self.name, self.url + path)
+        return Tab(self.context, self.name, self.url + path, self.language)
+
+    def speak(self, language):
+        """Chooses a language, which loads the page again."""
+        self.page.evaluate("async (code) => (await import('/languages/choice.js')).saveChoice(code)", language)
+        self.language = language
+        self.page.reload()
+        self.see(".app .pane, .gate")
+
+    def word(self, text):
+        """A whole English text in the language of this tab."""
+        return catalog(self.language).get(text, text)
 
     def find(self, selector, text=None):
-        return self.page.locator(selector, has_text=text).filter(visible=True)
+        return self.page.locator(selector, has_text=self.word(text)).filter(visible=True)
 
     def see(self, selector, text=None):
         found = self.find(selector, text).last
@@ -182,7 +203,7 @@ class Tab:
         self.find(selector, text).last.click()
 
     def push(self, label):
-        self.page.get_by_role("button", name=label, exact=True).last.click()
+        self.page.get_by_role("button", name=self.word(label), exact=True).last.click()
 
     def press(self, *keys):
         for key in keys:
@@ -198,6 +219,7 @@ class Tab:
             addEventListener("hashchange", () => done(), { once: true });
             location.hash = path;
         })""", f"#/{path}")
+        self.page.locator(".app[aria-busy=true]").wait_for(state="detached")
 
     def open_chat(self, name):
         self.go(f"chat/{name}")
@@ -245,7 +267,7 @@ class Tab:
         self.see(".tray li")
 
     def tick(self, text, *labels):
-        labels = ", ".join(f".t[aria-label^='{label}']" for label in labels)
+        labels = ", ".join(f".t[aria-label^='{self.word(label)}']" for label in labels)
         self.see(f".mine:has({labels})", text)
 
     def texts(self):
@@ -253,7 +275,7 @@ class Tab:
 
     def open_menu(self):
         """Opens the menu of the latest message by the keyboard. Only what is sent has all items."""
-        self.see_no(".log .t:is([aria-label^=Waiting], [aria-label=Accepted])")
+        self.see_no(".log .t:has([href='#t-waiting'], [href='#t-accepted'])")
         self.page.focus(".log")
         self.press("ArrowUp", "Enter")
 

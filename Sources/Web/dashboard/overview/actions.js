@@ -1,10 +1,10 @@
 import { openDialog, openForm, toast } from "../../screens/dialogs.js";
 import { make } from "../../screens/make.js";
 import { action, selection } from "../../screens/parts.js";
-import { list, plural, span } from "../../screens/words.js";
+import { list, span } from "../../screens/words.js";
 import { get, post } from "../admin.js";
 import { hint, into, load, prose, table } from "../parts.js";
-import { bytes, capital, number } from "../units.js";
+import { bytes, capital, number, plural } from "../units.js";
 
 // Changes of the cluster. Each shows what it would do, and then asks.
 

@@ -1,7 +1,7 @@
 import { make, tool } from "../../screens/make.js";
-import { list, plural } from "../../screens/words.js";
+import { list } from "../../screens/words.js";
 import { badge, facts, hint, meter, panel, table } from "../parts.js";
-import { bytes, capital, duration, moment, unknown } from "../units.js";
+import { bytes, capital, duration, milliseconds, moment, number, plural, unknown } from "../units.js";
 import { addNodes, openNode } from "./actions.js";
 
 /** @typedef {import("../overview").Overview} Overview */
@@ -38,6 +38,17 @@ export function nodesPanel(view, mayAct) {
             [...(waiting.length > 1 ? [waiting] : []), ...waiting.map((name) => [name])].map((names) =>
                 make("button", { class: "btn", type: "button", click: () => addNodes(names) },
                     `Add ${list(names)}…`))));
+}
+
+/** @param {Overview} view */
+export function regionsPanel({ region, regions = [] }) {
+    const rows = regions.map(({ name, state, members, reached, roundTripMs, waiting }) => [
+        name, badge(capital(state), state === "linked" ? "ok" : state === "cut off" ? "critical" : "warning"),
+        members > 0 ? `${reached} of ${members}` : unknown, milliseconds(roundTripMs), number(waiting),
+    ]);
+    return panel("Other regions", "", table(["Region", "State", "Nodes", "Round trip", "Waiting"], rows, "nodes"),
+        hint(`The rest of this page is about ${region}. Waiting counts requests and groups. ` +
+            "Messages to a region that is cut off wait on their senders' devices."));
 }
 
 /** @param {Overview} view */

@@ -2,7 +2,7 @@ import { make } from "../../screens/make.js";
 import { hint } from "../parts.js";
 import { patch } from "../patch.js";
 import { changesPanel, servicesPanel } from "./events.js";
-import { copiesPanel, diskPanel, nodesPanel, stopPanel } from "./nodes.js";
+import { copiesPanel, diskPanel, nodesPanel, regionsPanel, stopPanel } from "./nodes.js";
 import { plotter } from "./plot.js";
 import { ringPanel } from "./ring.js";
 import { connectionsPanel, messagesPanel, speedPanel, waitingPanel } from "./traffic.js";
@@ -25,7 +25,7 @@ export function overviewPage(signal, feed) {
         if (!view) return patch(page, [make("h1", { class: "sr" }, "Cluster"), hint("Asking the cluster…")]);
         const plot = plotter(view.history, pointer);
         patch(page, [
-            verdict(view, Boolean(outage)), nodesPanel(view, mayAct),
+            verdict(view, Boolean(outage)), nodesPanel(view, mayAct), ...(view.regions ? [regionsPanel(view)] : []),
             stopPanel(view), copiesPanel(view), diskPanel(view),
             speedPanel(view, plot), messagesPanel(view, plot), waitingPanel(view, plot), connectionsPanel(view, plot),
             ringPanel(view, mayAct), changesPanel(view), servicesPanel(view),

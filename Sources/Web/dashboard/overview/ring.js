@@ -1,8 +1,7 @@
 import { make, makeSvg } from "../../screens/make.js";
 import { button } from "../../screens/parts.js";
-import { plural } from "../../screens/words.js";
 import { badge, facts, hint, meter, panel } from "../parts.js";
-import { bytes, duration, number } from "../units.js";
+import { bytes, duration, number, plural } from "../units.js";
 import { limitMove, pauseMove } from "./actions.js";
 
 /** @typedef {import("../overview").Ring} Ring */

@@ -1,10 +1,9 @@
 import { fillIn } from "../../screens/dialogs.js";
 import { egg, icon, make, refill } from "../../screens/make.js";
 import { button } from "../../screens/parts.js";
-import { plural } from "../../screens/words.js";
 import { AdminRefusal, get, post } from "../admin.js";
 import { badge, hint, load, nothing, sheet, showLink } from "../parts.js";
-import { capital } from "../units.js";
+import { capital, plural } from "../units.js";
 import { openUser } from "./user.js";
 
 /** @typedef {import("./user.js").User} User */

@@ -10,8 +10,8 @@ import Testing
     /// The paths of all files that a browser needs, from the folder.
     private static func paths() throws -> [String] {
         let found = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
-        return found.filter { $0.contains(".") && !$0.hasSuffix(".json") && !$0.hasSuffix(".d.ts") }
-            .filter { !$0.hasPrefix("dashboard/") }
+        return found.filter { $0.contains(".") && !$0.hasSuffix(".d.ts") }
+            .filter { !$0.hasPrefix("dashboard/") && !["package.json", "tsconfig.json"].contains($0) }
     }
 
     // Tests/web/served.js compares the contents.

@@ -59,6 +59,7 @@ struct WebFile: Sendable {
         case "css": "text/css; charset=utf-8"
         case "html": "text/html; charset=utf-8"
         case "js": "text/javascript; charset=utf-8"
+        case "json": "application/json"
         case "png": "image/png"
         case "svg": "image/svg+xml"
         case "webmanifest": "application/manifest+json"

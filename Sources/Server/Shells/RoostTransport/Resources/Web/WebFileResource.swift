@@ -8,7 +8,7 @@ struct WebFileResource: Sendable {
 
     /// Nothing inline, and nothing from other origins. Files that people have sent are blobs of the page.
     private static let policy = """
-        default-src 'self'; img-src 'self' blob:; object-src 'none'; base-uri 'none'; \
+        default-src 'self'; img-src 'self' blob:; media-src 'self' blob:; object-src 'none'; base-uri 'none'; \
         form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker
         """
 

@@ -1,0 +1,60 @@
+"""What the first screen loads, and how the rest follows."""
+
+from world import nodes
+
+FIRST_SCREEN_BYTES_MAX = 150_000
+# The worker begins after the first screen. Held back, it leaves each visit as cold as the first.
+HELD_WORKER = "navigator.serviceWorker.register = () => new Promise(() => {})"
+LOADED = """Object.fromEntries(performance.getEntries().filter((entry) => "encodedBodySize" in entry)
+    .map(({ name, encodedBodySize }) => [new URL(name).pathname, encodedBodySize])
+    .filter(([path]) => !path.startsWith("/v1/")))"""
+
+
+def test_the_first_screen_is_small(world):
+    largest = max((nodes.ROOT / "Sources/Web/languages").glob("*.json"), key=lambda path: path.stat().st_size)
+    mira = world.visit(
+        world.new_name("mira"), url="about:blank", script=f"if (navigator.serviceWorker) {HELD_WORKER}",
+        has_worker=True, locale=largest.stem)
+    # Any route turns the browser's cache off.
+    mira.context.route("**/nothing", lambda route: route.abort())
+
+    def measure(screen, selector):
+        mira.page.goto("about:blank")
+        mira.page.goto(world.urls[0])
+        mira.see(selector)
+        mira.page.wait_for_load_state("networkidle")
+        loaded = mira.page.evaluate(LOADED)
+        total = sum(loaded.values())
+        print(f"  {screen}, {largest.stem}: {total} bytes in {len(loaded)} files")
+        assert loaded[f"/languages/{largest.name}"] > 0 and "/screens/room.js" not in loaded, loaded
+        # Only a node compresses.
+        assert world.options.from_disk or total <= FIRST_SCREEN_BYTES_MAX, loaded
+
+    measure("login", "#name")
+    mira.sign_up()
+    mira.make_group("Notes")
+    measure("list of chats", ".list .row")
+
+
+def test_unseen_screens_and_languages_open_offline(world):
+    mira = world.person("mira", has_worker=True)
+    mira.wait_for_worker()
+    mira.context.set_offline(True)
+    mira.context.route("**/*", lambda route: route.abort())
+    mira.speak("es")
+    mira.go("settings/storage")
+    mira.see(".page h2", "en este navegador")
+    mira.go("new-group")
+    mira.see("#group-name")
+
+
+def test_a_screen_that_cannot_be_loaded_says_so(world):
+    mira = world.person("mira", script=HELD_WORKER, has_worker=True)
+    mira.context.route("**/screens/search.js", lambda route: route.abort())
+    mira.go("search")
+    mira.see(".banner", "could not be loaded")
+    mira.context.unroute_all()
+    with mira.page.expect_navigation():
+        mira.push("Start again")
+    mira.go("search")
+    mira.see(".find input")
