@@ -143,6 +143,7 @@ let package = Package(
         library("Protocol/RoostFrames", ["RoostCore"]),
         library(
             "Protocol/RoostFrameCodec", ["RoostCore", "RoostFrames", protobuf], exclude: ["generate", "roost.proto"]),
+        library("Protocol/RoostTyping", ["RoostCore"]),
         library("Protocol/RoostFiles", ["RoostCore"]),
 
         library("Client/RoostEncryption", ["RoostCore", "RoostFiles", crypto]),
@@ -172,11 +173,12 @@ let package = Package(
             "Server/Machines/RoostControl",
             ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", orderedCollections]),
         library("Server/Machines/RoostRegisters", ["RoostCore", "RoostServerCore", "RoostConsensus"]),
+        library("Server/Machines/RoostRegions", ["RoostCore", "RoostServerCore", "RoostRegisters"]),
         library(
             "Server/Machines/RoostNode",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostMailbox",
-                "RoostSession", "RoostRegisters", deques, heaps, orderedCollections,
+                "RoostSession", "RoostRegisters", "RoostRegions", deques, heaps, orderedCollections,
             ]),
         library(
             "Server/Machines/RoostPeerCodec",
@@ -184,6 +186,9 @@ let package = Package(
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl",
                 "RoostNode",
             ]),
+        library(
+            "Server/Machines/RoostRegionLinks",
+            ["RoostCore", "RoostRing", "RoostControl", "RoostNode", "RoostPeerCodec"]),
         library("Server/Machines/RoostPush", ["RoostCore", "RoostMailbox", deques, heaps]),
         library("Server/Machines/RoostOverview", ["RoostCore"]),
         library("Server/Machines/RoostMedia", ["RoostCore", "RoostFiles"]),
@@ -196,7 +201,8 @@ let package = Package(
         library(
             "Server/Shells/RoostTransport",
             [
-                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostRing",
+                "RoostCore", "RoostTyping", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec",
+                "RoostFiles", "RoostRing",
                 "RoostControl", "RoostRegisters", "RoostNode", "RoostPeerCodec", "RoostPush", "RoostMedia", "COpenSSL",
                 "CZlib", "CWebFiles", nioCore, nioPosix, nioEmbedded, nioHTTP1, nioWebSocket, nioTLS, nioSSL, logging,
                 hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes, nioHTTPTypesHTTP1, "RoostConsensus",
@@ -213,7 +219,8 @@ let package = Package(
         library(
             "Server/Shells/RoostServer",
             [
-                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostRing",
+                "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles",
+                "RoostRing",
                 "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl", "RoostRegisters",
                 "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3", "RoostPushSender",
                 "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals,
@@ -221,7 +228,9 @@ let package = Package(
             ]),
 
         system("Commands/CQRCode", debian: "libqrcodegen-dev"),
-        library("Commands/RoostOperator", ["RoostCore", "RoostConnection", "CQRCode", csv], settings: unoptimized),
+        library(
+            "Commands/RoostOperator", ["RoostCore", "RoostTyping", "RoostConnection", "CQRCode", csv],
+            settings: unoptimized),
         library(
             "Commands/RoostBackup",
             [
@@ -231,7 +240,8 @@ let package = Package(
         program(
             "Commands/roost",
             [
-                "RoostCore", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient", "RoostNode",
+                "RoostCore", "RoostTyping", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient",
+                "RoostNode",
                 "RoostStorage", "RoostTransport", "RoostServer", "RoostOperator", nioCore, nioPosix, nioHTTP1,
                 arguments, "RoostBackup", "RoostS3", "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia",
             ], settings: unoptimized, linker: [standalone]),
@@ -239,7 +249,8 @@ let package = Package(
         library(
             "Testing/RoostSimulator",
             [
-                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing", "RoostMembership",
+                "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing",
+                "RoostMembership",
                 "RoostConsensus", "RoostMailbox", "RoostLog", "RoostControl", "RoostRegisters", "RoostNode",
                 "RoostPeerCodec",
             ]),
@@ -260,7 +271,8 @@ let package = Package(
         library(
             "Testing/RoostFuzzing",
             [
-                "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostRing",
+                "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles",
+                "RoostRing",
                 "RoostMembership", "RoostConsensus", "RoostLog", "RoostControl", "RoostRegisters", "RoostNode",
                 "RoostPeerCodec", "RoostMedia", "RoostSimulator",
             ]),
@@ -289,6 +301,7 @@ let package = Package(
 
         tests("ArchitectureTests", []),
         tests("Base/RoostCoreTests", ["RoostCore"]),
+        tests("Protocol/RoostTypingTests", ["RoostCore", "RoostTyping", "RoostConnection"]),
         tests("Protocol/RoostFilesTests", ["RoostCore", "RoostFiles"]),
         tests("Protocol/RoostFrameCodecTests", ["RoostCore", "RoostFrames", "RoostFrameCodec"]),
         tests("Client/RoostClientTests", ["RoostCore", "RoostEncryption", "RoostClient"]),
@@ -309,6 +322,10 @@ let package = Package(
         tests("Server/Machines/RoostMailboxTests", ["RoostCore", "RoostServerCore", "RoostMailbox"]),
         tests("Server/Machines/RoostMediaTests", ["RoostCore", "RoostFiles", "RoostMedia"]),
         tests("Server/Machines/RoostMembershipTests", ["RoostCore", "RoostMembership"]),
+        tests(
+            "Server/Machines/RoostRegionLinksTests",
+            ["RoostCore", "RoostRing", "RoostControl", "RoostNode", "RoostPeerCodec", "RoostRegionLinks"]),
+        tests("Server/Machines/RoostRegionsTests", ["RoostCore", "RoostRegisters", "RoostRegions"]),
         tests(
             "Server/Machines/RoostNodeTests",
             [

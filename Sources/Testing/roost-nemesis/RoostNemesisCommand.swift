@@ -20,6 +20,9 @@ struct RoostNemesisCommand: AsyncParsableCommand {
     @Flag(help: "Run every nemesis and at least a million messages: about half an hour.")
     var long = false
 
+    @Flag(help: "Run three regions 80 ms apart, with travellers, cuts, kills and moves. Needs vde-wirefilter.")
+    var regions = false
+
     @Option(help: "The roost program to test.")
     var roost = ProcessInfo.processInfo.environment["ROOST_BIN"] ?? RoostNemesisCommand.neighbour
 
@@ -74,6 +77,9 @@ struct RoostNemesisCommand: AsyncParsableCommand {
     func run() async throws {
         var options = long ? NemesisOptions.long(roost: roost) : NemesisOptions(roost: roost)
         options.seed = seed
+        if regions {
+            (options.nodes, options.workload.pairs, options.workload.rate) = (3, long ? 9 : 3, long ? 500 : 50)
+        }
         options.nodes = nodes ?? options.nodes
         options.workload.pairs = pairs ?? options.workload.pairs
         options.workload.window = window ?? options.workload.window
@@ -93,15 +99,24 @@ struct RoostNemesisCommand: AsyncParsableCommand {
         if let loadOn {
             let load: LoadRun = try LoadRun(options, urls: loadOn)
             let report: LoadReport = try await load.run(until: stopRequest, progress: progress)
-            print(report.text)
-            if let json { try JSONEncoder().encode(report).write(to: URL(filePath: json)) }
-            throw report.totals.isFaultless ? ExitCode.success : ExitCode.failure
+            return try finish(report, text: report.text, isFaultless: report.totals.isFaultless)
+        }
+        if regions {
+            var run: RegionsRun = try RegionsRun(options, stopRequest: stopRequest, progress: progress)
+            let report: RegionsReport = try await run.run()
+            return try finish(report, text: report.text, isFaultless: report.isFaultless)
         }
         var run = try NemesisRun(options, stopRequest: stopRequest, progress: progress)
         let report = try await run.run()
         print(report.text)
         if let json { try report.write(to: json) }
         guard report.isFaultless else { throw ExitCode.failure }
+    }
+
+    private func finish(_ report: some Encodable, text: String, isFaultless: Bool) throws {
+        print(text)
+        if let json { try JSONEncoder().encode(report).write(to: URL(filePath: json)) }
+        guard isFaultless else { throw ExitCode.failure }
     }
 
     /// Ends the run cleanly: otherwise the nodes would keep running, because they are in separate sessions.

@@ -1,3 +1,5 @@
+import RoostCore
+
 extension ShardMachine {
     /// A shard's numbers for `status`.
     public struct Counts: Equatable, Sendable {
@@ -11,6 +13,10 @@ extension ShardMachine {
         public var fullyAckedMessages = 0
         /// Messages that non-members wrote to groups and that were never delivered.
         public var strayMessages = 0
+        /// Addresses whose home is being searched.
+        public var homeSearches: Int = 0
+        /// Users who are leaving for another region.
+        public var homeMoves: Int = 0
         /// Mailboxes held here.
         public var mailboxes = 0
         /// Users' accounts held here.

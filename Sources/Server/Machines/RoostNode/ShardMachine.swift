@@ -21,11 +21,12 @@ public struct ShardMachine: Sendable {
     public let shardCount: Int
     /// The ring in use; `nil` until the first one is adopted.
     public private(set) var ring: RingTable?
-    private var gateway: GatewayMachine
+    var gateway: GatewayMachine
     var replica = ReplicaMachine()
-    private var presence: PresenceTracker
-    private var handoff: SlotHandoff
-    private var sequencer: GroupSequencer
+    var presence: PresenceTracker
+    var handoff: SlotHandoff
+    var regions: Regions
+    var sequencer: GroupSequencer
     private var deletionCheck: DeletionCheck
     /// Whether the node can serve its clients.
     private var reach = ClusterReachability()
@@ -51,6 +52,7 @@ public struct ShardMachine: Sendable {
         let token = gateway.newToken()
         handoff = SlotHandoff(node: node, shard: shard, shardCount: shardCount, token: token)
         sequencer = GroupSequencer(node: node, token: token)
+        regions = Regions(moves: HomeMoves(token: token))
         deletionCheck = DeletionCheck(node: node, token: token)
     }
 
@@ -92,7 +94,7 @@ public struct ShardMachine: Sendable {
             // At most three at a time: with more, `min` takes an array.
             let roles = min(gateway.nextDeadline, replica.nextDeadline, presence.nextDeadline)
             let copies = min(handoff.nextDeadline, deletionCheck.nextDeadline, sequencer.nextDeadline)
-            return min(roles, copies, min(reach.nextDeadline, wallClocks.nextQuestion))
+            return min(roles, copies, min(reach.nextDeadline, wallClocks.nextQuestion, regions.moves.nextDeadline))
         }
     }
 
@@ -124,11 +126,12 @@ public struct ShardMachine: Sendable {
         schedule(now: now)
     }
 
-    private mutating func sequenceGroups(now: Instant, into actions: inout [ShardAction]) {
+    mutating func sequenceGroups(now: Instant, into actions: inout [ShardAction]) {
+        if regions.areLinked { advanceRegions(now: now, into: &actions) }
         sequencer.advance(gateway: &gateway, replica: &replica, handoff: &handoff, now: now, into: &actions)
     }
 
-    private mutating func schedule(now: Instant) {
+    mutating func schedule(now: Instant) {
         gateway.schedule(now: now)
         replica.schedule(now: now)
         deletionCheck.schedule(hasUncheckedUsers: replica.hasUncheckedUsers, now: now)
@@ -228,9 +231,7 @@ public struct ShardMachine: Sendable {
         replica.adopt(ring, into: &actions)
         wallClocks.adopt(ring.members.map(\.id), of: node, now: now)
         handoff.adopt(ring, replica: &replica, now: now, into: &actions)
-        gateway.adopt(ring, now: now, into: &actions)
-        presence.adopt(ring, gateway: &gateway, replica: &replica, now: now, into: &actions)
-        sequencer.adopt(ring, now: now)
+        adoptWithRegions(ring, now: now, into: &actions)
         replica.noteUnsequencedGroups()
         deletionCheck.adopt(ring, replica: &replica)
         updateReachability(now: now)
@@ -319,10 +320,17 @@ public struct ShardMachine: Sendable {
             if case .clockReply(_, let asked, _, let wallTime) = message {
                 wallClocks.answered(wallTime, by: peer, asked: asked, now: now)
             }
-            presence.received(message, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+            let arrived = regions.slots(of: peer).map(message.arriving) ?? message
+            presence.received(arrived, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
         case .request(let request):
             requested(request, from: peer, now: now, into: &actions)
-        case .reply(let reply):
+        case .reply(var reply):
+            if let region = regions.slots(of: peer) {
+                guard reply.token.part.asksOtherRegions else { break }
+                reply.kind = reply.kind.arriving(from: region)
+            } else if !reply.kind.namesOnly({ ring?.contains($0) == true }) {
+                break
+            }
             replied(reply, from: peer, now: now, into: &actions)
         case .fanOut(let fanOut):
             store(fanOut, from: peer, into: &actions)
@@ -361,6 +369,7 @@ public struct ShardMachine: Sendable {
                 digest, of: request.slot, from: peer, token: token, replica: &replica, now: now, into: &actions)
         }
         guard !replica.isCaching || replica.admit(request, from: peer, into: &actions) else { return }
+        if regions.areLinked, !replica.serves(request, from: peer, as: node, into: &actions) { return }
         replica.handle(request, from: peer, into: &actions)
         for notice in replica.takeNotices() { gateway.forward(notice, into: &actions) }
         if case .subscribe(let subscribe) = request.kind {
@@ -380,14 +389,21 @@ public struct ShardMachine: Sendable {
             let members = fanOut.recipients.map { Whole(of: $0.member, in: $0.slot) }
             guard replica.admit(.message(.fanOut(fanOut), from: peer), about: members, into: &actions) else { return }
         }
-        replica.store(fanOut, from: peer, into: &actions)
+        var incomplete: Set<Slot> = []
+        if regions.areLinked {
+            incomplete = replica.removeStrangers(from: &fanOut, of: peer, as: node, into: &actions)
+            if fanOut.recipients.isEmpty { return }
+        }
+        replica.store(fanOut, from: peer, withoutConfirming: incomplete, into: &actions)
         replica.flushFreed(into: &actions)
     }
 
     private mutating func replied(
         _ reply: GatewayReply, from peer: NodeID, now: Instant, into actions: inout [ShardAction]
     ) {
-        guard reply.kind.namesOnly({ ring?.contains($0) == true }) else { return }
+        if case .elsewhere(let whole) = reply.kind {
+            return refused(reply.token, about: whole.whole, by: peer, now: now, into: &actions)
+        }
         switch reply.token.part {
         case .calls:
             gateway.answered(reply, by: peer, now: now, into: &actions)
@@ -398,6 +414,8 @@ public struct ShardMachine: Sendable {
             handoff.replied(reply, from: peer, replica: &replica, now: now, into: &actions)
         case .gateway:
             gateway.replied(reply, from: peer, now: now, into: &actions)
+        case .moves:
+            regions.moves.replied(reply, from: peer, now: now)
         case .deletionCheck:
             guard case .accountsChecked(let mismatches) = reply.kind, let slot = deletionCheck.slot(of: reply.token),
                 case let users = mismatches.map({ Whole(of: $0.user, in: slot) }),
@@ -515,6 +533,7 @@ public struct ShardMachine: Sendable {
         gateway.count(into: &counts)
         replica.count(into: &counts)
         handoff.count(into: &counts)
+        (counts.homeSearches, counts.homeMoves) = (gateway.searchCount, regions.moves.count)
         return counts
     }
 }

@@ -108,6 +108,9 @@ extension PeerMessageCodec {
         case .fetched(let fetched):
             begin(.fetched, &writer)
             write(fetched, to: &writer)
+        case .elsewhere(let whole):
+            begin(.elsewhere, &writer)
+            writer.write(whole)
         case .accounts(let listing):
             begin(.accounts, &writer)
             write(listing, to: &writer)
@@ -248,6 +251,8 @@ extension PeerMessageCodec {
             return .registerAccepted(try reader.readBallot())
         case .registerConflict:
             return .registerConflict(try reader.readBallot(), promised: try reader.readBallot())
+        case .elsewhere:
+            return .elsewhere(try reader.readAddress())
         case .accounts:
             return .accounts(try readListing(from: &reader))
         case .page:
@@ -277,7 +282,7 @@ extension PeerMessageCodec {
             .readRegister, .prepareRegister, .acceptRegister, .pull, .pullChanges, .compare, .confirm, .collect,
             .finish, .fanOut,
             .replicateToGroup, .receiptsKnown, .askUnread, .askRequests, .askReaders, .accountCheck, .erase,
-            .listAccounts, .restore, .closeGap, .identityBegun, .identityHeard:
+            .listAccounts, .restore, .closeGap, .exportAccount, .pinned, .identityBegun, .identityHeard:
             throw .invalidValue(field: "reply kind")
         }
     }

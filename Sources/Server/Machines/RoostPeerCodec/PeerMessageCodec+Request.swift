@@ -144,6 +144,12 @@ extension PeerMessageCodec {
             writer.writeFixed(token)
             writer.write(after != nil)
             if let after { writer.write(after) }
+        case .exportAccount(let token, let user, let move, let cursor):
+            begin(.exportAccount, &writer)
+            writer.writeFixed(token)
+            writer.write(user)
+            writer.writeFixed(move)
+            write(cursor, to: &writer)
         case .restore(let token, let data):
             begin(.restore, &writer)
             writer.writeFixed(token)
@@ -217,6 +223,10 @@ extension PeerMessageCodec {
                     inbound: try readPlaces(from: &reader), own: try readPlaces(from: &reader)))
         case .listAccounts:
             .listAccounts(token: try reader.readID(), after: try reader.readBool() ? try reader.readAddress() : nil)
+        case .exportAccount:
+            .exportAccount(
+                token: try reader.readID(), user: try reader.readAddress(), move: try reader.readUInt64(),
+                after: try readCursor(from: &reader))
         case .restore:
             .restore(token: try reader.readID(), try readRestored(from: &reader))
         case .closeGap:
@@ -271,7 +281,7 @@ extension PeerMessageCodec {
             .announce, .receiptFor, .fetched, .registerRead, .registerPromised, .registerAccepted, .registerConflict,
             .page, .pageWithBundles, .compared, .confirmed, .collected, .behind, .finished, .fanOutStored, .fanOut,
             .accountDisabled, .tokenChanged, .settingsChanged, .unread, .seen, .requests, .requested, .readers,
-            .accountsChecked, .accounts,
+            .accountsChecked, .accounts, .elsewhere, .pinned,
             .erased, .replicatedNewStream, .identityBegun, .identityHeard:
             throw .invalidValue(field: "request kind")
         }

@@ -12,6 +12,8 @@ public enum PeerMessageCodec {
         case subscribeAgain = 1
         case identityBegun = 2
         case identityHeard = 3
+        /// Stands before a request.
+        case pinned = 4
         case replicate = 16
         case ask = 17
         case subscribe = 18
@@ -32,6 +34,7 @@ public enum PeerMessageCodec {
         case erase = 52
         case listAccounts = 53
         case restore = 54
+        case exportAccount = 55
         case askReaders = 34
         case collect = 30
         case finish = 31
@@ -61,6 +64,7 @@ public enum PeerMessageCodec {
         case confirmed = 81
         case pageWithBundles = 82
         case accounts = 83
+        case elsewhere = 84
         case devicesChanged = 150
         case settingsChanged = 151
         case unread = 152
@@ -91,6 +95,7 @@ public enum PeerMessageCodec {
         case .subscribeAgain:
             writer.write(Kind.subscribeAgain.rawValue)
         case .request(let request):
+            if request.isPinned { writer.write(Kind.pinned) }
             write(request, to: &writer)
         case .reply(let reply):
             write(reply, to: &writer)
@@ -115,6 +120,9 @@ public enum PeerMessageCodec {
             message = .presence(try readPresence(from: &reader))
         } else if kind == .identityBegun || kind == .identityHeard {
             message = .identity(try readIdentity(kind, from: &reader))
+        } else if kind == .pinned {
+            guard let kind = Kind(rawValue: try reader.readByte()) else { throw .invalidValue(field: "request kind") }
+            message = .request(try readRequest(kind, from: &reader).pinned())
         } else if kind == .fanOut {
             message = .fanOut(try readFanOut(from: &reader))
         } else if kind.rawValue < Kind.replicated.rawValue {

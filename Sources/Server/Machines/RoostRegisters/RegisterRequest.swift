@@ -6,11 +6,15 @@ public enum RegisterRequest: Equatable, Sendable {
     case change(Address, StoredChange)
     /// Read the register at this address.
     case read(Address)
+    /// Change the register at this address in one region, wherever its home is. Without a change, read it.
+    case inRegion(ClusterID, Address, StoredChange?)
+    /// Find the home of a user, group or claim. The value is the region's id, or empty if there is none.
+    case locate(Address)
 
     /// The register's address.
     public var address: Address {
         switch self {
-        case .change(let address, _), .read(let address): address
+        case .change(let address, _), .read(let address), .inRegion(_, let address, _), .locate(let address): address
         }
     }
 }

@@ -21,6 +21,8 @@ public enum StoredChange: RegisterChange, Equatable, Sendable {
     case chainPage(ChainPageChange)
     /// What a user has used of its daily limits, at `alice/quotas`.
     case quota(QuotaChange)
+    /// A user's move to another region, at `alice/home`.
+    case home(HomeChange)
     /// Compare and swap, for a register whose value only the caller understands. Refused if it has another value.
     case replace([UInt8], with: [UInt8])
     /// No change, but makes sure that the current value is decided.
@@ -47,6 +49,7 @@ public enum StoredChange: RegisterChange, Equatable, Sendable {
         case .keys(let change): change.apply(to: current)
         case .chainPage(let change): change.apply(to: current)
         case .quota(let change): change.apply(to: current)
+        case .home(let change): change.apply(to: current)
         case .replace(let old, let new): current == new ? .keep : current == old ? .write(new) : .refuse(reason: 1)
         case .keep: .keep
         }

@@ -24,7 +24,7 @@ package final class Cluster: Sendable {
         directory = FileManager.default.temporaryDirectory.appending(path: "roost-cluster-\(UUID().uuidString)")
         do {
             try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)
-            try await Command.run([plan.roost, "key", "new", keyFile.path])
+            if plan.keyFile == nil { try await Command.run([plan.roost, "key", "new", keyFile.path]) }
             for _ in 0..<count { try await addNode() }
         } catch {
             await close(keeping: .nothing)
@@ -33,7 +33,7 @@ package final class Cluster: Sendable {
     }
 
     /// The file with the cluster key.
-    package var keyFile: URL { directory.appending(path: "cluster.key") }
+    package var keyFile: URL { plan.keyFile ?? directory.appending(path: "cluster.key") }
     /// `nil` on loopback.
     package var network: Network? { plan.network }
 
@@ -52,7 +52,7 @@ package final class Cluster: Sendable {
     @discardableResult package func addNode(name: String? = nil, data: URL? = nil) async throws -> ClusterNode {
         let number: Int = state.withLock {
             $0.lastNumber += 1
-            return $0.lastNumber
+            return plan.firstHost - 1 + $0.lastNumber
         }
         let data: URL = data ?? directory.appending(path: "n\(number)")
         try await network?.add(number)

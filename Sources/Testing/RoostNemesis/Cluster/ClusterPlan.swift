@@ -1,3 +1,5 @@
+import Foundation
+
 /// How the nodes of a cluster are set up. The default is loopback and the ordinary disk.
 package struct ClusterPlan: Sendable {
     /// The `roost` program.
@@ -14,6 +16,10 @@ package struct ClusterPlan: Sendable {
     package var smallDisks: [Int] = []
     /// Whether the cluster key also encrypts the logs.
     package var encryptsLogs: Bool = false
+    /// The number of the first node and its host.
+    package var firstHost: Int = 1
+    /// The cluster key of another cluster; `nil` for a new one.
+    package var keyFile: URL?
     /// Seeds besides the nodes' own addresses.
     package var seeds: [String] = []
     /// Further arguments of each node.

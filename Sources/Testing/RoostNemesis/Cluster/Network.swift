@@ -65,6 +65,16 @@ package struct Network: Sendable {
         try await call("cut", ["\(from)", "\(to)"])
     }
 
+    /// Puts hosts on a site, numbered from 1, whose uplink delays each packet. This machine stays close to them.
+    func addSite(_ site: Int, of hosts: [Int], milliseconds: Int) async throws {
+        try await call("site", ([site, milliseconds] + hosts).map { "\($0)" })
+    }
+
+    /// Cuts a site off from the others, or connects it again.
+    func setUplink(of site: Int, isUp: Bool) async throws {
+        try await call("uplink", ["\(site)", isUp ? "up" : "down"])
+    }
+
     /// Stops dropping packets.
     package func healAll() async throws {
         try await call("heal")

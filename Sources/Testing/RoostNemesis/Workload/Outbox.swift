@@ -58,6 +58,11 @@ package struct Outbox {
 
     private func place(of number: StreamNumber) -> Int { Int(number.rawValue) % window }
 
+    /// When a message was composed; `nil` once a later one has taken its place.
+    func composedAt(_ number: StreamNumber) -> Instant? {
+        (0..<window).contains(number.distance(to: composedUpTo)) ? unsent[place(of: number)].composedAt : nil
+    }
+
     /// A new connection: sending continues with the lowest number that is not `sent`.
     package mutating func connected() {
         cursor = sentUpTo.next

@@ -260,7 +260,10 @@ final class WorkloadClient {
             workload.totals.violated("\(credentials.user): \(message.number) came from \(described) with a wrong body")
         }
         switch checker.arrived(message.number, writtenUpTo: writer.outbox.writtenUpTo) {
-        case .inOrder: workload.totals.received += 1
+        case .inOrder:
+            workload.totals.received += 1
+            guard let time = writer.outbox.composedAt(message.number) else { return }
+            workload.shownLatency.record(max(1, workload.now.since(time).nanoseconds / 1000))
         case .again:
             if workload.options.isForgetful(index) {
                 workload.totals.duplicatesShown += 1

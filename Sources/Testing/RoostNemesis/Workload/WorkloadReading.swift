@@ -14,4 +14,6 @@ package struct WorkloadReading: Codable, Equatable, Sendable {
     package var p99Milliseconds: Double
     /// Senders that have not got a `sent` in this period.
     package var pairsNotMoving: Int
+    /// The median time from composing a message until its reader has it.
+    package var shownP50Milliseconds: Double?
 }

@@ -14,6 +14,8 @@ final class WorkloadState {
     var totals = WorkloadTotals()
     /// The time from composing a message to its `sent` in this period, in microseconds.
     var latency = WorkloadState.emptyHistogram
+    /// The same until its reader has it.
+    var shownLatency = WorkloadState.emptyHistogram
     var bytes: Int
     /// Messages a second of all clients together; 0 for no limit.
     var rate: Int
@@ -102,6 +104,7 @@ final class WorkloadState {
     func beginPeriod() {
         periodBeganAt = now
         latency = WorkloadState.emptyHistogram
+        shownLatency = WorkloadState.emptyHistogram
         acknowledgedBefore = totals.acknowledged
         for client in clients { client.outbox.gauge.beginPeriod(periodBeganAt) }
     }
@@ -117,7 +120,8 @@ final class WorkloadState {
             stalledPair: stalls.firstIndex(of: longest) ?? 0,
             p50Milliseconds: Double(latency.valueAtPercentile(50)) / 1000,
             p99Milliseconds: Double(latency.valueAtPercentile(99)) / 1000,
-            pairsNotMoving: clients.count { !$0.outbox.gauge.isMoving })
+            pairsNotMoving: clients.count { !$0.outbox.gauge.isMoving },
+            shownP50Milliseconds: Double(shownLatency.valueAtPercentile(50)) / 1000)
     }
 
     // MARK: The end

@@ -9,6 +9,8 @@ struct RegisterTable: Equatable {
 
     mutating func perform(_ request: RegisterRequest) -> RegisterAnswer {
         switch request {
+        case .inRegion, .locate:
+            return .unavailable
         case .read(let address):
             return .value(values[address] ?? [])
         case .change(let address, let change):

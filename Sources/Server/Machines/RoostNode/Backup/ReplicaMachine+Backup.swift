@@ -32,7 +32,7 @@ extension ReplicaMachine {
         into actions: inout [ShardAction]
     ) {
         let slot: Slot = request.slot
-        guard let ring, ring.restoration?.stage == .filling, usesBundles,
+        guard let ring, ring.restoration?.stage == .filling || isArriving(data), usesBundles,
             case let packed = Set(data.page.bundles.map(\.head.whole)),
             packed.isDisjoint(with: data.merged.map(\.whole)),
             packed.union(data.merged).allSatisfy({ ring.slot(of: $0) == slot })

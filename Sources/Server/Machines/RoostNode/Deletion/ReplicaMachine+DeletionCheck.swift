@@ -24,7 +24,7 @@ extension ReplicaMachine {
     /// The ballot under which this replica has accepted the account, if it is on disk and no higher ballot is promised
     /// or pending. Otherwise `nil`. With this ballot, the replica counts as an acceptor of this value.
     func firmBallot(of user: Address) -> Ballot? {
-        guard let register = registers[user], register.durable.accepted != .zero,
+        guard !isFenced(user), let register = registers[user], register.durable.accepted != .zero,
             register.state.promised == register.durable.promised, register.state.accepted == register.durable.accepted,
             register.durable.promised <= register.durable.accepted
         else { return nil }
@@ -42,7 +42,12 @@ extension ReplicaMachine {
         var left: [Address] = []
         for user in users {
             guard let index = entries.index(forKey: user) else { continue }
-            guard accounts.count < count, isWanted(user) else {
+            if hasLeft(user) {
+                entries.values[index].isUnchecked = false
+                continue
+            }
+            // Behind a fence, the owners of this region do not decide on the devices.
+            guard accounts.count < count, isWanted(user), !isFenced(user) else {
                 left.append(user)
                 continue
             }

@@ -11,8 +11,12 @@ extension GatewayMachine {
         _ caller: GatewayCall, goal: CallGoal = .quorum, timeout: TimeSpan = GatewayMachine.operationDeadline,
         now: Instant, into actions: inout [ShardAction]
     ) {
-        guard let slot = ring?.slot(of: caller.mailbox) else {
+        guard var slot = ring?.slot(of: caller.mailbox) else {
             return finished(caller, Answers(.noRing), now: now, into: &actions)
+        }
+        if ring?.hasRegions == true, let ring {
+            slot = self.slot(of: caller.mailbox, in: ring)
+            doubt(caller.mailbox, at: slot, for: GatewayToken(calls.nextID.number), in: ring, now: now, into: &actions)
         }
         stepCalls(now: now, into: &actions) { calls, output in
             calls.start(slot, slot: slot, goal: goal, for: caller, timeout: timeout, now: now, into: &output)
@@ -80,10 +84,11 @@ extension GatewayMachine {
     private mutating func message(of id: CallID, to slot: Slot, isRepeated: Bool) -> PeerMessage? {
         guard let version = ring?.version(of: slot), let caller = calls.caller(of: id) else { return nil }
         let kind = caller.request(token: GatewayToken(id.number), isRepeated: isRepeated)
-        return .request(ReplicaRequest(slot: slot, version: version, kind: kind))
+        let isPinned = isRepeated && homes.pinnedCalls.contains(id)
+        return .request(ReplicaRequest(slot: slot, version: version, kind: kind).pinned(isPinned))
     }
 
-    private mutating func finished(
+    mutating func finished(
         _ caller: GatewayCall, _ answers: Answers, now: Instant, into actions: inout [ShardAction]
     ) {
         switch caller {

@@ -12,7 +12,7 @@ extension GatewayMachine {
         into actions: inout [ShardAction]
     ) {
         guard let ring, let index = sessions.index(forKey: token) else { return }
-        let slot = ring.slot(of: user)
+        let slot = slot(of: user, in: ring)
         sessions.values[index].subscription = GatewaySession.Subscribed(
             slot: slot, sessionNumber: SessionNumber(startedAt: wallTime),
             pusher: routes(in: ring).preferredPlace(of: slot),
@@ -89,7 +89,7 @@ extension GatewayMachine {
         into actions: inout [ShardAction]
     ) {
         guard let machine = sessions[session]?.machine, let user = machine.user, let sender, let ring else { return }
-        let slot = ring.slot(of: user)
+        let slot = sessions[session]?.subscription?.slot ?? slot(of: user, in: ring)
         let acknowledge = ReplicaRequest.Acknowledge(
             user: user, by: .device(machine.device), key: key, sender: sender, upTo: upTo)
         let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: .acknowledge(acknowledge))

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegions
 import RoostRing
 import RoostServerCore
 
@@ -10,6 +11,7 @@ extension GatewayMachine {
     /// Handles a restored link: earlier messages to the node may be lost, and it may have forgotten the sessions.
     mutating func nodeReachable(_ owner: NodeID, now: Instant, into actions: inout [ShardAction]) {
         unreachable.remove(owner)
+        homes.searches.endPauses()
         resubscribe(at: owner, now: now, into: &actions)
         resendReceipts(to: owner, now: now, into: &actions)
         retellIdentities(to: owner, into: &actions)

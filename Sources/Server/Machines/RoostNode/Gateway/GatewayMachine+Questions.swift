@@ -35,7 +35,7 @@ extension GatewayMachine {
             }
             // On a stream with earlier messages the sender was already accepted.
             if facts.top == 0, key.to.kind == .user { accept(key.to, by: session, now: now, into: &actions) }
-        case .checkRead(let key, let upTo, let sender) where ring?.restoration != nil && upTo > facts.top:
+        case .checkRead(let key, let upTo, let sender) where upTo > facts.top && restoration(of: user) != nil:
             // The device may have messages that the backup lacks. Its read counts for those that the nodes know.
             guard facts.sender == sender else { return }
             step(session, now: now, into: &actions) { machine, output in
@@ -72,7 +72,7 @@ extension GatewayMachine {
         case .copyTop(let key, let batch):
             guard sessions.values[index].mailboxesLeft[key] != nil else { return }
             // A backup may have saved the copies before the originals. A floor would drop the copies that wait.
-            if ring?.restoration != nil, facts.watermark < facts.top, facts.top.next < batch.first?.number ?? 0 {
+            if restoration(of: user) != nil, facts.watermark < facts.top, facts.top.next < batch.first?.number ?? 0 {
                 let text = "a restore has lost a part of this stream: begin a new one"
                 return failed(key, session: session, .sequenceReused, now: now, text, into: &actions)
             }

@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostFrames
 import RoostMailbox
+import RoostRegions
 import RoostRing
 import RoostServerCore
 import RoostSession
@@ -122,7 +123,7 @@ extension GatewayMachine {
     /// Repeats recent receipts for slots with a new version: the old owners may have dropped them.
     mutating func resendReceipts(where hasChanged: (Slot) -> Bool, now: Instant, into actions: inout [ShardAction]) {
         guard let ring, !sentReceipts.isEmpty else { return }
-        sentReceipts.resend(to: .init(slots: Set(ring.slotCount.slots.filter(hasChanged))), now: now)
+        sentReceipts.resend(to: .init(slots: Set(ring.allSlots.filter(hasChanged))), now: now)
         resendDueReceipts(now: now, into: &actions)
     }
 
@@ -130,8 +131,11 @@ extension GatewayMachine {
     mutating func resendDueReceipts(now: Instant, into actions: inout [ShardAction]) {
         guard let (receipts, targets) = sentReceipts.takeDue(now: now), let ring else { return }
         for (name, kind) in receipts {
-            let slot = ring.slot(of: name.mailbox)
-            for owner in ring.owners(of: slot) where targets.slots.contains(slot) || targets.owners.contains(owner) {
+            let isNamed = targets.mailboxes.contains(name.mailbox)
+            guard isNamed || !targets.slots.isEmpty || !targets.owners.isEmpty else { continue }
+            let slot = slot(of: name.mailbox, in: ring)
+            for owner in ring.owners(of: slot)
+            where isNamed || targets.slots.contains(slot) || targets.owners.contains(owner) {
                 let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
                 actions.append(.send(owner, .request(request)))
             }
@@ -150,9 +154,17 @@ extension GatewayMachine {
         let refusingOwners = sentReceipts.refusingOwners.sorted()
         sentReceipts.refusingOwners = []
         for owner in refusingOwners { resendReceipts(to: owner, now: now, into: &actions) }
-        sentReceipts.tick(now: now) { mailbox in
-            !unreachable.isEmpty && ring.owners(of: ring.slot(of: mailbox)).contains { unreachable.contains($0) }
+        let refused = exchange(&sentReceipts.refusedMailboxes, with: [])
+        sentReceipts.resend(to: .init(mailboxes: refused), now: now)
+        // Moved out: the closure reads this machine.
+        let placeholder = SentReceipts(token: sentReceipts.token)
+        var receipts = exchange(&sentReceipts, with: placeholder)
+        receipts.tick(now: now) { mailbox in
+            guard !unreachable.isEmpty else { return false }
+            return homes.searches.contains(mailbox)
+                || ring.owners(of: slot(of: mailbox, in: ring)).contains { unreachable.contains($0) }
         }
+        sentReceipts = receipts
     }
 
     // MARK: Forwarding

@@ -60,7 +60,7 @@ extension GatewayMachine {
                 proposer.conflicted(with: promised, ballot: ballot, now: now, into: &output)
             }
         case .replicated, .replicatedNewStream, .refused, .facts, .readers, .unread, .requests, .erased, .fetched,
-            .page, .accounts,
+            .page, .accounts, .elsewhere,
             .compared, .confirmed, .collected, .behind, .finished, .fanOutStored, .accountsChecked:
             // These answer other parts of the shard.
             break

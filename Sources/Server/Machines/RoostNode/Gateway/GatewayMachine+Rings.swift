@@ -12,6 +12,7 @@ extension GatewayMachine {
         let old = self.ring
         self.ring = ring
         watchers.adopt(ring)
+        adoptRegions(of: ring, after: old)
         isAlone = ring.members.count == 1
         // Behind a load balancer, all nodes share one address.
         let addresses = ring.members.filter { $0.standing != .leaving }.map(\.clientAddress)
@@ -21,8 +22,10 @@ extension GatewayMachine {
             // The log replay may have found expired messages.
             return resendReceipts(where: { _ in true }, now: now, into: &actions)
         }
-        func hasChanged(_ slot: Slot) -> Bool { old.version(of: slot) != ring.version(of: slot) }
-        func hasLostMajority(_ slot: Slot) -> Bool { old.lossVersion(of: slot) != ring.lossVersion(of: slot) }
+        func hasChanged(_ slot: Slot) -> Bool { !old.contains(slot) || old.version(of: slot) != ring.version(of: slot) }
+        func hasLostMajority(_ slot: Slot) -> Bool {
+            old.contains(slot) && old.lossVersion(of: slot) != ring.lossVersion(of: slot)
+        }
         forgetPlaces(where: hasLostMajority, ring, now: now, into: &actions)
         stepCalls(now: now, into: &actions) { calls, output in calls.adopt(ring, now: now, into: &output) }
         restartRegisters(where: hasChanged, ring, now: now, into: &actions)
@@ -44,9 +47,13 @@ extension GatewayMachine {
     private mutating func forgetPlaces(
         where hasLostMajority: (Slot) -> Bool, _ ring: RingTable, now: Instant, into actions: inout [ShardAction]
     ) {
-        guard ring.slotCount.slots.contains(where: hasLostMajority) else { return }
+        guard ring.allSlots.contains(where: hasLostMajority) else { return }
         let lost = calls.ids { call in
-            if case .batch(let batch) = call { hasLostMajority(ring.slot(of: batch.request.recipient)) } else { false }
+            if case .batch(let batch) = call {
+                hasLostMajority(slot(of: batch.request.recipient, in: ring))
+            } else {
+                false
+            }
         }
         for id in lost {
             guard case .batch(let batch) = calls.cancel(id) else { continue }
@@ -54,7 +61,9 @@ extension GatewayMachine {
             failed(batch.key, session: batch.session, now: now, text, into: &actions)
         }
         for index in sessions.values.indices {
-            sessions.values[index].machine.forgetPlaces { hasLostMajority(ring.slot(of: $0)) }
+            var machine = sessions.values[index].machine
+            machine.forgetPlaces { hasLostMajority(self.slot(of: $0, in: ring)) }
+            sessions.values[index].machine = machine
             guard let slot = sessions.values[index].subscription?.slot, hasLostMajority(slot) else { continue }
             sessions.values[index].machine.forgetBacklog()
             sessions.values[index].subscription?.isLive = false
@@ -68,12 +77,7 @@ extension GatewayMachine {
     ) {
         let routes = routes(in: ring)
         renewSubscriptions(now: now, into: &actions) { subscribed in
-            guard hasChanged(subscribed.slot) else { return }
-            (subscribed.answered, subscribed.unconfirmed) = (0, 0)
-            subscribed.unsent = ~(UInt8.max << ring.owners(of: subscribed.slot).count)
-            subscribed.pusher = routes.preferredPlace(of: subscribed.slot)
-            subscribed.retryAt = now + GatewayMachine.retryInterval
-            subscribed.deadline = now + GatewayMachine.operationDeadline
+            if hasChanged(subscribed.slot) { subscribed.restart(routes, now: now) }
         }
     }
 

@@ -24,11 +24,11 @@ extension GatewayMachine {
     mutating func schedule(now: Instant) {
         if nextTick == .distantFuture,
             calls.count > 0 || !sessionsWithGaps.isEmpty || !unsubscribedSessions.isEmpty || registers.isBusy
-                || identityAnswers > 0 || !formerMembers.isEmpty
+                || identityAnswers > 0 || !formerMembers.isEmpty || homes.isBusy
         {
             nextTick = now + GatewayMachine.tickInterval
         }
-        if nextSessionTick == .distantFuture, !sessions.isEmpty {
+        if nextSessionTick == .distantFuture, !sessions.isEmpty || !sentReceipts.refusedMailboxes.isEmpty {
             nextSessionTick = now + GatewayMachine.sessionTickInterval
         }
     }
@@ -40,6 +40,7 @@ extension GatewayMachine {
             stepCalls(now: now, into: &actions) { calls, output in calls.timerFired(now: now, into: &output) }
             subscriptionSweep.begin(now: now)
             gapSweep.begin(now: now)
+            if homes.isBusy { tickHomes(now: now, into: &actions) }
             tickRegisters(now: now, into: &actions)
             tickFormerMembers(now: now, into: &actions)
             if identityAnswers > 0 { finishIdentityNotices(now: now, into: &actions) }

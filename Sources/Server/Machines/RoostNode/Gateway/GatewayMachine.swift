@@ -93,6 +93,7 @@ struct GatewayMachine: Sendable {
     var formerMembers: [FormerMember] = []
     /// The optional features of the nodes that have said which they have.
     var capabilities: [NodeID: Set<PeerCapability>] = [:]
+    var homes = Homes()
 
     init(node: NodeID, nodeName: String, shard: Int, random: SeededRandom) {
         var random = random
@@ -293,7 +294,7 @@ struct GatewayMachine: Sendable {
     /// Sends a request to every owner of the slot of a user or account name.
     func sendToOwners(of name: Address, _ kind: ReplicaRequest.Kind, into actions: inout [ShardAction]) {
         guard let ring else { return }
-        sendToOwners(of: ring.slot(of: name), kind, into: &actions)
+        sendToOwners(of: slot(of: name, in: ring), kind, into: &actions)
     }
 
     /// Sends a request to every owner of a slot.

@@ -32,7 +32,7 @@ struct GatewaySession: Sendable {
 
     /// The state of a session's subscription.
     struct Subscribed: Sendable {
-        let slot: Slot
+        var slot: Slot
         /// Orders the sessions of one device: the highest number wins.
         var sessionNumber: SessionNumber
         /// The index of the owner that pushes whole messages.
@@ -54,6 +54,15 @@ struct GatewaySession: Sendable {
         var retryAt: Instant
         /// When to give up if no majority has answered.
         var deadline: Instant
+
+        /// Forgets all answers, because the slot has other owners.
+        mutating func restart(_ routes: Routes, now: Instant) {
+            (answered, unconfirmed) = (0, 0)
+            unsent = ~(UInt8.max << routes.ring.owners(of: slot).count)
+            pusher = routes.preferredPlace(of: slot)
+            retryAt = now + GatewayMachine.retryInterval
+            deadline = now + GatewayMachine.operationDeadline
+        }
 
         /// Whether the owner at this index has accepted the session and, as far as we know, still remembers it.
         func isTaken(by place: Int) -> Bool { answered & ~unconfirmed & 1 << UInt8(place) != 0 }

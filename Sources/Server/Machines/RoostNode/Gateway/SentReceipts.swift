@@ -25,12 +25,13 @@ struct SentReceipts: Sendable {
 
     typealias Receipt = (key: Name, value: ReplicaRequest.Kind)
 
-    /// Who gets receipts again: some owners for all their slots, and all owners of some slots.
+    /// Who gets receipts again: some owners for all their slots, and all owners of some slots or mailboxes.
     struct Targets: Sendable {
         var owners: Set<NodeID> = []
         var slots: Set<Slot> = []
+        var mailboxes: Set<Address> = []
 
-        var isEmpty: Bool { owners.isEmpty && slots.isEmpty }
+        var isEmpty: Bool { owners.isEmpty && slots.isEmpty && mailboxes.isEmpty }
     }
 
     /// How many receipts one step visits.
@@ -42,6 +43,8 @@ struct SentReceipts: Sendable {
     let token: GatewayToken
     /// Owners that have refused a receipt.
     var refusingOwners: Set<NodeID> = []
+    /// Mailboxes whose home has refused a receipt with `elsewhere`.
+    var refusedMailboxes: Set<Address> = []
     private var current: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
     private var older: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
     private var nextTurn = Instant.zero
@@ -82,6 +85,7 @@ struct SentReceipts: Sendable {
     mutating func resend(to targets: Targets, now: Instant) {
         guard !isEmpty, !targets.isEmpty else { return }
         nextTargets.owners.formUnion(targets.owners)
+        nextTargets.mailboxes.formUnion(targets.mailboxes)
         nextTargets.slots.formUnion(targets.slots)
         if nextDeadline == .distantFuture { nextDeadline = now }
     }

@@ -9,7 +9,10 @@ import RoostServerCore
 extension ReplicaMachine {
     /// Stores group messages for mailboxes of this shard. Recipients whose slot has another version are left out, and
     /// the sequencer sends them again.
-    mutating func store(_ fanOut: FanOut, from gateway: NodeID, into actions: inout [ShardAction]) {
+    mutating func store(
+        _ fanOut: FanOut, from gateway: NodeID, withoutConfirming incomplete: Set<Slot>,
+        into actions: inout [ShardAction]
+    ) {
         guard let ring else { return }
         let recipients = fanOut.recipients.filter { recipient in
             ring.contains(recipient.slot) && ring.version(of: recipient.slot) == recipient.version
@@ -72,6 +75,7 @@ extension ReplicaMachine {
         let token = newToken()
         var slots: [Slot] = []
         for recipient in recipients where slots.last != recipient.slot { slots.append(recipient.slot) }
+        if !incomplete.isEmpty { slots.removeAll(where: incomplete.contains) }
         let stored = FanOut(token: fanOut.token, group: fanOut.group, messages: fanOut.messages, recipients: recipients)
         appends[token] = .fanOut(stored, floors: floors.map(\.record), heads, slots: slots, gateway: gateway)
         actions.append(.append(records, isDurable: true, token: token))

@@ -37,7 +37,7 @@ extension GatewayMachine {
 
     mutating func tellIdentity(of user: Address, answer: ShardAction?, now: Instant, into actions: inout [ShardAction])
     {
-        let nodes = (ring?.members.map(\.id) ?? []).filter { offers(.identities, $0) }
+        let nodes = (ring.map { $0.members.map(\.id) + $0.foreignNodes } ?? []).filter { offers(.identities, $0) }
         let token = newToken()
         for node in nodes { actions.append(.send(node, .identity(.begun(user, token)))) }
         if identityNotices.count >= GatewayMachine.identityNoticesMax, let old = identityNotices.removeFirst().answer {

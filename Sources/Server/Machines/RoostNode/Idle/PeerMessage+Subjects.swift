@@ -18,7 +18,7 @@ extension ReplicaRequest.Kind {
         case .closeGap(let close): close.gap.user
         case .unsubscribe(let address, _, _), .askUnread(_, let address), .askRequests(_, let address),
             .askReaders(_, let address), .readRegister(_, let address), .prepareRegister(_, let address, _),
-            .acceptRegister(_, let address, _, _):
+            .acceptRegister(_, let address, _, _), .exportAccount(_, let address, _, _):
             address
         case .forget, .pull, .pullChanges, .compare, .confirm, .accountCheck, .listAccounts, .restore: nil
         }

@@ -92,6 +92,8 @@ public struct GatewayReply: Equatable, Sendable {
         case accountsChecked([AccountMismatch])
         /// One side of a conversation is erased here. Contains the positions of the other side's streams.
         case erased([StreamPlace])
+        /// This user, group or claim is not at home in this region, as far as this replica knows.
+        case elsewhere(Address)
     }
 
     /// Why a replica refuses a message.
@@ -291,7 +293,7 @@ extension GatewayReply.Kind {
         case .replicated, .replicatedNewStream, .refused, .stale, .facts, .subscribed, .superseded, .deviceRemoved,
             .devicesChanged, .keysChanged, .accountDisabled, .settingsChanged, .tokenChanged, .readers, .unread,
             .requests, .fetched, .registerRead, .registerPromised, .registerAccepted, .registerConflict, .page,
-            .confirmed, .collected, .behind, .finished, .accountsChecked, .erased, .accounts:
+            .confirmed, .collected, .behind, .finished, .accountsChecked, .erased, .accounts, .elsewhere:
             true
         }
     }

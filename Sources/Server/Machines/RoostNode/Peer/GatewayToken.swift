@@ -29,7 +29,10 @@ public struct GatewayToken: OpaqueID {
         case comparer
         case obsoleteCopies
         case deletionCheck
+        case moves
         case sequencer = 8
+
+        var asksOtherRegions: Bool { self == .gateway || self == .calls || self == .moves || self == .sequencer }
     }
 
     var part: Part {

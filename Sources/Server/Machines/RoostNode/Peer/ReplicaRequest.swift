@@ -9,12 +9,20 @@ public struct ReplicaRequest: Equatable, Sendable {
     public var version: SlotVersion
     /// The content.
     public var kind: Kind
+    /// Whether an owner in a region carries it out although it has nothing of the address.
+    public var isPinned: Bool = false
 
     /// Makes a request.
     public init(slot: Slot, version: SlotVersion, kind: Kind) {
         self.slot = slot
         self.version = version
         self.kind = kind
+    }
+
+    /// The same request, pinned or not.
+    public consuming func pinned(_ isPinned: Bool = true) -> ReplicaRequest {
+        self.isPinned = isPinned
+        return self
     }
 
     /// The content of a request.
@@ -73,6 +81,8 @@ public struct ReplicaRequest: Equatable, Sendable {
         /// Merge a part of a backup. Answered by `confirmed` when that is durable, or by `behind` if it must come again
         /// without bundles.
         case restore(token: GatewayToken, RestoredData)
+        /// Send a leaving user's data after this cursor. Answered by `page`, or by `behind` without this move's fence.
+        case exportAccount(token: GatewayToken, user: Address, move: UInt64, after: CopyCursor?)
     }
 
     /// A batch of one stream's messages, numbers ascending.
@@ -323,7 +333,7 @@ extension ReplicaRequest.Kind {
         case .replicate(let batch): batch.listVersion == nil
         case .acknowledge, .receipt, .receiptsKnown, .unsubscribe, .forget, .finish: true
         case .ask, .askUnread, .askRequests, .askReaders, .subscribe, .fetch, .readRegister, .prepareRegister,
-            .acceptRegister, .pull, .pullChanges, .listAccounts, .restore,
+            .acceptRegister, .pull, .pullChanges, .listAccounts, .restore, .exportAccount,
             .compare, .confirm, .collect, .accountCheck, .erase, .closeGap:
             false
         }
@@ -342,7 +352,7 @@ extension ReplicaRequest.Kind {
             .pull(let token, _), .compare(let token, _), .confirm(let token):
             token
         case .pullChanges(let pull): pull.token
-        case .listAccounts(let token, _), .restore(let token, _): token
+        case .listAccounts(let token, _), .restore(let token, _), .exportAccount(let token, _, _, _): token
         case .collect(let collect): collect.token
         case .finish(let finish): finish.token
         case .accountCheck(let accountCheck): accountCheck.token

@@ -39,7 +39,7 @@ extension GatewayMachine {
     /// Sends a notice to one owner of its recipient.
     func send(_ notice: TypingNotice, into actions: inout [ShardAction]) {
         guard let ring else { return }
-        let slot = ring.slot(of: notice.to)
+        let slot = slot(of: notice.to, in: ring)
         let owner = routes(in: ring).preferredOwner(of: slot)
         let message = PresenceMessage.typing(slot: slot, version: ring.version(of: slot), notice)
         actions.append(.send(owner, .presence(message)))

@@ -14,9 +14,12 @@ struct PresenceHub: Sendable {
     /// After this long without an answer from any owner, the last report no longer counts.
     private static let staleness = TimeSpan.seconds(10)
 
+    /// How often the regions are asked for a name that nobody has.
+    private static let unusedInterval = TimeSpan.seconds(60)
+
     /// A watched user.
     private struct Interest: Sendable {
-        let slot: Slot
+        var slot: Slot
         /// The shards whose sessions watch the user, in order.
         var shards: [GatewayToken] = []
         /// The owner that sends the reports.
@@ -82,7 +85,8 @@ struct PresenceHub: Sendable {
             let user = report.user
             guard var interest = interests[user], interest.source == owner else {
                 // This node does not watch the user, or uses another owner for it.
-                sendWatch(user, of: routes.ring.slot(of: user), to: owner, isWatched: false, routes, into: &actions)
+                let slot = routes.ring.foreignSlots(of: owner)?.slot(of: user) ?? routes.ring.slot(of: user)
+                sendWatch(user, of: slot, to: owner, isWatched: false, routes, into: &actions)
                 continue
             }
             // The owner has moved on to another version and sends no more reports. It is asked again when this node has
@@ -93,6 +97,34 @@ struct PresenceHub: Sendable {
             interests[user] = interest
             hand(report, from: owner, to: interest.shards, into: &actions)
         }
+    }
+
+    // MARK: Regions
+
+    /// Handles an owner's `elsewhere`. Returns whether it is the one that should report.
+    mutating func refused(_ user: Address, by owner: NodeID, now: Instant) -> Bool {
+        guard let interest = interests[user], interest.source == owner else { return false }
+        interests[user]?.unansweredSince = interest.unansweredSince ?? now
+        interests[user]?.retryAt = now + PresenceHub.retryInterval
+        unanswered[user] = ()
+        return true
+    }
+
+    /// Watches a user at the home that a search has found. Without a slot, nobody has the name.
+    mutating func found(
+        _ user: Address, at slot: Slot?, _ routes: Routes, now: Instant, into actions: inout [ShardAction]
+    ) {
+        guard var interest = interests[user], interest.slot != slot else { return }
+        guard let slot else {
+            let rule: UInt64 = PresenceMessage.Report.ruleOfUnusedName
+            let report = PresenceMessage.Report(user: user, version: 1, state: .unknown, rule: rule)
+            (interest.report, interest.retryAt) = (report, now + PresenceHub.unusedInterval)
+            interests[user] = interest
+            return hand(report, from: interest.source, to: interest.shards, into: &actions)
+        }
+        (interest.slot, interest.source, interest.attempts) = (slot, routes.preferredOwner(of: slot), 0)
+        interests[user] = interest
+        ask(about: user, routes, now: now, into: &actions)
     }
 
     // MARK: Rings, links and time

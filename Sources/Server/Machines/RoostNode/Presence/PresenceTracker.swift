@@ -30,7 +30,9 @@ struct PresenceTracker: Sendable {
             guard peer == node, let ring, ring.contains(slot) else { return }
             let routes = gateway.routes(in: ring)
             guard isWanted else { return hub.unwant(user, shard: shard, routes, into: &actions) }
-            hub.want(user, of: slot, shard: shard, routes, now: now, into: &actions)
+            hub.want(
+                user, of: ring.hasRegions ? gateway.slot(of: user, in: ring) : slot, shard: shard, routes, now: now,
+                into: &actions)
         case .handed(_, let report, let source):
             guard peer == node else { return }
             gateway.showPresence(report, source: source, now: now, into: &actions)
@@ -45,14 +47,19 @@ struct PresenceTracker: Sendable {
             }
         case .watch(let slot, let version, let user, let hub, let isWatched):
             guard isServed(slot, version) else { return }
+            if hasRegions, isWatched, !replica.serves(user, in: slot, token: hub, of: peer, as: node, into: &actions) {
+                return
+            }
             replica.watch(
                 user, of: slot, version: version, hub: hub, isWatched: isWatched, by: peer, now: now, into: &actions)
         case .askVisibility(let slot, let version, let token, let user, let watchers):
             guard isServed(slot, version), !replica.isQuarantined(slot) else { return }
+            guard isAtHome(user, in: slot, &replica) else { return }
             replica.askVisibility(watchers, of: user, token: token, for: peer, into: &actions)
         case .seen(let slot, let version, let seen):
             guard isServed(slot, version) else { return }
-            replica.apply(seen, of: slot, now: now, into: &actions)
+            let atHome = hasRegions ? seen.filter { isAtHome($0.user, in: slot, &replica) } : seen
+            replica.apply(atHome, of: slot, now: now, into: &actions)
         case .typing(_, _, let notice), .typingFor(_, _, let notice):
             typingSent(message, notice, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
         case .clockRequest:
@@ -69,6 +76,12 @@ struct PresenceTracker: Sendable {
     private func isServed(_ slot: Slot, _ version: SlotVersion) -> Bool {
         guard let ring, ring.contains(slot) else { return false }
         return ring.version(of: slot) == version && ring.owners(of: slot).contains(node)
+    }
+
+    private var hasRegions: Bool { ring?.hasRegions == true }
+
+    private func isAtHome(_ user: Address, in slot: Slot, _ replica: inout ReplicaMachine) -> Bool {
+        !hasRegions || replica.ruling(on: user, in: slot, as: node) == .serve
     }
 
     /// Handles a typing notice. If its age is not known yet, it waits for the peer's clock.
@@ -88,6 +101,9 @@ struct PresenceTracker: Sendable {
         switch message {
         case .typing(let slot, let version, _):
             guard isServed(slot, version) else { return }
+            guard isAtHome(notice.to, in: slot, &replica) else {
+                return gateway.forward(notice, age: age, from: peer, now: now, into: &actions)
+            }
             replica.apply(notice, age: age, now: now, into: &actions)
             if notice.to.isGroup { forwardGroupTypings(gateway: &gateway, replica: &replica, now: now, into: &actions) }
         case .typingFor(let token, let slot, _):
@@ -116,6 +132,19 @@ struct PresenceTracker: Sendable {
         hub.rehome(
             where: { slot, _ in old?.version(of: slot) != ring.version(of: slot) }, gateway.routes(in: ring), now: now,
             into: &actions)
+    }
+
+    /// Handles an owner's `elsewhere`. Returns whether the user's home is needed.
+    mutating func refused(_ user: Address, by owner: NodeID, now: Instant) -> Bool {
+        hub.refused(user, by: owner, now: now)
+    }
+
+    mutating func found(
+        _ home: GatewayMachine.FoundHome, gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction]
+    ) {
+        guard let ring else { return }
+        let slot: Slot? = home.exists ? gateway.slot(of: home.whole, in: ring) : nil
+        hub.found(home.whole, at: slot, gateway.routes(in: ring), now: now, into: &actions)
     }
 
     mutating func reachable(

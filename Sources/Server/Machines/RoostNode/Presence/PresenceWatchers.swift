@@ -207,10 +207,11 @@ struct PresenceWatchers: Sendable {
         }
         visibilityRequests[user] = now + PresenceWatchers.retryInterval
         let names = Set(one.unchecked.compactMap { sessions.user(of: $0) }).sorted()
+        let slot = ring.foreignSlots(of: source)?.slot(of: user) ?? one.slot
         for start in stride(from: 0, to: names.count, by: Limits.presenceBatchMax) {
             let part = Array(names[start..<min(start + Limits.presenceBatchMax, names.count)])
             let askVisibility = PresenceMessage.askVisibility(
-                slot: one.slot, version: ring.version(of: one.slot), token: .shard(shard), user: user,
+                slot: slot, version: ring.version(of: slot), token: .shard(shard), user: user,
                 watchers: part)
             actions.append(.send(source, .presence(askVisibility)))
         }

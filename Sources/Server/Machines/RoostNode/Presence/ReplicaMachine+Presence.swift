@@ -28,7 +28,7 @@ extension ReplicaMachine {
         if presence.watched[user]?.hubs.isEmpty == true { forgetWatched(user) }
     }
 
-    private mutating func forgetWatched(_ user: Address) {
+    mutating func forgetWatched(_ user: Address) {
         presence.watched[user] = nil
         presence.changed.remove(user)
     }

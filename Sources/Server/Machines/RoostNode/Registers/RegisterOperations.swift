@@ -33,6 +33,12 @@ struct RegisterOperations: Sendable {
         case identity(UInt64, of: Address)
         /// A deletion check that found different versions of this user's account.
         case deletionCheck(Address)
+        /// The search for a home, which reads an address's register, or the mark behind a refusal.
+        case search(GatewayMachine.HomeQuestion, isOfMark: Bool)
+        /// A round that creates a name which no region has.
+        case claim(GatewayToken)
+        /// The move of this user.
+        case move(Address)
         /// Nobody: the outcome does not matter.
         case nobody
     }
@@ -40,16 +46,27 @@ struct RegisterOperations: Sendable {
     /// A read that usually takes one round trip.
     struct Read: Sendable {
         let key: Address
+        /// The region to ask, wherever the home is.
+        let region: ClusterID?
+        let slot: Slot
         let caller: Caller
         var reader: RegisterReader
         /// When to stop waiting for silent owners.
         let waitUntil: Instant
         let deadline: Instant
+        /// Whether an owner in that region has a fence.
+        var isRefused: Bool = false
     }
 
     /// A change, or reads that found an undecided value.
     struct Round: Sendable {
         let key: Address
+        /// The region to ask, wherever the home is.
+        let region: ClusterID?
+        var slot: Slot
+        /// Whether the slot's region may become the first home of the address.
+        var creates: Bool
+        let change: StoredChange
         let callers: [Caller]
         var proposer: RegisterProposer<StoredChange>
     }

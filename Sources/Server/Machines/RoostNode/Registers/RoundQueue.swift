@@ -17,11 +17,17 @@ struct RoundQueue: Sendable {
         fileprivate var isRead: Bool { if case .keep = change { true } else { false } }
     }
 
+    /// A register. One in a given region has its own line: a round may wait for a search, which reads that.
+    struct Key: Hashable, Sendable {
+        let address: Address
+        let region: ClusterID?
+    }
+
     /// Has an entry for each register with a round in progress.
-    private var waiting: [Address: Deque<Turn>] = [:]
+    private var waiting: [Key: Deque<Turn>] = [:]
 
     /// Returns whether the round may begin now. Otherwise ``next(of:)`` returns it later.
-    mutating func enter(_ turn: Turn, of key: Address) -> Bool {
+    mutating func enter(_ turn: Turn, of key: Key) -> Bool {
         guard let index = waiting.index(forKey: key) else {
             waiting[key] = []
             return true
@@ -35,7 +41,7 @@ struct RoundQueue: Sendable {
     }
 
     /// Ends a register's round. Returns the one that begins in its place.
-    mutating func next(of key: Address) -> Turn? {
+    mutating func next(of key: Key) -> Turn? {
         if let turn = waiting[key]?.popFirst() { return turn }
         waiting[key] = nil
         return nil

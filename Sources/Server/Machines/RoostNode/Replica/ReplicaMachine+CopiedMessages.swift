@@ -32,7 +32,9 @@ extension ReplicaMachine {
     mutating func merge(
         _ messages: [GatewayReply.Fetched.Message], of run: MissingRun, slot: Slot, into actions: inout [ShardAction]
     ) -> Bool {
-        guard let index = entries.index(forKey: run.user), !entries.values[index].accountState.isDeleted else {
+        guard let index = entries.index(forKey: run.user), !entries.values[index].accountState.isDeleted,
+            !hasLeft(run.user)
+        else {
             return true
         }
         var records: [(copied: CopiedRecord, logRecord: LogRecord)] = []

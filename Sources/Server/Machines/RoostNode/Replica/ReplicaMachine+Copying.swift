@@ -23,6 +23,7 @@ extension ReplicaMachine {
             if let cursor, user < cursor.user { continue }
             for item in pieces(of: user, after: cursor?.user == user ? cursor : nil) {
                 guard bytes < CopyPage.bytesMax else { return page.next = page.items.last?.cursor }
+                addMark(of: user, to: &page)
                 page.items.append(item)
                 bytes += item.bytes
             }
@@ -135,6 +136,7 @@ extension ReplicaMachine {
         for item in page.items {
             // Of a deleted account, only the fact that it is deleted is accepted.
             if let user = item.mailboxUser, entries[user]?.accountState.isDeleted == true { continue }
+            if !homes.marks.isEmpty, hasLeft(item.cursor.user) { continue }
             switch item {
             case .register(let user, let state):
                 if let merged = mergeRegister(user, of: slot, state, into: &actions) {

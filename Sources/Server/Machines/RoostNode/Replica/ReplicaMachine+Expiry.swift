@@ -47,6 +47,11 @@ extension ReplicaMachine {
                 bytesLeft -= ReplicaMachine.originBytesAtOnce / ReplicaMachine.expiryLoadsAtOnce
                 continue
             }
+            // Another region may deliver these.
+            guard !isFenced(user) else {
+                if !hasLeft(user) { expiryQueue.note(.soon(after: wallTime), in: user) }
+                continue
+            }
             let limit = ReplicaMachine.expiriesAtOnce - records.count
             let (due, next) = entry.mailbox.expiring(wallTime: wallTime, limit: limit)
             // Messages that are not on disk yet are checked again a moment later.

@@ -67,7 +67,10 @@ extension ReplicaMachine {
         -> [ShardAction]
     {
         var actions: [ShardAction] = []
-        if key.kind == .part { takePeople(key, of: slot, value, into: &actions) }
+        if key.kind == .part {
+            takePeople(key, of: slot, value, into: &actions)
+            takeHome(key, value, into: &actions)
+        }
         if key.isGroup { takeGroup(key, of: slot, value) }
         guard key.kind == .user, let account = ReplicaMachine.account(in: value) else { return actions }
         let devices = account.devices.map(\.id)

@@ -131,6 +131,7 @@ struct ReplicaMachine: Sendable {
     var expired: [ExpiredMessages] = []
     var lossReports: [LossReport] = []
     var gaps = Gaps()
+    var homes = Homes()
     /// People with a new identity on this disk, of which the gateways must be told.
     var newIdentities: [Address] = []
     /// Receipts of people who do not show their presence to everybody.
@@ -248,19 +249,24 @@ struct ReplicaMachine: Sendable {
         guard let resident = cache.residents.removeValue(forKey: whole) else { return }
         groups.remove(whole)
         lists[whole] = nil
+        homes.marks[whole] = nil
         work += resident.addresses.count
         let row = Int(resident.slot.index)
         for user in resident.addresses {
             if let place = usersBySlot[row].firstIndex(of: user) { usersBySlot[row].remove(at: place) }
-            if let register = registers.removeValue(forKey: user) {
-                freed.add(segment: register.segment, bytes: register.bytes)
-            }
-            guard let entry = entries.removeValue(forKey: user) else { continue }
-            entry.mailbox.release(into: &freed)
-            freed.add(segment: entry.lastSeen.segment, bytes: PendingMessage.headBytesEstimate)
-            for subscription in entry.subscriptions {
-                sessionUsers.removeValue(forKey: SessionName(node: subscription.gateway, session: subscription.session))
-            }
+            if let entry = entries.removeValue(forKey: user) { release(entry, at: user) }
+        }
+    }
+
+    /// Drops the register and the sessions of an entry that ends. Its log records become dead.
+    mutating func release(_ entry: Entry, at address: Address) {
+        if let register = registers.removeValue(forKey: address) {
+            freed.add(segment: register.segment, bytes: register.bytes)
+        }
+        entry.mailbox.release(into: &freed)
+        freed.add(segment: entry.lastSeen.segment, bytes: PendingMessage.headBytesEstimate)
+        for subscription in entry.subscriptions {
+            sessionUsers.removeValue(forKey: SessionName(node: subscription.gateway, session: subscription.session))
         }
     }
 
@@ -343,6 +349,8 @@ struct ReplicaMachine: Sendable {
             reply(.accounts(page), token: token, to: gateway, into: &actions)
         case .restore(let token, let data):
             restore(data, request, token: token, from: gateway, into: &actions)
+        case .exportAccount(let token, let user, let move, let cursor):
+            reply(export(user, move: move, after: cursor), token: token, to: gateway, into: &actions)
         case .compare:
             // Handled by the shard, which copies the differences.
             break

@@ -50,7 +50,12 @@ struct OwnerCall: Sendable {
     @usableFromInline
     func restarted(in ring: RingTable, retryAt: Instant) -> OwnerCall? {
         guard let slot, ring.contains(slot), ring.version(of: slot) != version else { return nil }
-        return OwnerCall(
+        return restarted(at: slot, in: ring, retryAt: retryAt)
+    }
+
+    /// The same call without any answers, to the owners of a slot.
+    func restarted(at slot: Slot, in ring: RingTable, retryAt: Instant) -> OwnerCall {
+        OwnerCall(
             slot: slot, version: ring.version(of: slot), owners: ring.owners(of: slot), goal: goal, excluded: excluded,
             preferred: preferred, retryAt: retryAt, deadline: deadline)
     }

@@ -62,6 +62,12 @@ public struct OwnerCalls<Caller: Sendable, Request: Sendable, Answer: Sendable>:
     /// The number of open calls.
     @inlinable public var count: Int { entries.count }
 
+    /// The requests of the open calls.
+    public var requests: [Request] { entries.values.map(\.request) }
+
+    /// The id that the next call gets.
+    public var nextID: CallID { CallID(number: nextNumber) }
+
     /// The caller of an open call.
     @inlinable
     public func caller(of id: CallID) -> Caller? { entries.index(forKey: id).map { entries.values[$0].caller } }
@@ -113,6 +119,17 @@ public struct OwnerCalls<Caller: Sendable, Request: Sendable, Answer: Sendable>:
     /// Ends a call without a result. Returns its caller if it was open.
     @discardableResult
     public mutating func cancel(_ id: CallID) -> Caller? { entries.removeValue(forKey: id)?.caller }
+
+    /// Starts a call again with the owners of another slot. Its deadline stays.
+    public mutating func redirect(
+        _ id: CallID, to slot: Slot, _ request: Request, now: Instant, into actions: inout [Action]
+    ) {
+        guard let ring, entries[id]?.call.slot ?? slot != slot, let old = entries.removeValue(forKey: id) else {
+            return
+        }
+        let call: OwnerCall = old.call.restarted(at: slot, in: ring, retryAt: now + retryInterval)
+        begin(Entry(old.caller, request, call), isFirst: false, now: now, into: &actions)
+    }
 
     /// Lowers a call's goal to a quorum. It counts from the next answer on.
     public mutating func settleForQuorum(_ id: CallID) {

@@ -14,14 +14,20 @@ public struct RingTable: Equatable, Sendable {
     public let clusterVersion: ClusterVersion
     /// The backup that the cluster comes from; `nil` if it began empty.
     public let restoration: Restoration?
-    private let owned: [Owners]
-    private let versions: [SlotVersion]
-    private let lossVersions: [SlotVersion]
+    /// The cluster, which is also its region.
+    public let clusterID: ClusterID
+    /// Where the slots of each region are, once the table is ``extended(by:)`` them.
+    public private(set) var regionSlots: [RegionSlots]
+    private var owned: [Owners]
+    private var versions: [SlotVersion]
+    private var lossVersions: [SlotVersion]
 
     /// Extracts the table from a record.
     public init(_ record: EpochRecord) {
         func nodes(_ places: [UInt16]) -> [NodeID] { places.map { record.members[Int($0)].id } }
         epoch = record.number
+        clusterID = record.clusterID
+        regionSlots = RegionSlots.all(of: record)
         clusterVersion = record.clusterVersion
         restoration = record.restoration
         members = record.members
@@ -31,6 +37,24 @@ public struct RingTable: Equatable, Sendable {
         versions = record.slots.map(\.version)
         lossVersions = record.slots.map(\.lossVersion)
     }
+
+    /// This table, followed by the slots of the other regions. ``nobody`` owns those of a region without a ring.
+    public func extended(by rings: [ClusterID: RingTable]) -> RingTable {
+        var table: RingTable = self
+        for (index, region) in regions.enumerated() where region.id != clusterID {
+            let count: Int = region.slotCount.value
+            let ring: RingTable? = rings[region.id].flatMap { region.isRetired || $0.owned.count != count ? nil : $0 }
+            table.regionSlots[index].nodes = Set(ring?.members.map(\.id) ?? [])
+            table.regionSlots[index].restoration = ring?.restoration
+            table.owned += ring?.owned ?? Array(repeating: Owners([RingTable.nobody]), count: count)
+            table.versions += ring?.versions ?? Array(repeating: 0, count: count)
+            table.lossVersions += ring?.lossVersions ?? Array(repeating: 0, count: count)
+        }
+        return table
+    }
+
+    /// All slots of the table, with those of other regions.
+    public var allSlots: some Sequence<Slot> { owned.indices.lazy.map { Slot($0) } }
 
     /// The slot of an address. A part of a user's or a group's data has the slot of that user or group.
     public func slot(of address: Address) -> Slot {

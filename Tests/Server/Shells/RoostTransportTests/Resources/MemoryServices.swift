@@ -65,6 +65,8 @@ final class MemoryRegisters: RegisterService {
         return state.withLock { state in
             if let fault = state.fault, state.faulty ?? request.address == request.address { return fault }
             switch request {
+            case .inRegion, .locate:
+                return .unavailable
             case .read(let name):
                 return .value(state.order(at: name) ?? state.accounts[name] ?? [])
             case .change(let name, let change):

@@ -58,6 +58,35 @@ struct GroupFanOut: Sendable {
         }
     }
 
+    /// Puts each recipient into the slot of its home, and drops those without a slot.
+    mutating func route(in ring: RingTable, token: GatewayToken, by slotOf: (Address) -> Slot?) {
+        var moved: [FanOut.Recipient] = []
+        for index in places.indices where !places[index].owners.isQuorum(places[index].kept) {
+            for var recipient in exchange(&places[index].recipients, with: []) {
+                guard let slot = slotOf(recipient.member) else { continue }
+                (recipient.slot, recipient.version) = (slot, ring.version(of: slot))
+                if slot == places[index].slot {
+                    places[index].recipients.append(recipient)
+                } else {
+                    moved.append(recipient)
+                }
+            }
+        }
+        // Answers name slots, so those that are on their way must not count for the newcomers.
+        if !moved.isEmpty { self.token = token }
+        places.removeAll { $0.recipients.isEmpty }
+        var indices: [Slot: Int] = Dictionary(uniqueKeysWithValues: zip(places.map(\.slot), places.indices))
+        for recipient in moved {
+            let (slot, index): (Slot, Int) = (recipient.slot, indices[recipient.slot] ?? places.count)
+            if indices.updateValue(index, forKey: slot) == nil {
+                places.append(
+                    Place(slot: slot, version: recipient.version, owners: ring.owners(of: slot), recipients: []))
+            }
+            places[index].kept = 0
+            places[index].recipients.append(recipient)
+        }
+    }
+
     /// What to send to each node that has not confirmed everything yet.
     func requests(of group: Address) -> [(node: NodeID, FanOut)] {
         var byNode: OrderedDictionary<NodeID, [FanOut.Recipient]> = [:]

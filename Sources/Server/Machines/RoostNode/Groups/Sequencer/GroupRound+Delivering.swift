@@ -28,6 +28,9 @@ extension GroupRound {
         var source = 0
         /// The portion that is on its way.
         var fanOuts: [GroupFanOut] = []
+        /// Members whose homes are being searched, and those that no region has.
+        var sought: Set<Address> = []
+        var vanished: Set<Address> = []
         /// The numbers of the chunk that wait for a later portion.
         var unsent: ArraySlice<GroupOrder.Assignment> = []
         /// Finished streams that some owner does not know to be finished.
@@ -163,6 +166,10 @@ extension GroupRound {
     }
 
     func sendFanOuts(into actions: inout [Action]) {
+        if ring.hasRegions { actions.append(.route) } else { sendRouted(into: &actions) }
+    }
+
+    func sendRouted(into actions: inout [Action]) {
         for fanOut in delivery.fanOuts {
             for (peer, request) in fanOut.requests(of: group) { actions.append(.send(peer, .fanOut(request))) }
         }
@@ -180,8 +187,10 @@ extension GroupRound {
             progress.positions[key] = .init(key: key, author: author, upTo: number)
         }
         // A change does not wait: a later round would not publish it.
-        guard changes.isEmpty, delivery.publishedNumber == 0, delivery.lagging.isEmpty, !delivery.closes,
-            now < progress.closeAt, snapshot?.order.window.count ?? 0 < GroupRound.openNumbersMax
+        let mayStay =
+            changes.isEmpty && delivery.publishedNumber == 0 && delivery.lagging.isEmpty && !delivery.closes
+            && now < progress.closeAt && snapshot?.order.window.count ?? 0 < GroupRound.openNumbersMax
+        guard mayStay || !progress.passedOver.isEmpty
         else { return finish(now: now, into: &actions) }
         guard let last = delivery.chunk.last else { return end(.idle, into: &actions) }
         progress.storedUpTo = last.number

@@ -17,6 +17,8 @@ struct GroupRound: Sendable {
         case read(Address)
         /// Change a register and answer with `registerAnswered`.
         case propose(StoredChange, at: Address)
+        /// Answer with `route`.
+        case route
         /// The round is over.
         case ended(End)
     }
@@ -51,6 +53,8 @@ struct GroupRound: Sendable {
         var positions: OrderedDictionary<StreamKey, ReplicaRequest.Finish.Stream> = [:]
         /// When these numbers must leave the window.
         var closeAt = Instant.distantFuture
+        /// Members in regions that are cut off. They lack these numbers, which therefore stay in the window.
+        var passedOver: Set<Address> = []
 
         /// Whether numbers wait to leave the window.
         var isOpen: Bool { storedUpTo > 0 }
@@ -126,7 +130,9 @@ struct GroupRound: Sendable {
     mutating func begin(from snapshot: Snapshot?, hasNewWork: Bool, now: Instant, into actions: inout [Action]) {
         guard let snapshot else { return actions.append(.read(group.part(GroupOrder.part))) }
         (self.snapshot, isInherited) = (snapshot, true)
-        if progress.isOpen, delivery.closes, !hasNewWork { return finish(now: now, into: &actions) }
+        if progress.isOpen, delivery.closes, !hasNewWork, progress.passedOver.isEmpty {
+            return finish(now: now, into: &actions)
+        }
         collect(now: now, into: &actions)
     }
 

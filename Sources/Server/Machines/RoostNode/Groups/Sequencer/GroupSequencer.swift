@@ -35,6 +35,7 @@ struct GroupSequencer: Sendable {
     private let node: NodeID
     private var ring: RingTable?
     private var groups: OrderedDictionary<Address, Work> = [:]
+    private var restored = RestoredGroups()
     private var rounds = DenseTable<GatewayToken, GroupRound>()
     /// The actions of rounds that ``advance(gateway:replica:handoff:now:into:)`` has yet to carry out.
     private var pending: [(round: GatewayToken, action: GroupRound.Action)] = []
@@ -56,6 +57,19 @@ struct GroupSequencer: Sendable {
     mutating func replied(_ reply: GatewayReply, from peer: NodeID, now: Instant) {
         step(reply.token.round) { round, output in round.replied(reply, from: peer, now: now, into: &output) }
     }
+
+    /// Handles an owner's `elsewhere`. Returns whether the member's home is needed.
+    mutating func refused(_ member: Address, token: GatewayToken) -> Bool {
+        guard let index = rounds.index(forKey: token.round) else { return false }
+        return rounds.values[index].refused(member, token: token)
+    }
+
+    mutating func found(_ home: GatewayMachine.FoundHome) {
+        step(home.token.round) { round, output in round.found(home.whole, exists: home.exists, into: &output) }
+    }
+
+    /// For each group that waits for a region, the members there.
+    var passedOver: [Set<Address>] { groups.values.map(\.progress.passedOver).filter { !$0.isEmpty } }
 
     /// Restarts the work on slots whose owners have changed.
     mutating func adopt(_ ring: RingTable, now: Instant) {
@@ -84,7 +98,14 @@ struct GroupSequencer: Sendable {
         guard isDue || replica.hasUnsequencedGroups || gateway.hasSequencerAnswers, let ring else { return }
         if now >= nextDeadline { tick(gateway: &gateway, replica: &replica, now: now) }
         for group in replica.takeUnsequencedGroups() {
-            start(group, rank: gateway.rank(for: group), replica: &replica, now: now)
+            let rank = gateway.rank(for: group)
+            if groups[group] == nil, let version = ring.restoration?.groupVersion, let list = replica.list(of: group),
+                list.version == version, list.hasUnpublishedChanges, replica.queue(of: group).messages == 0
+            {
+                restored.add(group, isOwn: rank == 0)
+            } else {
+                start(group, rank: rank, replica: &replica, now: now)
+            }
         }
         while true {
             for (token, answer) in gateway.takeSequencerAnswers() {
@@ -100,6 +121,15 @@ struct GroupSequencer: Sendable {
                     gateway.read(key, for: .sequencer(token), now: now, into: &actions)
                 case .propose(let change, let key):
                     gateway.propose(change, key: key, for: .sequencer(token), now: now, into: &actions)
+                case .route:
+                    let before: Set<Address> = rounds.values[index].progress.passedOver
+                    step(token) { round, output in
+                        round.route(by: { gateway.reachableSlot(of: $0, in: ring) }, now: now, into: &output)
+                    }
+                    for member in rounds.values[index].progress.passedOver.subtracting(before).sorted() {
+                        let slot: Slot = gateway.slot(of: member, in: ring)
+                        gateway.doubt(member, at: slot, for: token, in: ring, now: now, into: &actions)
+                    }
                 case .ended(let end):
                     let group = rounds.values[index].group
                     guard ended(token, end, replica: &replica, now: now) else { continue }
@@ -107,22 +137,15 @@ struct GroupSequencer: Sendable {
                 }
             }
         }
-        if nextDeadline == .distantFuture, !groups.isEmpty { nextDeadline = now + GroupSequencer.tickInterval }
+        if nextDeadline == .distantFuture, !groups.isEmpty || !restored.isEmpty {
+            nextDeadline = now + GroupSequencer.tickInterval
+        }
     }
 
     // MARK: When rounds begin
 
     private mutating func start(_ group: Address, rank: Int?, replica: inout ReplicaMachine, now: Instant) {
         guard let rank else { return forget(group) }
-        // After a restore, every group has an event to publish. They take turns, unless a message waits.
-        if let restored = ring?.restoration?.groupVersion, let list = replica.list(of: group), list.version == restored,
-            list.hasUnpublishedChanges, replica.queue(of: group).messages == 0
-        {
-            guard groups[group] == nil else { return }
-            let turn: TimeSpan = .milliseconds(15) * UInt64(groups.count * (rank + 1))
-            groups[group] = Work()
-            return waitForOthers(in: group, rank: rank, generation: replica.generation(of: group), now: now + turn)
-        }
         if groups[group] == nil {
             guard replica.hasPendingWork(group) else { return }
             groups[group] = Work()
@@ -146,13 +169,11 @@ struct GroupSequencer: Sendable {
                 forget(group)
                 continue
             }
-            // A shard that is behind with restored groups would only slow down with more rounds.
-            if rounds.count >= 32, !work.hasNewWork, !work.progress.isOpen, let list = replica.list(of: group),
-                list.version == ring?.restoration?.groupVersion, list.hasUnpublishedChanges
+            if !work.progress.passedOver.isEmpty, waitsForRegions(group, gateway: &gateway, now: now), !work.hasNewWork
             {
-                let delay: TimeSpan = .milliseconds(UInt64(groups.count * (1 + 4 * rank)))
-                groups[group]?.checkAt = now + delay
-            } else if rank == 0 || generation == work.generationSeen {
+                continue
+            }
+            if rank == 0 || generation == work.generationSeen {
                 beginRound(group, closes: true, now: now)
             } else if isPending {
                 // Another owner is making progress.
@@ -161,6 +182,21 @@ struct GroupSequencer: Sendable {
                 forget(group)
             }
         }
+        for group in restored.takeTurns(besideRounds: rounds.count, hasWork: { replica.hasPendingWork($0) }) {
+            start(group, rank: gateway.rank(for: group), replica: &replica, now: now)
+        }
+    }
+
+    /// Whether all members that were passed over are still cut off. Otherwise the whole window is delivered again.
+    private mutating func waitsForRegions(_ group: Address, gateway: inout GatewayMachine, now: Instant) -> Bool {
+        guard let ring, let progress = groups[group]?.progress else { return false }
+        guard progress.passedOver.allSatisfy({ gateway.reachableSlot(of: $0, in: ring) == nil }) else {
+            groups[group]?.progress = GroupRound.Progress(incomplete: progress.incomplete)
+            return false
+        }
+        groups[group]?.checkAt = now + GroupSequencer.takeoverDelay
+        groups[group]?.progress.closeAt = now + GroupSequencer.takeoverDelay
+        return true
     }
 
     private mutating func beginRound(_ group: Address, closes: Bool, now: Instant) {
@@ -206,7 +242,7 @@ struct GroupSequencer: Sendable {
         // may have missed something.
         let isDoubtful = work.pause > GroupSequencer.tickInterval
         if isDoubtful { _ = takeSnapshot(of: group) }
-        groups[group]?.hasNewWork = work.hasNewWork || round.isBlocked
+        groups[group]?.hasNewWork = work.hasNewWork || round.isBlocked || !work.progress.passedOver.isEmpty
         groups[group]?.checkAt = min(now + work.pause, end == .failed ? .distantFuture : work.progress.closeAt)
         groups[group]?.pause = min(work.pause * 2, GroupSequencer.pauseMax)
         return end != .failed && isDoubtful || round.isStuck
