@@ -8,7 +8,8 @@ const ts = createRequire("/usr/share/nodejs/")("/usr/share/nodejs/typescript");
 
 /** A word with a capital, a sentence, or words around a value. Class names and keys have none of these. */
 const prose = /^[A-Z][a-z]+$|(^|\s)(A|I|[A-Z][a-z]+)[,:]? [a-z{]|[a-z}] [a-z]+[.?]$|[a-z]…/;
-const neverTranslated = /^(Roost|Bearer \{\})$/;
+const neverTranslated =
+    /^(Roost( \{\}\.txt)?|Bearer \{\}|Adobe|Browser|Firefox|Edge|Opera|Chrome|Safari|Android|Windows|Mac|Linux)$/;
 /** Calls whose texts are for developers, or are compared. */
 const technicalCall = /^(console\.\w+|\w*Error|DOMException|Refused|Refusal|super)$|\.(includes|startsWith|get)$/;
 /** Stands above a statement or a property whose English is meant. */
@@ -61,8 +62,8 @@ export function readTexts(path, source) {
     function visit(node, isExempt) {
         const callee = node.arguments ? node.expression.getText() : "";
         if (["t", "tParts", "tCount"].includes(callee)) return readCall(node, callee === "tCount");
-        if (/^Intl\.\w+Format$|\.toLocale\w*String$/.test(callee) && !/locale/.test(node.arguments[0]?.getText())) {
-            if (!isExempt) report(node, `${callee} needs the page's locale`);
+        if (/^Intl\.\w+Format$|\.toLocale\w*String$/.test(callee) && !/locale|"/.test(node.arguments[0]?.getText())) {
+            report(node, `${callee} needs the page's locale`);
         }
         const spans = node.templateSpans?.map((/** @type {any} */ span) => span.literal.text);
         const text = spans ? [node.head.text, ...spans].join("{}") : ts.isStringLiteralLike(node) ? node.text : "";

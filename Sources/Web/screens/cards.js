@@ -21,6 +21,7 @@ export function* cardsOf(home) {
             yes: [t("See or remove it"), toDevices], no: [t("It is mine"), () => client.knowDevices()],
         };
     }
+    yield* home.backups.warnings;
     if (client.trust.isRestoreNew) {
         const [backupAtMs = 0] = client.trust.lostMs ?? [];
         yield {
@@ -50,6 +51,7 @@ export function* cardsOf(home) {
             yes: [t("Yes, tell me"), () => notifier.turnOn()], no: [t("Not now"), () => notifier.turnOff()],
         };
     }
+    yield* home.backups.offers;
 }
 
 /** @param {Card} card */

@@ -11,6 +11,7 @@ export const pages = [
     { name: "profile", title: t("Profile"), symbol: "user" },
     { name: "privacy", title: t("Privacy"), symbol: "eye" },
     { name: "devices", title: t("Devices"), symbol: "laptop" },
+    { name: "recovery", title: t("Recovery"), symbol: "key" },
     { name: "notifications", title: t("Notifications"), symbol: "bell" },
     { name: "storage", title: t("Storage"), symbol: "store" },
     { name: "blocked", title: t("Blocked people"), symbol: "block" },
@@ -52,7 +53,9 @@ export class Settings extends Pane {
             keep: t("Stay"), choices: [{ value: "leave", text: t("Log out"), isBad: true }],
         } : {
             title: t("Log out of your only device?"), keep: t("Stay"),
-            text: t("Your messages are deleted for good. At your next login you begin with a new identity, and your "
+            text: this.home.client.trust.code
+                ? t("Your messages are deleted here. You need your recovery code to get them back.")
+                : t("Your messages are deleted for good. At your next login you begin with a new identity, and your "
                 + "contacts are told. To keep your identity, stay logged in or add another device first."),
             choices: [{ value: "add", text: t("Add a device") }, { value: "leave", text: t("Log out"), isBad: true }],
         });

@@ -61,9 +61,6 @@ export function lastSeen(ms, nowMs) {
     return t("last seen on {date}", { date: date(ms) });
 }
 
-/** @param {number} count @param {string} one @param {string} many */
-export const plural = (count, one, many) => `${new Intl.NumberFormat().format(count)} ${count === 1 ? one : many}`;
-
 /** @param {number} count */
 export const newMessages = (count) => tCount(count, "{count} new message", "{count} new messages");
 

@@ -18,22 +18,23 @@ def test_the_first_screen_is_small(world):
     # Any route turns the browser's cache off.
     mira.context.route("**/nothing", lambda route: route.abort())
 
-    def measure(screen, selector):
+    def measure(screen, selector, with_catalog):
         mira.page.goto("about:blank")
         mira.page.goto(world.urls[0])
         mira.see(selector)
         mira.page.wait_for_load_state("networkidle")
         loaded = mira.page.evaluate(LOADED)
-        total = sum(loaded.values())
-        print(f"  {screen}, {largest.stem}: {total} bytes in {len(loaded)} files")
-        assert loaded[f"/languages/{largest.name}"] > 0 and "/screens/room.js" not in loaded, loaded
+        total, catalog = sum(loaded.values()), loaded[f"/languages/{largest.name}"]
+        print(f"  {screen}: {total} bytes in {len(loaded)} files, of which {catalog} for {largest.name}")
+        assert catalog > 0 and "/screens/room.js" not in loaded, loaded
         # Only a node compresses.
-        assert world.options.from_disk or total <= FIRST_SCREEN_BYTES_MAX, loaded
+        assert world.options.from_disk or total - (0 if with_catalog else catalog) <= FIRST_SCREEN_BYTES_MAX, loaded
 
-    measure("login", "#name")
+    measure("login", "#name", with_catalog=True)
     mira.sign_up()
     mira.make_group("Notes")
-    measure("list of chats", ".list .row")
+    # Whoever has a list has loaded the catalog with the login.
+    measure("list of chats", ".list .row", with_catalog=False)
 
 
 def test_unseen_screens_and_languages_open_offline(world):

@@ -219,7 +219,7 @@ class Tab:
             addEventListener("hashchange", () => done(), { once: true });
             location.hash = path;
         })""", f"#/{path}")
-        self.page.locator(".app[aria-busy=true]").wait_for(state="detached")
+        self.see_no(".app[aria-busy=true]")
 
     def open_chat(self, name):
         self.go(f"chat/{name}")
