@@ -324,6 +324,18 @@ tests:
         exp_samples: [{labels: '{alertname="RoostCertificateOrdersFailing"}', value: 1}]
       - {eval_time: 61m, expr: *firing, exp_samples: []}
 
+  - name: one node loses a region, then all
+    interval: 1m
+    input_series:
+      - {series: 'roost_region_up{job="roost", instance="n1", other_region="asia"}', values: 0x9 1}
+      - {series: 'roost_region_up{job="roost", instance="n2", other_region="asia"}', values: 1x4 0x4 1}
+      - {series: 'roost_region_up{job="roost", instance="n1", other_region="africa"}', values: 1x10}
+    promql_expr_test:
+      - {eval_time: 1m, expr: *firing, exp_samples: []}
+      - {eval_time: 2m, expr: *firing, exp_samples: [{labels: '{alertname="RoostRegionLinkDown"}', value: 1}]}
+      - {eval_time: 6m, expr: *firing, exp_samples: [{labels: '{alertname="RoostRegionCutOff"}', value: 1}]}
+      - {eval_time: 10m, expr: *firing, exp_samples: []}
+
   - name: S3 fails
     interval: 1m
     input_series:

@@ -65,6 +65,22 @@ groups:
           summary: Prometheus cannot read {{ $labels.instance }}. Check its admin-listen, the firewall and the token.
           command: roost config check
 
+      - alert: RoostRegionCutOff
+        expr: max by (job, other_region) (roost_region_up) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No node reaches the region {{ $labels.other_region }}. Messages to it wait, and nobody can sign up.
+          command: roost status --check
+
+      - alert: RoostRegionLinkDown
+        expr: roost_region_up == 0 and on (job, other_region) roost_region_up == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} has no link to the region {{ $labels.other_region }}, but others have.
+          command: roost status --check
+
       - alert: RoostEpochsDiffer
         expr: max by (job) (roost_ring_epoch) > min by (job) (roost_ring_epoch and roost_slots > 0)
         for: 5m

@@ -1,3 +1,4 @@
+import RoostRegisters
 import RoostSimulator
 
 /// A fuzz target: one kind of input, and the machines that process it.
@@ -46,7 +47,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
         case .client: fixture.clientSeeds.map { $0.encode() }
         case .record: fixture.records.all.map { [$0.choice] + $0.sample.bytes } + fixture.sharingSeeds
         case .ring: fixture.rings
-        case .register: fixture.registers
+        case .register: fixture.registers + RegisterKind.homeMarks.map { [RegisterKind.home.rawValue] + $0.encode() }
         case .segment: SegmentInput.seeds
         }
     }

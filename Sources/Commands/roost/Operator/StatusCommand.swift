@@ -31,7 +31,7 @@ struct StatusCommand: AsyncParsableCommand {
         let page: StatusPage = try await StatusCommand.page(of: node)
         for line in page.lines { print(line) }
         for finding in await FeatureChecks(node: node, page: page).run() { print(finding.text) }
-        for problem in await furtherProblems() { print(problem.sentence) }
+        for line in await furtherLines() { print(line) }
     }
 
     private func runCheck() async throws {
@@ -50,14 +50,16 @@ struct StatusCommand: AsyncParsableCommand {
         if view.severity >= .warning { throw ExitCode(view.severity == .critical ? 2 : 1) }
     }
 
-    /// The problems that the page cannot derive from the nodes' statuses.
-    private func furtherProblems() async -> [Problem] {
+    /// The regions, and the problems that the page cannot derive from the nodes' statuses.
+    private func furtherLines() async -> [String] {
         let shown: Set<String> = [
             "noCluster", "noMajority", "nodeAway", "slowNode", "diskFull", "memoryFull", "wrongClock", "certificate",
             "damage", "move", "settings", "fewCopies",
         ]
         do {
-            return try await Overview.fetch(from: node).problems.filter { !shown.contains($0.kind) }
+            let view: Overview = try await Overview.fetch(from: node)
+            let problems: [String] = view.problems.filter { !shown.contains($0.kind) }.map(\.sentence)
+            return problems + (view.regionLines.isEmpty ? [] : [""] + view.regionLines)
         } catch {
             // An older node has no overview, and the page is complete without it.
             return []

@@ -26,6 +26,20 @@ extension Overview {
         }
     }
 
+    /// A table of all regions; empty if there is no other.
+    var regionLines: [String] {
+        guard let region, let regions else { return [] }
+        let own: [String] = [region, "this region", "\(members.count - away.count) of \(members.count)", "-", "-"]
+        let others: [[String]] = regions.map { other in
+            [
+                other.name, other.state, other.members > 0 ? "\(other.reached) of \(other.members)" : "-",
+                other.roundTripMs.map { String(format: $0 < 10 ? "%.1f ms" : "%.0f ms", $0) } ?? "-",
+                "\(other.waiting)",
+            ]
+        }
+        return TextTable(["REGION", "STATE", "NODES", "ROUND TRIP", "WAITING"], [own] + others).lines
+    }
+
     /// The headline, and one line for each further problem.
     func problemLines(withHints: Bool) -> [String] {
         let head: [String] = problems.first?.sentence == headline ? [] : ["OK: \(headline)"]

@@ -14,7 +14,9 @@ struct TopPage {
             "\(view.node) at \(Words.timeOfDay(view.atMs)): \(Words.count(view.accounts, "account")), "
             + Words.count(view.sessions, "connection")
         let changes: [String] = view.changes.prefix(5).map { "\(age($0.atMs)) ago: \($0.text)" }
-        let parts: [[String]] = [[head] + view.problemLines(withHints: false), nodes, figures, details, changes]
+        let parts: [[String]] = [
+            [head] + view.problemLines(withHints: false), nodes, view.regionLines, figures, details, changes,
+        ]
         return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
     }
 

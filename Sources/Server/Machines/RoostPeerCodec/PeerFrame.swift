@@ -16,6 +16,8 @@ public enum PeerFrame: Equatable, Sendable {
     case control(ControlMessage)
     /// A question for an operator, or its answer.
     case question(QuestionFrame)
+    /// A message from another region. It is boxed, so that the other frames do not grow.
+    indirect case relayed(RelayedMessage)
 
     /// The size of the length field in front of a frame.
     public static let lengthBytes = 4
@@ -27,6 +29,7 @@ public enum PeerFrame: Equatable, Sendable {
         case message = 4
         case control = 5
         case question = 6
+        case relayed = 7
     }
 
     /// Appends the encoded frame with its length.
@@ -53,6 +56,10 @@ public enum PeerFrame: Equatable, Sendable {
         case .question(let question):
             writer.write(Kind.question.rawValue)
             question.write(to: &writer)
+        case .relayed(let relayed):
+            writer.write(Kind.relayed.rawValue)
+            relayed.origin.write(to: &writer)
+            PeerMessageCodec.write(relayed.message, to: &writer)
         }
         let length = UInt32(writer.count - start - lengthBytes)
         for place in 0..<lengthBytes {
@@ -86,6 +93,10 @@ public enum PeerFrame: Equatable, Sendable {
             let question = try QuestionFrame(from: &reader)
             try reader.finish()
             return .question(question)
+        case .relayed:
+            let origin = try RelayedMessage.Origin(from: &reader)
+            let message: PeerMessage = try PeerMessageCodec.read(bytes, in: range.suffix(reader.left))
+            return .relayed(RelayedMessage(message, from: origin))
         }
     }
 }

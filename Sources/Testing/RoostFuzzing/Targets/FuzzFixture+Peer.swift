@@ -14,6 +14,7 @@ extension FuzzFixture {
     func hearPeer(_ sequence: FrameSequence) -> Bool {
         let first = sequence.steps[0]
         guard !first.options.contains(.secondFormat) else { return MediaInput.run(sequence) }
+        guard first.frame.first != RegionInput.mark else { return RegionInput.run(sequence) }
         let decoded = sequence.steps.compactMap { FuzzFixture.decoded($0.frame) }
         guard decoded.count == sequence.steps.count,
             let sample = frames.sample(of: FuzzFixture.kind(ofPeerFrame: first.frame), choice: sequence.moment),
@@ -30,6 +31,7 @@ extension FuzzFixture {
             }
             switch frame {
             case .message(let message): shards.step { $0.peerSent(message, from: peer, now: $1, into: &$2) }
+            case .relayed(let relayed): receive(.message(relayed.message), from: relayed.origin.node)
             case .control(let message):
                 let epoch = controls.machine.record?.number
                 controls.step { $0.received(message, from: peer, now: $1, into: &$2) }
@@ -78,6 +80,7 @@ extension FuzzFixture {
             var withUsage: NodeStatus = status
             withUsage.usage = NodeUsage()
             others.append(.control(.status(token: 0, withUsage)))
+            others.append(.relayed(RelayedMessage(.subscribeAgain, from: .init(node: peer, boot: 1, link: 1))))
             others.append(.hello(identity.hello(to: shard.node, cluster: control.cluster, position: 6)))
         }
         var seeds = frames.all.map { FrameSequence(moment: $0.choice, [$0.sample.bytes]) }
@@ -88,6 +91,7 @@ extension FuzzFixture {
                 seeds.append(seed)
             }
         }
+        seeds += RegionInput.seeds
         return seeds + bundlePageSeeds + others.map { FrameSequence([FuzzFixture.encoded($0)]) } + MediaInput.seeds
     }
 
@@ -126,6 +130,7 @@ extension PeerFrame {
             let kinds: [ReplicaRequest.Kind] = [
                 .forget(session: subscribe.session), .confirm(token: subscribe.session),
                 .listAccounts(token: subscribe.session, after: nil), .restore(token: subscribe.session, restored),
+                .exportAccount(token: subscribe.session, user: subscribe.user, move: 1, after: nil),
             ]
             let news: [IdentityMessage] = [
                 .begun(subscribe.user, subscribe.session), .heard(subscribe.session, shard: 0, of: 1),
@@ -133,13 +138,15 @@ extension PeerFrame {
             let requests = kinds.map {
                 PeerMessage.request(.init(slot: request.slot, version: request.version, kind: $0))
             }
-            return (requests + news.map { PeerMessage.identity($0) }).map { .message($0) }
+            let pinned: [PeerMessage] = [.request(request.pinned())]
+            return (requests + pinned + news.map { PeerMessage.identity($0) }).map { .message($0) }
         case .message(.reply(let reply)):
             let kinds: [GatewayReply.Kind] =
                 switch reply.kind {
                 case .push(let push):
                     [
                         .deviceRemoved, .accountDisabled, .tokenChanged, .keysChanged(length: 1),
+                        .elsewhere(push.sender),
                         .requested(slot: push.slot, by: push.sender, group: nil),
                         .announce(
                             slot: push.slot, key: push.key, sender: push.sender, number: push.number.next, watermark: 0),

@@ -5,7 +5,7 @@ import RoostSimulator
 
 /// The kinds of register, by address, and the changes that apply to each.
 enum RegisterKind: UInt8 {
-    case account, handle, people, joined, group, order, consent, keys, chainPage
+    case account, handle, people, joined, group, order, consent, keys, chainPage, home
 
     init(_ address: Address) {
         let part = address.text.split(separator: "/").dropFirst().first.map(String.init)
@@ -14,6 +14,7 @@ enum RegisterKind: UInt8 {
             case People.part: .people
             case JoinedGroups.part: .joined
             case GroupOrder.part: .order
+            case HomeMark.part: .home
             case PublishedKeys.part: .keys
             case let part? where part.hasPrefix(PublishedKeys.part): .chainPage
             case nil where address.isGroup: .group
@@ -36,6 +37,7 @@ enum RegisterKind: UInt8 {
             case .order: _ = try GroupOrder(decoding: value)
             case .keys: _ = try PublishedKeys(decoding: value)
             case .chainPage: _ = try ChainPage(decoding: value)
+            case .home: return HomeMark(stored: value) != nil
             case .consent: return false
             }
             return true
@@ -46,6 +48,7 @@ enum RegisterKind: UInt8 {
 
     private static let user = UserName("p0")
     private static let id = UniqueID(high: 7, low: 7)
+    static let homeMarks: [HomeMark] = HomeMark.Stage.allCases.map { HomeMark(version: 1, region: id, stage: $0) }
 
     var changes: [StoredChange] {
         guard let user = RegisterKind.user, let handle = Handle(email: "p0@example.org") else { return [] }
@@ -72,6 +75,11 @@ enum RegisterKind: UInt8 {
                 + [.order(.finish(upTo: 1)), .order(.finish(upTo: .highest))]
         case .keys: return keyEdits(of: user).map { .keys(KeysChange(of: user, $0)) }
         case .chainPage: return [.chainPage(.clear)]
+        case .home:
+            let edits: [HomeChange] = RegisterKind.homeMarks.flatMap {
+                [.raise(to: $0), .giveUp($0, stayingIn: $0.region)]
+            }
+            return (edits + [.leave(for: RegisterKind.id)]).map { .home($0) }
         case .consent: return []
         }
     }

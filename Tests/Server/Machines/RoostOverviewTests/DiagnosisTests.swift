@@ -35,6 +35,12 @@ import Testing
             $0.parts[1].figures.unreached = []
         },
         Trouble(.warning, "a network partition separates n2 from n4") { $0.parts[1].figures.unreached = ["n4"] },
+        Trouble(.critical, "the region asia is cut off (the hosts of asia do not answer)…in asia run `roost status`") {
+            $0.loseRegion("noRoute", on: 0...4)
+        },
+        Trouble(.warning, "n2 has no link to the region asia (the cluster keys…`roost key show FILE`") {
+            $0.loseRegion("wrongKey", on: 1...1)
+        },
         Trouble(.warning, "the disk of n2 is full…everybody is served…`df -h '/srv/my data'`") {
             $0.nodes[1].diskFull = true
         },

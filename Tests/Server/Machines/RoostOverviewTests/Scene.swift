@@ -32,6 +32,14 @@ struct Scene {
         }
     }
 
+    mutating func loseRegion(_ reason: String, on places: ClosedRange<Int>) {
+        for place in parts.indices {
+            var link = RegionLinkFigures(name: "asia")
+            link.reason = places.contains(place) ? reason : nil
+            parts[place].figures.regions = [link]
+        }
+    }
+
     mutating func fail(_ service: String) {
         var health = ServiceHealth(failuresMin: 1)
         health.failed("status 503", now: .zero)

@@ -21,6 +21,7 @@ extension Overview {
         (traffic, sent) = (activity.traffic, activity.sent.latency)
         (delivery, sync) = (activity.delivery.latency, activity.sync.latency)
         services.sort { $0.name < $1.name }
+        regions = RegionFigures.all(of: members)
         silent = nodes.filter { !$0.answers }.map(\.name)
         sessions = Self.total(nodes.map(\.sessions))
         accounts = estimate { $0.accounts }

@@ -14,6 +14,10 @@ package struct Overview: Codable, Sendable {
     /// The node that has asked the others.
     package let node: String
     package var cluster: String?
+    /// The cluster's name as a region.
+    package var region: String?
+    /// The other regions.
+    package var regions: [RegionFigures]?
     package var severity = Severity.ok
     package var headline: String = ""
     /// The worst first, and causes before their symptoms.

@@ -17,6 +17,7 @@ struct Diagnosis {
         let singles: [Finding?] = [
             absence, brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
+            regionAway, regionLink,
         ]
         let all: [Finding] = singles.compactMap { $0 } + services
         return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }

@@ -23,6 +23,7 @@ package struct NodeFigures: Codable, Sendable {
     package var pauseMaxMs: Double = 0
     /// The members to which it has no link.
     package var unreached: [String] = []
+    package var regions: [RegionLinkFigures]?
     package var settingMistakes: Int = 0
     /// Whether an operator has sent its clients to other nodes.
     package var isDrained: Bool = false
@@ -54,7 +55,8 @@ package struct NodeContribution: Codable, Sendable {
         let disks: [Double] = [figures.logDisk, figures.mediaDisk].compactMap { $0?.hoursLeft }
         let times: [Double] = [Double(figures.uptimeMs), Double(figures.diskWaitMs), figures.pauseMaxMs]
         let numbers: [[Double]] = [disks, times, figures.certificates.map(\.daysLeft), activity.traffic.numbers]
-        return numbers.joined().allSatisfy { abs($0) < 1e13 }
+        let links: [[Double]] = figures.regions?.map(\.numbers) ?? []
+        return (numbers + links).joined().allSatisfy { abs($0) < 1e13 }
     }
 }
 

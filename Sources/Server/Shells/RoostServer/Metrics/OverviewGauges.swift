@@ -23,6 +23,13 @@ struct OverviewGauges {
         for (name, state) in own.services {
             set("roost_service_failing", state.failingForSeconds == nil ? 0 : 1, [("service", name)])
         }
+        for link in own.figures.regions ?? [] {
+            // Not `region`: operators often give their targets that label.
+            let region: [(String, String)] = [("other_region", link.name)]
+            set("roost_region_up", link.reason == nil ? 1 : 0, region)
+            set("roost_region_waiting", Double(link.waiting), region)
+            if let time = link.roundTripMs { set("roost_region_round_trip_seconds", time / 1000, region) }
+        }
         for (key, gauge) in former where current[key] == nil { gauge.destroy() }
     }
 

@@ -57,6 +57,8 @@ final class NodeMetrics: Sendable {
         Gauge(label: "roost_cached_accounts").record(counts.map(\.cachedAccounts).reduce(0, +))
         raise(Counter(label: "roost_account_loads_total"), to: usage.loads)
         raise(Counter(label: "roost_account_evictions_total"), to: counts.map(\.evictions).reduce(0, +))
+        raise(Counter(label: "roost_home_searches_total"), to: counts.map(\.homeSearches).reduce(0, +))
+        raise(Counter(label: "roost_home_moves_total"), to: counts.map(\.homeMoves).reduce(0, +))
         Gauge(label: "roost_memory_bytes").record(SystemMemory.usedBytes ?? usage.memoryBytes)
         Gauge(label: "roost_memory_limit_bytes").record(usage.memoryLimitBytes)
         Gauge(label: "roost_memory_full").record(usage.isMemoryFull ? 1 : 0)

@@ -45,6 +45,7 @@ enum RegisterCheck {
             case People.part: _ = try People(decoding: value)
             case JoinedGroups.part: _ = try JoinedGroups(decoding: value)
             case GroupOrder.part: _ = try GroupOrder(decoding: value)
+            case HomeMark.part where HomeMark(stored: value) == nil: throw .invalidValue(field: "home")
             case Quotas.part: _ = try Quotas(decoding: value)
             case PublishedKeys.part: _ = try PublishedKeys(decoding: value)
             // A page's name has two more letters.

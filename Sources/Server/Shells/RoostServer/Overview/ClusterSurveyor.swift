@@ -81,6 +81,7 @@ actor ClusterSurveyor {
             return node
         }
         (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
+        view.region = record?.region?.name
         // A backup is noted after its end, so it does not contain its own note.
         view.backup = record?.restoration.map { LastBackup(atMs: $0.backupAt) }
         view.backupKnown = await notes.isBackupKnown

@@ -48,6 +48,7 @@ actor NodeMeter {
     func contribution() async -> NodeContribution {
         var part = NodeContribution()
         part.figures.unreached = await control.unlinkedMembers()
+        part.figures.regions = await control.regionFigures()
         let now: Instant = Clock.now
         part.figures.uptimeMs = now.since(start).nanoseconds / 1_000_000
         part.figures.diskWaitMs = control.log.diskWait.nanoseconds / 1_000_000

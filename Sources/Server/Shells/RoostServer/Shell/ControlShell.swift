@@ -51,6 +51,8 @@ final class ControlShell: @unchecked Sendable {
     private(set) var ownedSlots = 0
     /// The links of the first lane that are down.
     var linkFailures: [NodeID: LinkFailure] = [:]
+    /// `nil` while the ring lists no regions.
+    var regionLinks: RegionShell?
     var memory = MemoryPressure()
     private var initAnswers: [UInt64: @Sendable (InitAnswer) -> Void] = [:]
     private var changeAnswers: [UInt64: @Sendable (RingChangeAnswer) -> Void] = [:]
@@ -93,6 +95,8 @@ final class ControlShell: @unchecked Sendable {
 
     /// The files on this node's disk. Safe to call on any thread.
     var mediaUsage: MediaUsage { media.usage }
+
+    var regionCalls: RegionCalls { media.regionCalls }
 
     /// Starts to gossip through this socket.
     func start(_ gossip: GossipPort) {
@@ -337,6 +341,7 @@ final class ControlShell: @unchecked Sendable {
         gossip = nil
         logger.critical("stopping: this node must not serve", metadata: ["reason": "\(reason)"])
         for shard in shards { shard.loop.execute { shard.closeLinks() } }
+        regionLinks?.stop()
         if reason.isForGood {
             files.write(RefusalFile.name, Array(reason.description.utf8), for: loop).whenFailure { [logger] error in
                 logger.critical("cannot write the refusal to disk", metadata: ["error": "\(error)"])
@@ -364,6 +369,7 @@ final class ControlShell: @unchecked Sendable {
             }
         }
         media.adopt(table, of: record.clusterID)
+        linkRegions(of: record)
     }
 
     // MARK: Events
@@ -473,6 +479,7 @@ final class ControlShell: @unchecked Sendable {
         keeping?.cancel()
         watching?.cancel()
         comparing?.cancel()
+        regionLinks?.stop()
         gossip = nil
         saveIncarnations(isLast: true)
     }

@@ -23,6 +23,8 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     private var boots: [NodeID: BootCounter] = [:]
     /// Messages of the current read for other shards of this node.
     private var inboxes: [[(peer: NodeID, message: PeerMessage)]] = []
+    /// Messages of the current read from other regions.
+    private var relayed: [RelayedMessage] = []
 
     init(shard: ShardShell, identityGuard: SharedIdentityGuard, tls: PeerTLS?, logger: Logger) {
         self.tls = tls
@@ -97,24 +99,20 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     }
 
     func received(_ message: PeerMessage, from peer: NodeID) {
-        switch message {
-        case .fanOut(let fanOut):
-            for (target, part) in fanOut.parts(of: siblings.count) {
-                received(.fanOut(part), from: peer, for: target)
-            }
-        case .subscribeAgain, .identity(.begun):
-            // Every gateway of the node needs this: the loop of the link says nothing about the affected sessions.
-            for target in siblings.indices { received(message, from: peer, for: target) }
-        default:
-            received(message, from: peer, for: message.shard(of: siblings.count) ?? shard.shard)
+        message.route(among: siblings.count) { target, part in
+            if target == shard.shard { shard.receive(part, from: peer) } else { inboxes[target].append((peer, part)) }
         }
     }
 
-    private func received(_ message: PeerMessage, from peer: NodeID, for target: Int) {
-        guard target != shard.shard else { return shard.receive(message, from: peer) }
-        // A token of a shard that does not exist now is from before a restart.
-        guard inboxes.indices.contains(target) else { return }
-        inboxes[target].append((peer, message))
+    var regions: (any RegionPortDelegate)? { shard.regions?.shell }
+
+    func received(_ message: RelayedMessage) {
+        // The door may have the first ring with regions before this node.
+        if shard.regions == nil {
+            received(message.message, from: message.origin.node)
+        } else {
+            relayed.append(message)
+        }
     }
 
     func received(_ message: ControlMessage, from peer: NodeID) {
@@ -126,6 +124,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     }
 
     func peerReadCycleEnded() {
+        if !relayed.isEmpty { shard.regions?.shell.relayed(exchange(&relayed, with: [])) }
         for index in inboxes.indices where !inboxes[index].isEmpty {
             let messages = inboxes[index]
             inboxes[index].removeAll(keepingCapacity: true)
@@ -137,7 +136,8 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     }
 
     func messagesHandled() -> EventLoopFuture<Void>? {
-        EventLoopFuture.andAllSucceed(siblings.map { $0.caughtUp() }, on: shard.loop)
+        regions?.messagesHandled().hop(to: shard.loop)
+            ?? EventLoopFuture.andAllSucceed(siblings.map { $0.caughtUp() }, on: shard.loop)
     }
 
     func linkUp(to peer: PeerHello) {

@@ -15,6 +15,7 @@ extension ShardShell {
         for (peer, link) in links where addresses[peer] != link.address {
             link.close()
             links.removeValue(forKey: peer)
+            shareLink(to: peer)
             tellLane { shell, _, _ in shell.outboxes[peer] = nil }
         }
         let senders = lanes.lane(of: shard).count
@@ -30,6 +31,7 @@ extension ShardShell {
     /// Handles a link of this loop that is up.
     func linkUp(_ peer: NodeID, capabilities: [String], isNewIncarnation: Bool) {
         let outbox = links[peer]?.outbox
+        shareLink(to: peer)
         tellLane { shell, machine, actions in
             let now = Clock.now
             shell.outboxes[peer] = outbox?.forCurrentLoop()
@@ -41,6 +43,7 @@ extension ShardShell {
 
     /// Handles a link of this loop that is down.
     func linkDown(_ peer: NodeID) {
+        shareLink(to: peer)
         tellLane { shell, machine, actions in
             shell.outboxes[peer] = nil
             machine.nodeUnreachable(peer, now: Clock.now, into: &actions)

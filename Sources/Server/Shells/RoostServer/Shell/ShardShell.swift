@@ -4,6 +4,7 @@ import RoostCore
 import RoostFrameCodec
 import RoostFrames
 import RoostNode
+import RoostRegionLinks
 import RoostRegisters
 import RoostRing
 import RoostServerCore
@@ -61,6 +62,7 @@ final class ShardShell: @unchecked Sendable {
     /// The connections that the machine knows of, on any loop.
     var outboxes: [NodeID: LinkOutbox] = [:]
     private var unflushedOutboxes: [LinkOutbox] = []
+    var regions: ShardRegions?
     /// A reused buffer for the message to a peer that is being written.
     private var encodedMessage = ByteWriter(capacity: 4096)
     private var registerAnswers: [UInt64: @Sendable (RegisterAnswer) -> Void] = [:]
@@ -206,6 +208,7 @@ final class ShardShell: @unchecked Sendable {
         if hasLogged { log.finish() }
         hasLogged = false
         while let outbox = unflushedOutboxes.popLast() { outbox.flush() }
+        regions?.flush()
         flushSiblings()
     }
 
@@ -263,7 +266,7 @@ final class ShardShell: @unchecked Sendable {
 
     private func send(_ message: PeerMessage, to peer: NodeID) {
         guard peer == node else {
-            guard let outbox = outboxes[peer] else { return }
+            guard let outbox = outboxes[peer] else { return sendAbroad(message, to: peer) }
             outbox.send(message, scratch: &encodedMessage)
             // The heartbeat flushes only the outbox of the link's own loop.
             if !message.canWaitForHeartbeat || outbox.isBranch, unflushedOutboxes.last !== outbox,
@@ -281,6 +284,12 @@ final class ShardShell: @unchecked Sendable {
         } else {
             hand(message, to: message.shard(of: siblings.count))
         }
+    }
+
+    private func sendAbroad(_ message: PeerMessage, to peer: NodeID) {
+        guard let regions, let (region, exported) = machine.export(message, to: peer) else { return }
+        regions.outbox.send(exported, to: peer, in: region)
+        endTickLater()
     }
 
     /// Passes a message to a shard of this node; `nil` means this shard.

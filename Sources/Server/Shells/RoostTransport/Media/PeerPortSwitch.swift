@@ -48,15 +48,23 @@ public final class PeerPortSwitch: ChannelInboundHandler, RemovableChannelHandle
         start.writeBuffer(&buffer)
         let magic = MediaHello.magic
         let known = start.readableBytesView.prefix(magic.count)
-        if known.elementsEqual(magic) {
+        if known.elementsEqual(magic) || known.elementsEqual(RegionCallConnection.magic) {
+            var add: IncomingMediaHandler.Setup = RegionCallConnection.accept
+            if known.elementsEqual(magic) { add = IncomingMediaHandler.add }
             start.moveReaderIndex(forwardBy: magic.count)
-            if moveToMediaLoop(context) { return }
-            decide(context) { try IncomingMediaHandler.add(to: context.channel, delegate: media) }
+            if moveToMediaLoop(context, add) { return }
+            decide(context) { try add(context.channel, media) }
+        } else if RegionConnection.magic.starts(with: known) {
+            guard known.count == magic.count else { return }
+            start.moveReaderIndex(forwardBy: known.count)
+            decide(context) { try RegionLinkHandler.accept(context.channel, for: messages) }
         } else if known.elementsEqual(PeerPortSwitch.joinMagic) {
             guard let joins else { return context.close(promise: nil) }
             start.moveReaderIndex(forwardBy: known.count)
             decide(context) { try joins(context.channel) }
-        } else if !magic.starts(with: known), !PeerPortSwitch.joinMagic.starts(with: known) {
+        } else if !magic.starts(with: known), !RegionCallConnection.magic.starts(with: known),
+            !PeerPortSwitch.joinMagic.starts(with: known)
+        {
             decide(context) {
                 try messages.tls?.secure(context.channel, .accepting, refused: messages.peerMisbehaved)
                 try context.pipeline.syncOperations.addHandler(IncomingLinkHandler(delegate: messages))
@@ -66,7 +74,8 @@ public final class PeerPortSwitch: ChannelInboundHandler, RemovableChannelHandle
 
     /// Continues the connection on the event loop for media. A channel cannot change its loop, so a new one takes a
     /// duplicate of the socket. Returns false for a channel without a socket, and if no file descriptor is free.
-    private func moveToMediaLoop(_ context: ChannelHandlerContext) -> Bool {
+    private func moveToMediaLoop(_ context: ChannelHandlerContext, _ add: @escaping IncomingMediaHandler.Setup) -> Bool
+    {
         let socket: NIOBSDSocket.Handle?
         do {
             let pipeline = context.pipeline.syncOperations
@@ -80,7 +89,7 @@ public final class PeerPortSwitch: ChannelInboundHandler, RemovableChannelHandle
         isDecided = true
         // This closes only the first descriptor. What the peer has sent meanwhile waits in the socket.
         context.close(promise: nil)
-        IncomingMediaHandler.serve(socket, after: start, delegate: media)
+        IncomingMediaHandler.serve(socket, after: start, delegate: media, with: add)
         return true
     }
 

@@ -20,15 +20,12 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
     private var peer: PeerHello?
     private var answers = ByteWriter()
     private var isOver = false
-    /// Bytes read in the current window.
-    private var readBytes = 0
-    /// Whether messages of the window before still wait.
-    private var isNodeBehind = false
-    private var isReading = true
+    private let window: ReadWindow
 
     /// Creates the handler of one accepted connection.
     public init(delegate: any PeerPortDelegate) {
         self.delegate = delegate
+        window = ReadWindow { delegate.messagesHandled() }
     }
 
     /// Starts the deadline for the hello.
@@ -44,7 +41,7 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
     public func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard !isOver else { return }
         let buffer = unwrapInboundIn(data)
-        readBytes += buffer.readableBytes
+        window.readBytes += buffer.readableBytes
         do throws(PeerFrameDecoder.Violation) {
             try decoder.feed(buffer) { received($0, context: context) }
         } catch {
@@ -56,21 +53,7 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
     public func channelReadComplete(context: ChannelHandlerContext) {
         flush(context)
         delegate.peerReadCycleEnded()
-        adjustReading(context.channel)
-    }
-
-    private func adjustReading(_ channel: any Channel) {
-        if readBytes >= IncomingLinkHandler.windowBytes, !isNodeBehind, let handled = delegate.messagesHandled() {
-            (readBytes, isNodeBehind) = (0, true)
-            handled.assumeIsolated().whenComplete { [self] _ in
-                isNodeBehind = false
-                adjustReading(channel)
-            }
-        }
-        let mayRead = !isNodeBehind || readBytes < IncomingLinkHandler.windowBytes
-        guard mayRead != isReading else { return }
-        isReading = mayRead
-        channel.setOption(.autoRead, value: mayRead).whenFailure { _ in channel.close(promise: nil) }
+        window.adjust(context.channel)
     }
 
     private func flush(_ context: ChannelHandlerContext) {
@@ -110,6 +93,7 @@ public final class IncomingLinkHandler: ChannelInboundHandler {
         case .message(let message): delegate.received(message, from: peer.node)
         case .control(let message): delegate.received(message, from: peer.node)
         case .question(let question): delegate.received(question, from: peer.node)
+        case .relayed(let message): delegate.received(message)
         case .ping(let nonce, let position):
             delegate.received(position: position, of: peer)
             PeerFrame.write(.pong(nonce: nonce), to: &answers)

@@ -47,7 +47,14 @@ package final class LinkOutbox: @unchecked Sendable {
         send(frame: .message(message), scratch: &scratch)
     }
 
-    func send(frame: PeerFrame, scratch: inout ByteWriter) {
+    /// Queues a frame of another format, with its length in front.
+    func send(encodedFrame bytes: [UInt8]) {
+        guard isOpen, pending.readableBytes <= bytesMax else { return }
+        pending.writeInteger(UInt32(bytes.count), endianness: .little)
+        pending.writeBytes(bytes)
+    }
+
+    package func send(frame: PeerFrame, scratch: inout ByteWriter) {
         guard isOpen, pending.readableBytes <= bytesMax else { return }
         scratch.bytes.removeAll(keepingCapacity: true)
         PeerFrame.write(frame, to: &scratch)

@@ -21,6 +21,14 @@ struct PeerFrameDecoder {
 
     /// Adds the bytes of one read and passes on every complete frame.
     mutating func feed(_ buffer: ByteBuffer, _ take: (PeerFrame) -> Void) throws(Violation) {
+        try split(buffer) { bytes, range throws(ByteReaderError) in take(try PeerFrame.read(bytes, in: range)) }
+    }
+
+    /// The same for frames of any format.
+    @inline(__always)
+    mutating func split(
+        _ buffer: ByteBuffer, _ read: ([UInt8], Range<Int>) throws(ByteReaderError) -> Void
+    ) throws(Violation) {
         var bytes = rest
         // With a second reference, each read would copy all of an incomplete frame.
         rest = []
@@ -33,13 +41,11 @@ struct PeerFrameDecoder {
             guard length <= frameBytesMax else { throw .frameTooLarge(bytes: length, limit: frameBytesMax) }
             let start = offset + PeerFrame.lengthBytes
             guard bytes.count - start >= length else { break }
-            let frame: PeerFrame
             do throws(ByteReaderError) {
-                frame = try PeerFrame.read(bytes, in: start..<start + length)
+                try read(bytes, start..<start + length)
             } catch {
                 throw .malformed(error)
             }
-            take(frame)
             frameBytesMax = Limits.peerFrameBytesMax
             offset = start + length
         }

@@ -45,6 +45,8 @@ public final class PeerLink {
     private var takesQuestions = false
     /// Takes the frames for the current connection; `nil` while the link is down.
     package private(set) var outbox: LinkOutbox?
+    /// The peer's hello on the latest connection.
+    package private(set) var peerHello: PeerHello?
     private let outboundBytesMax: Int
     private var scratch = ByteWriter(capacity: 4096)
     private var silentHeartbeats = 0
@@ -175,6 +177,7 @@ public final class PeerLink {
                 return
             }
             state = .up(channel)
+            peerHello = hello
             takesQuestions = hello.offer.capabilities.contains(PeerCapability.questions.rawValue)
             outbox = LinkOutbox(channel, bytesMax: outboundBytesMax) { [weak delegate = delegate, address] in
                 delegate?.peerMisbehaved(address, "does not read what it is sent: link reset")
@@ -187,7 +190,7 @@ public final class PeerLink {
             delegate.linkUp(to: hello)
         case .pong:
             silentHeartbeats = 0
-        case .ping, .message, .control, .question:
+        case .ping, .message, .control, .question, .relayed:
             violated("sent \(frame) against the direction of a link", on: channel)
         }
     }

@@ -8,6 +8,8 @@ import RoostPeerCodec
 public protocol PeerPortDelegate: AnyObject, Sendable {
     /// Secures the connections; `nil` for a node without a cluster key.
     var tls: PeerTLS? { get }
+    /// Takes the links of other regions; `nil` while the ring lists none.
+    var regions: (any RegionPortDelegate)? { get }
     /// This node's hello for a peer; called for each new link.
     func hello(to peer: NodeID) -> PeerHello
     /// Decides about a node that has introduced itself, at either end of a link.
@@ -22,6 +24,8 @@ public protocol PeerPortDelegate: AnyObject, Sendable {
     func received(_ message: ControlMessage, from peer: NodeID)
     /// A question or an answer has arrived.
     func received(_ question: QuestionFrame, from peer: NodeID)
+    /// A message from another region has arrived.
+    func received(_ relayed: RelayedMessage)
     /// All messages of one socket read have been passed on.
     func peerReadCycleEnded()
     /// Succeeds, on this loop, when the node has handled all messages so far; `nil` if it always does so at once.
@@ -37,6 +41,12 @@ public protocol PeerPortDelegate: AnyObject, Sendable {
 }
 
 extension PeerPortDelegate {
+    /// There are none.
+    public var regions: (any RegionPortDelegate)? { nil }
+
+    /// Nobody expects one.
+    public func received(_ relayed: RelayedMessage) {}
+
     /// No message waits.
     public func messagesHandled() -> EventLoopFuture<Void>? { nil }
 

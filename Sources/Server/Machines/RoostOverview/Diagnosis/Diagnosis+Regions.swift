@@ -1,0 +1,60 @@
+import RoostCore
+
+/// Links to other regions.
+extension Diagnosis {
+    var regionAway: Finding? {
+        let lost: [RegionFigures] = view.regions?.filter(\.isCutOff) ?? []
+        guard let first = lost.first else { return nil }
+        let names: String = Words.list(lost.map(\.name))
+        let finding = Finding(
+            kind: .regionAway, severity: .critical,
+            cause: lost.count == 1 ? "the region \(names) is cut off" : "the regions \(names) are cut off",
+            effect: "messages to people there wait on their senders' devices, these people cannot log in here, and "
+                + "nobody can sign up",
+            advice: "check the network, and in \(first.name) run", command: "roost status",
+            hint: "Only if it is gone for good, run `roost region unlink \(Words.argument(first.name))`.",
+            patience: .seconds(5))
+        return explained(finding, by: first)
+    }
+
+    var regionLink: Finding? {
+        guard let region = view.regions?.first(where: { !$0.isCutOff && !$0.unlinked.isEmpty }) else { return nil }
+        let nodes: [OverviewNode] = members.filter { region.unlinked.contains($0.name) }
+        let finding = Finding(
+            kind: .regionLink, severity: .warning, nodes: nodes,
+            cause: "\(nodes.phrase("has", "have")) no link to the region \(region.name)",
+            effect: "some clients cannot write to people there",
+            advice: "on \(nodes.names), check the firewall, and read", command: Self.readLog, patience: .seconds(10))
+        return explained(finding, by: region)
+    }
+
+    /// Adds the reason, and replaces the advice if the network is not to blame.
+    private func explained(_ plain: Finding, by region: RegionFigures) -> Finding {
+        let name: String = region.name
+        func with(_ reason: String, _ remedy: (advice: String, command: String)? = nil) -> Finding {
+            var finding: Finding = plain
+            finding.cause += " (\(reason))"
+            if let remedy { (finding.advice, finding.command, finding.hint) = (remedy.advice, remedy.command, nil) }
+            return finding
+        }
+        let lists: (String, String) = ("in both regions, compare", "roost region list")
+        return switch region.reason {
+        case "noRoute": with("the hosts of \(name) do not answer")
+        case "refused": with("nothing listens on the peer ports of \(name)")
+        case "silent": with("the nodes of \(name) are silent")
+        case "overloaded": with("the link to \(name) is too slow for its traffic")
+        case "otherCluster": with("another cluster runs at an address of \(name)")
+        case "noMajority": with("too many nodes of \(name) are away", ("in \(name), run", "roost status"))
+        case "malformed": with("a node of \(name) does not follow the protocol", ("read", Self.readLog))
+        case "wrongKey":
+            with(
+                "the cluster keys or certificates differ from those of \(name)",
+                ("give all regions the same keys, and compare them with", "roost key show FILE"))
+        case "noCommonVersion":
+            with("\(name) runs an incompatible release", ("upgrade the older region, then check", "roost upgrade"))
+        case "notLinked": with("\(name) does not list this region", lists)
+        case "unlinked": with("\(name) has unlinked this region", lists)
+        default: plain
+        }
+    }
+}
