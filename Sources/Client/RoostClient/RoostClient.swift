@@ -40,6 +40,7 @@ public actor RoostClient {
     var timer = StepTimer()
     var eventLog = EventLog()
     var files = FileState()
+    var backupSchedule = BackupSchedule()
     /// The safety numbers that the app has got, by user.
     var shownNumbers: [UserName: SafetyNumber] = [:]
     var lastDelay: (reason: String, at: Instant)?

@@ -23,7 +23,8 @@ struct Roost: AsyncParsableCommand {
             To resize a running cluster, use `roost add` and `roost remove`; `roost replace` exchanges a machine, \
             `roost forget` removes a dead one. Each command shows what would move and asks for confirmation.
 
-            `roost dashboard` and `roost top` show what is wrong. `roost backup` saves the cluster.
+            `roost dashboard` and `roost top` show what is wrong. `roost backup` saves the cluster. \
+            `roost region` joins clusters on several continents.
 
             Run operators' commands on a node's machine: they find the node and its token by themselves.
             """,
@@ -34,10 +35,10 @@ struct Roost: AsyncParsableCommand {
             RemoveCommand.self, ReplaceCommand.self, ForgetCommand.self, RebalanceCommand.self, UserCommand.self,
             TopCommand.self, DashboardCommand.self, ReadTokenCommand.self, BackupCommand.self, RestoreCommand.self,
             UpgradeCommand.self, ConfigCommand.self, CertificateCommand.self, SignUpCommand.self, InviteCommand.self,
-            AuditCommand.self, ReportsCommand.self, NewPasswordCommand.self,
+            AuditCommand.self, ReportsCommand.self, NewPasswordCommand.self, RecoveryCommand.self,
             QueueCommand.self, GroupCommand.self, ChatCommand.self, SendCommand.self, ListenCommand.self,
             MediaCommand.self, LogCommand.self,
-            KeyCommand.self, DemoCommand.self, SendKeptCommand.self,
+            KeyCommand.self, DemoCommand.self, SendKeptCommand.self, RegionCommand.self,
         ])
 
     static func main() async {

@@ -8,6 +8,7 @@ import { completed, result } from "../history/transaction.js";
  * @property {string} user
  * @property {string} device
  * @property {string} token Empty after the server has logged the device out.
+ * @property {string} [recoveryCode] With which the person has just logged in. It is never stored.
  * @property {boolean} [isBack] An earlier device of the account has left its history here.
  */
 

@@ -1,3 +1,4 @@
+import { t } from "../languages/text.js";
 import { toBase64Url } from "../encryption/bytes.js";
 import { Api, Refusal } from "./api.js";
 
@@ -62,7 +63,7 @@ export function returnFromProvider(answer) {
  */
 export async function confirmAtProvider(api) {
     const popup = window.open("", "", "popup,width=480,height=640");
-    if (!popup) throw new Refusal("", "allow this page to open a window");
+    if (!popup) throw new Refusal("", t("allow this page to open a window"));
     const attempt = await begin(true).catch((error) => {
         popup.close();
         throw error;

@@ -1,5 +1,5 @@
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
-import { appendAll } from "../encryption/chain.js";
+import { appendAll, isRecoveryCode } from "../encryption/chain.js";
 import { withoutRemoved } from "../encryption/contact.js";
 import { readPrekey } from "../encryption/prekey.js";
 import { Refused } from "../encryption/refused.js";
@@ -110,7 +110,7 @@ async function takePrekeys(state, { user, devices }, published) {
     }
     state.link.fetched.set(user, { atMs: state.nowMs, prekeys });
     state.link.keyless.delete(user);
-    if (prekeys.size === devices.size) state.link.refetches.delete(user);
+    if ([...devices.keys()].every((id) => prekeys.has(id) || isRecoveryCode(id))) state.link.refetches.delete(user);
     if (state.readers(user).some((reader) => awaitsPrekey(state, reader))) fetchLater(state, user);
 }
 

@@ -49,17 +49,18 @@ export function retire(state, text) {
  * @param {State} state
  */
 export async function checkOwnChain(state) {
-    const { own, self: { linking, prekeys } } = state;
+    const { own, self: { linking, prekeys, recovered } } = state;
     const chain = await state.chain(own.user);
     const listed = chain.devices.get(own.device);
     if (chain.removed.has(own.device)) return retire(state, "this device was removed");
     if (listed && !isSameDevice(listed, own.keys)) return retire(state, "the browser has deleted this device's keys");
     if (!state.isListed) {
         const head = headAfterAdding(chain, own.device);
-        const isGenuine = head && (head === chain.heads[1]
+        const isGenuine = head && (head === chain.heads[1] || (recovered && isSame(recovered, chain.heads[1]))
             || (linking?.answer && isSame(linking.answer, await linkAnswer(linking.code, head))));
         if (isGenuine) state.changeSelf({ standing: "listed", linking: undefined });
         else state.changeSelf({ standing: head && linking?.answer ? "forged" : "unlinked" });
+        if (isGenuine && recovered) tellOfDevices(state, []);
     }
     // A server that was restored from a backup may lack the prekey.
     const last = prekeys.at(-1);

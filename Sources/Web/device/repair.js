@@ -1,6 +1,7 @@
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { contentBytesMax, openContent, readContent } from "../encryption/content.js";
 import { states } from "../encryption/report.js";
+import { copyLifetimeMs } from "./copies.js";
 import { write } from "./drafts.js";
 import { report } from "./reports.js";
 import { shareKey } from "./sender-keys.js";
@@ -28,7 +29,8 @@ export function keepUnread(state, incoming, message) {
     showInstead(state, incoming, hasRoom ? "waiting" : "lost", message);
     if (!hasRoom) return;
     const id = state.takeId();
-    state.unread.set(id, { id, incoming, message, tries: 0, nextTryMs: state.nowMs + firstTryAfterMs });
+    const waitMs = incoming.isEarly && state.self.recovered ? 0 : firstTryAfterMs;
+    state.unread.set(id, { id, incoming, message, tries: 0, nextTryMs: state.nowMs + waitMs });
 }
 
 /**
@@ -56,12 +58,17 @@ const writerOf = ({ incoming }) => `${queueOf(incoming)} ${incoming.device}`;
 export function repair(state) {
     const { nowMs, unread } = state;
     if (nowMs < (state.link.drainedAtMs ?? Infinity) + firstTryAfterMs) return;
+    if (state.self.recovered && !state.self.prekeys[0]?.uploadedAtMs) return;
     const asked = new Set(unread.all.filter(({ tries, nextTryMs }) => tries > 0 && nowMs < nextTryMs).map(writerOf));
-    for (const first of unread.all) {
+    // After a recovery no other device has these messages, so the last question stays open while a copy exists.
+    const isAwaited = (/** @type {Unread} */ { tries, incoming: { place } }) =>
+        state.self.recovered && tries >= triesMax && Math.abs(nowMs - place.atMs) < copyLifetimeMs;
+    const open = unread.all.filter((waiting) => !isAwaited(waiting));
+    for (const first of open) {
         if (nowMs < first.nextTryMs || asked.has(writerOf(first))) continue;
         asked.add(writerOf(first));
         const ids = [];
-        for (const waiting of unread.all.filter((other) => writerOf(other) === writerOf(first)).slice(0, idsMax)) {
+        for (const waiting of open.filter((other) => writerOf(other) === writerOf(first)).slice(0, idsMax)) {
             if (waiting.tries >= triesMax) giveUp(state, waiting);
             else {
                 unread.change(waiting.id, { tries: waiting.tries + 1, nextTryMs: nowMs + hour });

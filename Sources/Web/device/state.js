@@ -1,3 +1,4 @@
+import { isRecoveryCode } from "../encryption/chain.js";
 import { newContact } from "../encryption/contact.js";
 import { Refused } from "../encryption/refused.js";
 import { Table } from "./table.js";
@@ -100,6 +101,7 @@ export const inParts = (items, size) =>
  * @property {"starting" | "unlinked" | "forged" | "listed"} standing Only a listed device reads and writes.
  * @property {import("../encryption/prekey.js").OwnPrekey[]} prekeys
  * @property {{ code: string, endsAtMs: number, answer?: Uint8Array }} [linking]
+ * @property {Uint8Array} [recovered] The identity that a recovery code has shown to be genuine.
  * @property {string[]} newDevices Devices of the account that the person has not looked at.
  * @property {{ group: string, version: number, hash: Uint8Array }[]} lists Confirmed by other devices of the account.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
@@ -251,7 +253,7 @@ export class State {
     readers(...users) {
         return [...new Set(users)]
             .flatMap((user) => [...(this.contacts.get(user)?.chain.devices.keys() ?? [])]
-                .map((device) => ({ user, device })))
+                .flatMap((device) => (isRecoveryCode(device) ? [] : { user, device })))
             .filter(({ user, device }) => user !== this.user || device !== this.own.device);
     }
 

@@ -1,9 +1,13 @@
+import { isRecoveryCode } from "../encryption/chain.js";
+
 /**
  * What the screens show about keys. It contains no secret.
  *
  * @typedef {object} Trust
  * @property {import("./state.js").Self["standing"]} standing
- * @property {string[]} devices The ids in the account's chain.
+ * @property {string[]} devices The ids in the account's chain, without the recovery code.
+ * @property {string} [code] The id of the recovery code.
+ * @property {boolean} [isCodeNew] Another device has made it, and the person has not read of that.
  * @property {string[]} newDevices Of these, the ones that the person has not looked at.
  * @property {string[]} verified
  * @property {Map<string, "newIdentity" | "chainsDiffer" | "membersUnconfirmed" | "noKeys">} held Why messages wait, by
@@ -38,9 +42,11 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
         }
         if (group.strangers?.length) strangers.set(name, group.strangers);
     }
-    const devices = [...(contacts.get(user)?.chain.devices.keys() ?? [])].map(String);
+    const listed = [...(contacts.get(user)?.chain.devices.keys() ?? [])].map(String);
+    const [devices, code] = [listed.filter((id) => !isRecoveryCode(id)), listed.find(isRecoveryCode)];
+    const recovery = code && { code, isCodeNew: self.newDevices.includes(code) };
     const newDevices = self.newDevices.filter((device) => devices.includes(device));
     const { standing, clockMs, lostMs, isRestoreNew } = self;
     const restore = lostMs && { lostMs, isRestoreNew, repairs: groups.all.filter(({ repair }) => repair).length };
-    return { standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs, ...restore };
+    return { standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs, ...restore, ...recovery };
 }

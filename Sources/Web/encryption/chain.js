@@ -21,6 +21,11 @@ export const entryBytes = 177;
 export const entriesMax = 4096;
 export const devicesMax = 6;
 
+/** The high half of the id under which a recovery code stands in a chain: "code" in ASCII. */
+export const recoveryMark = 0x636f6465n;
+/** @param {bigint | string} device A code has no login and no mailbox, and reads no messages. */
+export const isRecoveryCode = (device) => BigInt(device) >> 32n === recoveryMark;
+
 const adds = 1;
 const removes = 2;
 const noKeys = new Uint8Array(64);

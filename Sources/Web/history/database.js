@@ -1,9 +1,11 @@
 import { Refusal } from "../account/api.js";
+import { matcher } from "../typing/search.js";
 import { Changes } from "./changes.js";
 import { plainText } from "./entry.js";
 import { openDatabase } from "./schema.js";
 import { collect, result, Transactions } from "./transaction.js";
-import { readHistory, writeHistory } from "./transfer.js";
+import { readHistory, takeChats, writeHistory } from "./transfer.js";
+import { goneKey } from "./witness.js";
 
 // The browser's database: the records of the device with its keys, the conversations, and tasks for the leading tab.
 
@@ -140,7 +142,36 @@ export class Database {
     async importHistory(file) {
         const history = await readHistory(file, this.#user);
         const kept = await this.#read("records", (records) => result(records.get("kept")));
-        return this.#change((changes) => changes.addHistory(history, kept?.upTo));
+        return this.#change(async (changes) => {
+            await changes.addHistory(history, kept?.upTo);
+            await takeChats(changes, history.chats ?? []);
+        });
+    }
+
+    /** @returns {AsyncGenerator<Entry>} Oldest first, in short transactions. */
+    async *everyEntry() {
+        for (let last = 0; last < Infinity;) {
+            const range = IDBKeyRange.lowerBound(last, true);
+            const page = await this.#read("entries", (entries) => result(entries.getAll(range, 500)));
+            yield* page;
+            last = page.at(-1)?.key ?? Infinity;
+        }
+    }
+
+    /** The ids of the messages that were removed here. */
+    async goneIds() {
+        const range = IDBKeyRange.bound(goneKey(""), goneKey("~"));
+        const keys = await this.#read("payloads", (payloads) => result(payloads.getAllKeys(range)));
+        return keys.map((key) => `${key}`.slice(goneKey("").length));
+    }
+
+    backupState() {
+        return this.#read("records", (records) => result(records.get("backup")));
+    }
+
+    /** @param {object} state */
+    async keepBackupState(state) {
+        await this.#write("records", (records) => records.put(state, "backup"));
     }
 
     /** @param {Uint8Array} file @returns {Promise<Entry[]>} */
@@ -233,7 +264,7 @@ export class Database {
      * Changes what only this device knows about a conversation.
      *
      * @param {string} name
-     * @param {Partial<Pick<Chat, "draft" | "draftFiles" | "isMuted" | "isPinned">>} fields
+     * @param {Partial<Pick<Chat, "draft" | "draftFiles" | "isMuted" | "isPinned" | "isArchived" | "link">>} fields
      */
     keep(name, fields) {
         return this.#change(async (changes) => void Object.assign(await changes.chat(name), fields));
@@ -246,6 +277,11 @@ export class Database {
      */
     remove(entry) {
         return this.#change((changes) => changes.remove(entry));
+    }
+
+    /** @param {(changes: Changes, transaction: IDBTransaction) => Promise<void>} act It concerns only this device. */
+    change(act) {
+        return this.#change(act);
     }
 
     /**
@@ -306,9 +342,9 @@ export class Database {
      * @returns {Promise<Entry[]>}
      */
     async search(text, count = 50) {
-        const wanted = foldCase(text);
+        const matches = matcher(text);
         return this.#read("entries", (entries) =>
-            collect(entries.openCursor(null, "prev"), count, (entry) => foldCase(plainText(entry)).includes(wanted)));
+            collect(entries.openCursor(null, "prev"), count, (entry) => !entry.call && matches(plainText(entry))));
     }
 
     /**
@@ -389,6 +425,3 @@ export class Database {
 
 /** @param {string} user */
 const nameOf = (user) => `roost ${user}`;
-
-/** @param {string} text */
-export const foldCase = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();

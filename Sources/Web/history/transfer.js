@@ -1,47 +1,97 @@
-import { fromBase64, toBase64 } from "../encryption/bytes.js";
+import { fromBase64, toBase64, utf8 } from "../encryption/bytes.js";
 import { readContent, writeContent } from "../encryption/content.js";
+import { ticks } from "../session/outbound-stream.js";
 import { contentOf } from "./body.js";
 import { entryOf } from "./entry.js";
 
-// The file that brings the history to a new device: see section 10 of the page on encryption.
+// The history on its way to a new device: see section 10 of the page on encryption, and the page on recovery.
 
 /** @typedef {import("./entry.js").Entry} Entry */
+/** @typedef {import("./changes.js").Chat} Chat */
+/** @typedef {{ id?: string, chat?: string, content?: string, [field: string]: any }} Saved A message or an event. */
 
 /** Both devices hold the file in memory. Beyond this, the oldest messages are left out. */
 const bytesMax = 32 * 1024 * 1024;
+const marks = /** @type {const} */ (["delivered", "read"]);
 
-/** @param {Entry[]} entries Oldest first. @param {import("./changes.js").Chat[]} chats */
-export function writeHistory(entries, chats) {
-    const messages = [];
-    let bytes = 0;
-    for (const entry of [...entries].reverse()) {
-        const { chat, author, atMs, message: id, answers, isForwarded: forwarded, isEdited: edited, reactions } = entry;
-        // A message that disappears must not get a second life.
-        if (entry.type !== "text" || entry.lifetimeS || entry.refused || entry.loss || entry.tick === 0) continue;
-        const about = typeof answers === "string" ? answers : undefined;
-        const content = toBase64(writeContent(contentOf({ to: chat, body: entry, about, forwarded })));
-        if ((bytes += content.length + 200) > bytesMax) break;
-        messages.push({ chat, author, atMs, id, content, edited, reactions });
-    }
-    const lifetimes = chats.flatMap(({ name: chat, lifetimeS }) => (lifetimeS ? { chat, lifetimeS } : []));
-    return new Blob([JSON.stringify({ messages: messages.reverse(), lifetimes })]);
+/** @param {Entry} entry @returns {Saved | undefined} */
+export function savedOf(entry) {
+    const { chat, author, atMs, message: id, answers, isForwarded: forwarded, reactions, tick, event } = entry;
+    // A message that disappears must not get a second life.
+    if (entry.lifetimeS || entry.refused || tick === ticks.waiting) return undefined;
+    if (event) return { chat, author, atMs, event: toBase64(utf8(JSON.stringify(event))) };
+    if (entry.type !== "text") return undefined;
+    const about = typeof answers === "string" ? answers : undefined;
+    const content = toBase64(writeContent(contentOf({ to: chat, body: entry, about, forwarded })));
+    return {
+        chat, author, atMs, id, content, reactions, edited: entry.isEdited, folded: entry.isFolded,
+        declined: entry.isDeclined, unread: entry.unread ? true : undefined, loss: entry.loss, call: entry.call,
+        mark: marks.find((mark) => ticks[mark] === tick),
+        // Later receipts name the message by these.
+        ...(tick && tick < ticks.read && !entry.loss ? { origin: entry.origin, received: entry.received } : {}),
+    };
 }
 
 /**
  * The keys of the entries are between 0 and 1: before everything that this device has got by itself.
  *
+ * @param {Saved[]} all
+ * @param {string} user
+ * @returns {Entry[]}
+ */
+export const entriesOf = (all, user) => all.flatMap((saved, i) => {
+    const { chat, author, atMs, id: message, reactions, origin, received, loss, call } = saved;
+    const key = (i + 1) / (all.length + 1);
+    if (!chat) return [];
+    if (saved.event) {
+        const event = JSON.parse(new TextDecoder().decode(fromBase64(saved.event)));
+        return { key, chat, author, atMs, type: "event", text: "", event };
+    }
+    const content = readContent(fromBase64(saved.content));
+    if (content.type !== "text" && content.type !== "file") return [];
+    const { unread, ...entry } = entryOf({ chat, author, atMs, message, content }, user, atMs);
+    const mark = marks.find((name) => name === saved.mark);
+    const more = {
+        reactions, origin, received, loss, call, isEdited: saved.edited, isFolded: saved.folded,
+        isDeclined: saved.declined, unread: saved.unread && unread, tick: mark && ticks[mark],
+    };
+    return { ...entry, ...Object.fromEntries(Object.entries(more).filter(([, value]) => value)), key };
+});
+
+/** @param {Chat[]} chats What the person has chosen for them. */
+export const savedChats = (chats) => chats.flatMap(({ name, isMuted, isPinned, isArchived, link, linkVersion }) =>
+    (isMuted || isPinned || isArchived || link ? { name, isMuted, isPinned, isArchived, link, linkVersion } : []));
+
+/** @param {import("./changes.js").Changes} changes @param {Chat[]} saved What this device knows already stays. */
+export async function takeChats(changes, saved) {
+    for (const fields of savedChats(saved)) {
+        const chat = /** @type {Record<string, unknown>} */ (await changes.chat(fields.name));
+        for (const [field, value] of Object.entries(fields)) chat[field] ??= value;
+    }
+}
+
+/** @param {Entry[]} entries Oldest first. @param {Chat[]} chats */
+export function writeHistory(entries, chats) {
+    const messages = [];
+    let bytes = 0;
+    for (const entry of [...entries].reverse()) {
+        const saved = savedOf(entry);
+        // Earlier releases can show neither events nor losses from this file.
+        if (!saved?.content || saved.loss) continue;
+        bytes += saved.content.length + 200;
+        if (bytes > bytesMax) break;
+        messages.push({ ...saved, unread: undefined });
+    }
+    const lifetimes = chats.flatMap(({ name: chat, lifetimeS }) => (lifetimeS ? { chat, lifetimeS } : []));
+    return new Blob([JSON.stringify({ messages: messages.reverse(), lifetimes, chats: savedChats(chats) })]);
+}
+
+/**
  * @param {Blob} file
  * @param {string} user
- * @returns {Promise<{ entries: Entry[], lifetimes: { chat: string, lifetimeS: number }[] }>}
+ * @returns {Promise<{ entries: Entry[], lifetimes: { chat: string, lifetimeS: number }[], chats?: Chat[] }>}
  */
 export async function readHistory(file, user) {
-    const { messages, lifetimes = [] } = JSON.parse(await file.text());
-    const entries = [];
-    for (const [i, { chat, author, atMs, id: message, content: json, edited, reactions }] of messages.entries()) {
-        const content = readContent(fromBase64(json));
-        if (content.type !== "text" && content.type !== "file") continue;
-        const { unread: _, ...entry } = entryOf({ chat, author, atMs, message, content }, user, atMs);
-        entries.push({ ...entry, isEdited: edited, reactions, key: (i + 1) / (messages.length + 1) });
-    }
-    return { entries, lifetimes };
+    const { messages, lifetimes = [], chats } = JSON.parse(await file.text());
+    return { entries: entriesOf(messages, user), lifetimes, chats };
 }

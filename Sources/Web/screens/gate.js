@@ -1,44 +1,60 @@
 import { Api, Refusal } from "../account/api.js";
 import { leaveForProvider } from "../account/sign-on.js";
+import { t, tParts } from "../languages/text.js";
+import { nameOrText } from "../typing/people.js";
 import { fillIn, toast } from "./dialogs.js";
 import { heading, logo, showNotice } from "./doorstep.js";
+import { groupInvitation } from "./group-invitation.js";
 import { fill, icon, make } from "./make.js";
 import { button, field } from "./parts.js";
 import { howToInstall, isIosBrowser, isIosHomeScreen } from "./platform.js";
+import { longCodeInput } from "./proof.js";
 import { dropLink, linkValues } from "./route.js";
 import { explain, fullDate, list, reasonOf } from "./words.js";
 
 /** @typedef {import("../account/account.js").Account} Account */
 /** @typedef {{ name: string, password: string }} Credentials */
-/** @typedef {"create" | "login" | "reset" | "name"} Door `name` follows a first login at the provider. */
+/** @typedef {"create" | "login" | "reset" | "recover" | "name"} Door `name` follows a login at the provider. */
+
+const host = () => make("b", { dir: "ltr" }, location.host);
+const youAreAt = () => tParts("You are at {host}.", { host: host() });
 
 /** The texts that differ between the doors. */
 const texts = {
     create: {
-        title: "Make yourself at home", before: "Your messages wait on ",
-        after: " until you come home. Then they are gone from there.",
-        name: "People find you by it. It cannot be changed later.",
-        password: "8 characters or more.", deed: "Create account",
+        title: t("Make yourself at home"),
+        intro: () => tParts("Your messages wait on {host} until you come home. Then they are gone from there.",
+            { host: host() }),
+        name: t("People find you by it. It cannot be changed later."),
+        password: t("8 characters or more."), deed: t("Create account"),
     },
     login: {
-        title: "Welcome back", before: "You are at ", after: ".", name: "",
-        password: "Forgotten it? Ask the people who run this server for a link.", deed: "Log in",
+        title: t("Welcome back"), intro: youAreAt, name: "",
+        password: t("Forgotten it? Set a new one on a device that is logged in, or ask the people who run this "
+            + "server for a link."),
+        deed: t("Log in"),
     },
     reset: {
-        title: "Choose a new password", before: "You are at ", after: ".", name: "",
-        password: "8 characters or more. Devices that are logged in stay so.", deed: "Set the password",
+        title: t("Choose a new password"), intro: youAreAt, name: "",
+        password: t("8 characters or more. Devices that are logged in stay so."), deed: t("Set the password"),
+    },
+    recover: {
+        title: t("Recover your account"), intro: youAreAt, name: "", password: t("8 characters or more."),
+        deed: t("Go on"),
     },
     name: {
-        title: "Choose your user name", before: "You are new at ", password: "", deed: "Create account",
-        after: ". If you have an account here, connect this login in its settings instead.",
-        name: "People find you by it. It cannot be changed later.",
+        title: t("Choose your user name"), password: "", deed: t("Create account"),
+        intro: () => tParts("You are new at {host}. If you have an account here, connect this login in its settings "
+            + "instead.", { host: host() }),
+        name: t("People find you by it. It cannot be changed later."),
     },
 };
 
 /** @type {Record<string, string>} The titles of refusals that another try does not change. */
 const endings = {
-    BAD_INVITATION: "This invitation has ended", BAD_RESET_LINK: "This link has ended",
-    INVITATION_NEEDED: "By invitation only", SIGN_UP_CLOSED: "No new accounts", SIGN_ON_FAILED: "You are not logged in",
+    BAD_INVITATION: t("This invitation has ended"), BAD_RESET_LINK: t("This link has ended"),
+    INVITATION_NEEDED: t("By invitation only"), SIGN_UP_CLOSED: t("No new accounts"),
+    SIGN_ON_FAILED: t("You are not logged in"),
 };
 
 /** @param {unknown} error */
@@ -54,18 +70,18 @@ function tellRefused(error) {
         location.reload();
     };
     showNotice({
-        title: title ?? "That did not work", text: explain(error),
-        button: { text: isFinal ? "Go to the login" : "Try again", click },
+        title: title ?? t("That did not work"), text: explain(error),
+        button: { text: isFinal ? t("Go to the login") : t("Try again"), click },
     });
 }
 
 /** On an iPhone, links open in Safari and never on the home screen. */
 const pasteLink = () => fillIn({
-    title: "Paste your link", fields: [{ label: "Link" }], deed: "Open it",
-    hint: "An invitation, or a link for a new password.",
+    title: t("Paste your link"), fields: [{ label: t("Link") }], deed: t("Open it"),
+    hint: t("An invitation, or a link for a new password."),
     save: async ([text]) => {
         const [hash] = text.match(/#(invite|reset)=[\w.-]*\w/) ?? [];
-        if (!hash) throw new Refusal("", "copy the whole link");
+        if (!hash) throw new Refusal("", t("copy the whole link"));
         location.hash = hash;
     },
 });
@@ -86,12 +102,16 @@ function iosAdvice(door) {
     const card = (/** @type {string} */ title, /** @type {string} */ text) =>
         make("section", { class: "card" }, make("h2", {}, title), make("p", {}, text));
     if (isIosBrowser) {
-        return card("Put Roost on your home screen first", `${howToInstall} Then go on there. In this browser you get `
-            + "no notifications, and it may delete your chats after a week without a visit."
-            + (linkValues().has("invite") ? " Copy this page’s address, and choose “I have a link” there." : ""));
+        return card(t("Put Roost on your home screen first"), [
+            howToInstall,
+            t("Then go on there. In this browser you get no notifications, and it may delete your chats after a week "
+                + "without a visit."),
+            linkValues().has("invite") ? t("Copy this page’s address, and choose “I have a link” there.") : "",
+        ].join(" "));
     }
-    return isIosHomeScreen && door === "login" && card("Have you used Roost in Safari?", "That is another device, and "
-        + "your chats are there. Log in here, then add this one in Safari with “Bring my chats along”.");
+    return isIosHomeScreen && door === "login" && card(t("Have you used Roost in Safari?"),
+        t("That is another device, and "
+        + "your chats are there. Log in here, then add this one in Safari with “Bring my chats along”."));
 }
 
 /** What stands before the conversations: a new account, or the login. */
@@ -146,8 +166,12 @@ export class Gate extends HTMLElement {
         return this.#offer.mode === "open" || !!this.#invitation;
     }
 
-    /** @param {Door} door @param {Credentials} credentials */
-    async #submit(door, { name, password }) {
+    /** @param {Door} door @param {Credentials} credentials @param {string} recoveryCode */
+    async #submit(door, { name, password }, recoveryCode) {
+        if (door === "recover") {
+            await (await import("../recovery/code.js")).setPasswordByCode(name, recoveryCode, password);
+            return { ...await this.#logIn("sessions", { name, password }), recoveryCode };
+        }
         const api = new Api();
         const [invitation, code] = [this.#invitation, this.#reset];
         if (door === "login") return this.#logIn("sessions", { name, password });
@@ -161,23 +185,25 @@ export class Gate extends HTMLElement {
     async #finish(account) {
         if (this.#invitation || this.#reset) dropLink();
         if (!this.#enter) {
-            const done = { text: "Open Roost", click: () => location.reload() };
-            return showNotice({ title: "Password changed", text: `${account.user} can log in with it.`, button: done });
+            const done = { text: t("Open Roost"), click: () => location.reload() };
+            const text = t("{user} can log in with it.", { user: account.user });
+            return showNotice({ title: t("Password changed"), text, button: done });
         }
         await this.#enter(account);
-        if (account.groupsNotJoined?.length) toast(`Ask an admin to add you to ${list(account.groupsNotJoined)}`);
+        const groups = list(account.groupsNotJoined ?? []);
+        if (groups) toast(t("Ask an admin to add you to {groups}", { groups }));
     }
 
     /** @param {Door} door */
     #heading(door) {
-        const { title, before, after } = texts[door];
-        const host = make("b", {}, location.host);
-        if (door !== "create" || !this.#invitation) return heading(title, before, host, after);
+        const { title, intro } = texts[door];
+        if (door !== "create" || !this.#invitation) return heading(title, ...intro());
         const { inviter, inviterName, groups } = this.#offer;
         // Anybody can choose any display name.
-        const user = inviter && inviter !== inviterName && `The invitation is from @${inviter}. `;
-        return heading(inviterName ? `${inviterName} invites you` : "You are invited", user, "Make your account at ",
-            host, ".", groups.length > 0 && ` You will be in ${list(groups.map((name) => `“${name}”`))}.`);
+        const user = inviter && inviter !== inviterName && t("The invitation is from {user}.", { user: `@${inviter}` });
+        return heading(inviterName ? t("{name} invites you", { name: inviterName }) : t("You are invited"),
+            user, user && " ", ...tParts("Make your account at {host}.", { host: host() }), " ",
+            groups.length > 0 && t("You will be in {groups}.", { groups: list(groups.map((name) => `“${name}”`)) }));
     }
 
     /** @param {Door} door */
@@ -193,12 +219,13 @@ export class Gate extends HTMLElement {
         const text = texts[door];
         const name = make("input", {
             id: "name", autocomplete: "username", autocapitalize: "none", spellcheck: "false", maxlength: 64,
-            required: true, readonly: door === "reset",
+            required: true, dir: "ltr", readonly: door === "reset",
         });
         const password = make("input", {
             id: "password", type: "password", autocomplete: isNew ? "new-password" : "current-password", required: true,
         });
         if (door !== "create") [name.value, password.value] = [this.#known.name ?? "", this.#known.password ?? ""];
+        const code = longCodeInput();
         const problem = make("p", { class: "hint no", role: "alert", hidden: true });
         const tell = (/** @type {unknown} */ error) => {
             problem.hidden = false;
@@ -207,36 +234,43 @@ export class Gate extends HTMLElement {
         const deed = make("button", { class: "btn main wide" }, text.deed);
         const submit = async (/** @type {Event} */ event) => {
             event.preventDefault();
-            const credentials = { name: name.value.trim().toLowerCase(), password: password.value };
+            const credentials = { name: nameOrText(name.value), password: password.value };
             deed.disabled = true;
             try {
-                await this.#finish(await this.#submit(door, credentials));
+                await this.#finish(await this.#submit(door, credentials, code.value));
             } catch (error) {
                 if (endingOf(error)) return tellRefused(error);
                 tell(error);
                 const isAboutName = error instanceof Refusal && ["NAME_TAKEN", "BAD_USER_NAME"].includes(error.code);
-                name.setAttribute("aria-invalid", `${isAboutName}`);
-                password.setAttribute("aria-invalid", `${!isAboutName}`);
-                (isAboutName ? name : password).focus();
+                const isAboutCode = error instanceof Refusal && error.code.endsWith("RECOVERY_CODE");
+                const wrong = isAboutName ? name : isAboutCode ? code : password;
+                for (const input of [name, code, password]) input.setAttribute("aria-invalid", `${input === wrong}`);
+                wrong.focus();
             }
             deed.disabled = false;
         };
         const hasTabs = passwords && this.#mayCreate && ["create", "login"].includes(door);
         const signOn = () => leaveForProvider(this.#invitation).catch(tell);
         return make("form", { submit },
-            logo(), this.#heading(door), iosAdvice(door),
-            hasTabs && make("nav", { class: "tabs", "aria-label": "Account" },
+            logo(), this.#heading(door), groupInvitation(), iosAdvice(door),
+            hasTabs && make("nav", { class: "tabs", "aria-label": t("Account") },
                 this.#tab("create", door), this.#tab("login", door)),
-            passwords && field("User name", name, text.name),
-            passwords && text.password && field("Password", password, text.password),
+            passwords && field(t("User name"), name, text.name),
+            door === "recover" && field(t("Recovery code"), /** @type {any} */ (code)),
+            passwords && text.password
+                && field(door === "recover" ? t("New password") : t("Password"), password, text.password),
             problem, passwords && deed,
-            label && button(`Continue with ${label}`, signOn, `btn wide ${passwords ? "" : "main"}`),
-            !this.#mayCreate && make("section", { class: "card" }, make("h2", {}, "New here?"),
+            label && button(t("Continue with {provider}", { provider: label }), signOn,
+                `btn wide ${passwords ? "" : "main"}`),
+            passwords && door === "login"
+                && button(t("I have a recovery code"), () => this.#show("recover"), "text-btn"),
+            door === "recover" && button(t("Go to the login"), () => this.#show("login"), "text-btn"),
+            !this.#mayCreate && make("section", { class: "card" }, make("h2", {}, t("New here?")),
                 make("p", {}, reasonOf(mode === "closed" ? "SIGN_UP_CLOSED" : "INVITATION_NEEDED"))),
-            (!this.#mayCreate || isIosHomeScreen) && button("I have a link", pasteLink, "text-btn"),
-            make("p", { class: "hint honest" }, icon("lock", "s"), make("span", {}, "Messages are encrypted end to "
+            (!this.#mayCreate || isIosHomeScreen) && button(t("I have a link"), pasteLink, "text-btn"),
+            make("p", { class: "hint honest" }, icon("lock", "s"), make("span", {}, t("Messages are encrypted end to "
                 + "end. The page that does it comes from this server, so you trust the people who run it not to "
-                + "change the page.")));
+                + "change the page."))));
     }
 
     /**
@@ -277,15 +311,15 @@ export class Gate extends HTMLElement {
         return new Promise((resolve) => {
             const rows = devices.map(({ device, name, addedAtMs }) =>
                 make("button", { class: "row", type: "button", click: () => resolve(device) }, icon("laptop"),
-                    make("span", { class: "grow" }, name || "A device without a name",
-                        make("span", { class: "hint" }, `since ${fullDate(Number(addedAtMs))}`)),
-                    make("span", { class: "val" }, "Replace")));
+                    make("span", { class: "grow" }, name || t("A device without a name"),
+                        make("span", { class: "hint" }, t("since {date}", { date: fullDate(Number(addedAtMs)) }))),
+                    make("span", { class: "val" }, t("Replace"))));
             const keep = () => (["name", "reset"].includes(this.#door) ? location.reload() : this.#show("login"));
             this.replaceChildren(
-                heading("Which device may go?", `You are logged in on ${devices.length} devices, and more cannot be. `
-                    + "The one you choose is logged out for good."),
+                heading(t("Which device may go?"), t("You are logged in on {number} devices, and more cannot be. "
+                    + "The one you choose is logged out for good.", { number: devices.length })),
                 make("div", { class: "box-rows" }, rows),
-                make("button", { class: "text-btn", type: "button", click: keep }, "Keep them all"));
+                make("button", { class: "text-btn", type: "button", click: keep }, t("Keep them all")));
         });
     }
 }

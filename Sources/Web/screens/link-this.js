@@ -1,3 +1,4 @@
+import { t, tParts } from "../languages/text.js";
 import { drawGroups, drawQrCode, drawSteps } from "./codes.js";
 import { heading } from "./doorstep.js";
 import { fill, make } from "./make.js";
@@ -13,28 +14,38 @@ const renewingPauseMs = 5000;
 export class LinkThis extends Pane {
     #code = make("div", { class: "form" });
     #forged = make("div", { class: "form", role: "alert" },
-        make("p", { class: "hint no" }, "The answer did not come from your device. Somebody may have interfered, so "
-            + "this browser has sent nothing."),
-        button("Log in again", () => this.#renew(), "btn main wide"));
+        make("p", { class: "hint no" }, t("The answer did not come from your device. Somebody may have interfered, so "
+            + "this browser has sent nothing.")),
+        button(t("Log in again"), () => this.#renew(), "btn main wide"));
+    #recovery = button(t("I have a recovery code"), () => this.#recover(), "btn wide");
     /** @type {ReturnType<typeof setInterval> | undefined} */
     #timer;
 
     begin() {
         const bold = (/** @type {string} */ text) => make("b", {}, text);
         fill(this, { class: "form" },
-            heading(`Is it you, ${this.home.user}?`,
-                "Let one of your devices say so. Until then this browser can read nothing."),
-            drawSteps(["Open Roost on a device that is logged in", isIosHomeScreen ? ", or in Safari on this one" : ""],
-                ["Go to ", bold("Settings"), ", ", bold("Devices"), ", ", bold("Add a device")],
-                ["Scan this, or type the letters"]),
-            this.#code, this.#forged, this.alert,
+            heading(t("Is it you, {name}?", { name: this.home.user }),
+                t("Let one of your devices say so. Until then this browser can read nothing.")),
+            drawSteps([isIosHomeScreen ? t("Open Roost on a device that is logged in, or in Safari on this one")
+                : t("Open Roost on a device that is logged in")],
+                tParts("Go to {settings}, {devices}, {add}",
+                    { settings: bold(t("Settings")), devices: bold(t("Devices")), add: bold(t("Add a device")) }),
+                [t("Scan this, or type the letters")]),
+            this.#code, this.#forged, this.alert, this.#recovery,
             make("div", { class: "btns apart" },
-                button("I have no other device", () => this.#beginAgain(), "text-btn"),
-                button(this.home.account.isBack ? "Log out and delete the chats" : "Log out",
+                button(t("I have no other device"), () => this.#beginAgain(), "text-btn"),
+                button(this.home.account.isBack ? t("Log out and delete the chats") : t("Log out"),
                     () => this.attempt(() => this.home.logOut()), "text-btn")));
         const renew = () => this.#isForged || this.#renew();
         this.#timer = setInterval(renew, renewingPauseMs);
         void renew();
+        if (this.home.account.recoveryCode) void this.#recover();
+    }
+
+    #recover() {
+        const { recoveryCode } = this.home.account;
+        this.home.account.recoveryCode = undefined;
+        return this.attempt(async () => (await import("./recovery.js")).askForCode(this.home, recoveryCode));
     }
 
     disconnectedCallback() {
@@ -47,6 +58,7 @@ export class LinkThis extends Pane {
     }
 
     draw() {
+        this.#recovery.hidden = !this.home.client.trust.code;
         this.#code.hidden = this.#isForged;
         this.#forged.hidden = !this.#isForged;
     }
@@ -56,16 +68,18 @@ export class LinkThis extends Pane {
             const { code } = await this.home.client.startLinking();
             if (this.#code.dataset.code === code) return;
             this.#code.dataset.code = code;
-            this.#code.replaceChildren(drawQrCode(code, "Code of this browser, the same as the letters below"),
+            this.#code.replaceChildren(drawQrCode(code, t("Code of this browser, the same as the letters below")),
                 drawGroups(code, 4, "five"));
         });
     }
 
     #beginAgain() {
         void askPassword(this.home.api, {
-            title: "Begin with a new identity?", deed: "Begin again",
-            text: "You keep your name, contacts and groups. Your other devices are logged out, and their messages "
-                + "do not come here. Your contacts see that your safety number has changed.",
+            title: t("Begin with a new identity?"), deed: t("Begin again"),
+            text: t("You keep your name, contacts and groups. Your other devices are logged out, and their messages "
+                + "do not come here. Your contacts see that your safety number has changed."),
+            more: [this.home.client.trust.code && make("p", { class: "hint no" },
+                t("This also deletes your backup. Use your recovery code instead, if you have it."))],
             act: (password) => this.home.client.newIdentity(password),
         });
     }

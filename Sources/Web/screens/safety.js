@@ -1,3 +1,4 @@
+import { t } from "../languages/text.js";
 import { drawGroups, drawQrCode, scanner } from "./codes.js";
 import { openDialog, toast } from "./dialogs.js";
 import { make } from "./make.js";
@@ -13,7 +14,7 @@ import { explain, fullDate } from "./words.js";
 export async function compareSafetyNumber(home, user) {
     const { client } = home;
     const name = home.shortName(user);
-    const title = `Safety number with ${name}`;
+    const title = t("Safety number with {name}", { name });
     const problem = make("p", { class: "hint no", role: "alert" });
     const read = async () => (await client.safetyNumber(user)).replaceAll(" ", "");
     const digits = await read().catch((error) => void (problem.textContent = explain(error)));
@@ -23,23 +24,23 @@ export async function compareSafetyNumber(home, user) {
         const isVerified = isSame && await read() === digits;
         await client.verify(user, isVerified);
         if (!isVerified) {
-            problem.textContent = `The numbers differ, so somebody may be pretending to be ${name}. Write nothing `
-                + "here that others must not read.";
+            problem.textContent = t("The numbers differ, so somebody may be pretending to be {name}. Write nothing "
+                + "here that others must not read.", { name });
             return;
         }
         dialog.close();
-        toast(`Compared with ${name}`);
+        toast(t("Compared with {name}", { name }));
     };
     const answer = (/** @type {boolean} */ isSame) =>
         decide(isSame).catch((error) => (problem.textContent = explain(error)));
     const camera = scanner((text) => answer(text === digits));
     const dialog = openDialog(title,
         make("p", { class: "soft" },
-            `Call ${name} or sit down together. If you both see the same, nobody is listening in.`),
-        camera?.view, drawQrCode(digits, "Safety number as a code, the same as the digits below"),
+            t("Call {name} or sit down together. If you both see the same, nobody is listening in.", { name })),
+        camera?.view, drawQrCode(digits, t("Safety number as a code, the same as the digits below")),
         drawGroups(digits, 5), problem,
-        make("div", { class: "btns" }, camera?.button, button("They differ", () => answer(false)),
-            button("They are the same", () => answer(true), "btn main")));
+        make("div", { class: "btns" }, camera?.button, button(t("They differ"), () => answer(false)),
+            button(t("They are the same"), () => answer(true), "btn main")));
 }
 
 /** @param {Home} home @param {string} chat */
@@ -61,23 +62,25 @@ export function drawHold(home, chat) {
     /** @param {string} title @param {string} text @param {...HTMLElement} buttons */
     const question = (title, text, ...buttons) => make("section", { class: "ask", "aria-labelledby": "hold-title" },
         make("h2", { id: "hold-title" }, title), make("p", {}, text),
-        make("div", { class: "btns" }, buttons, button("Go on anyway", agree)));
+        make("div", { class: "btns" }, buttons, button(t("Go on anyway"), agree)));
     switch (hold) {
         case "newHolder":
-            return question("This may be another person", `The account ${chat} was deleted, and its name was given `
-                + `out again on ${fullDate(known.releasedAtMs)}.`);
+            return question(t("This may be another person"), t("The account {name} was deleted, and its name was given "
+                + "out again on {date}.", { name: chat, date: fullDate(known.releasedAtMs) }));
         case "newIdentity":
-            return question(`Is this still ${name}?`, "You had compared your safety number, and it has changed. That "
+            return question(t("Is this still {name}?", { name }),
+                t("You had compared your safety number, and it has changed. That "
                 + "happens when somebody loses all devices. It also happens when somebody pretends. Call or meet, and "
-                + "compare again. Messages wait until you decide.",
-            button("Compare", () => compareSafetyNumber(home, chat), "btn main"));
+                + "compare again. Messages wait until you decide."),
+            button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));
         case "chainsDiffer":
-            return question(`You and ${name} see different devices`, "The server hides a change, or has lost one. A "
-                + "device that was removed might read what you write. Your messages wait until you see the same.");
+            return question(t("You and {name} see different devices", { name }),
+                t("The server hides a change, or has lost one. A "
+                + "device that was removed might read what you write. Your messages wait until you see the same."));
         case "membersUnconfirmed":
-            return question("Are these the right people?", "No member has confirmed who is in this group yet. "
-                + "Everybody in the list will read what you write.",
-            make("a", { class: "btn main", href: pathTo("chat", chat, "details") }, "See the members"));
+            return question(t("Are these the right people?"), t("No member has confirmed who is in this group yet. "
+                + "Everybody in the list will read what you write."),
+            make("a", { class: "btn main", href: pathTo("chat", chat, "details") }, t("See the members")));
         default: return undefined;
     }
 }

@@ -3,13 +3,10 @@ import { returnFromProvider } from "../account/sign-on.js";
 import { forgetFiles } from "../files/file-cache.js";
 import { DatabaseClosed } from "../history/database.js";
 import { deleteLocalStores } from "../history/local-store.js";
+import { t } from "../languages/text.js";
 import { endSubscription } from "../worker/subscription.js";
 import { ask, toast } from "./dialogs.js";
 import { show, showDoorstep, showNotice } from "./doorstep.js";
-import { Gate } from "./gate.js";
-import { Home, hasLostKeys } from "./home.js";
-import { House } from "./house.js";
-import { LinkThis } from "./link-this.js";
 import { button } from "./parts.js";
 import { isIosBrowser } from "./platform.js";
 import { dropLink, goInstead, linkValues, route } from "./route.js";
@@ -25,26 +22,33 @@ const marker = "roost user";
 
 const notices = {
     removed: {
-        title: "This browser was logged out",
-        text: "Another of your devices or the server has removed it, it stayed away for too long, or the account was "
+        title: t("This browser was logged out"),
+        text: t("Another of your devices or the server has removed it, it stayed away for too long, or the account was "
             + "deleted. Your chats are still here, hidden until you log in again. A login to another account deletes "
-            + "them.",
-        hint: "Was it not you? Log in, change your password, and look at your devices.",
+            + "them."),
+        hint: t("Was it not you? Log in, change your password, and look at your devices."),
     },
     keyless: {
-        title: "Your browser has lost its keys",
-        text: "It could not read them again, so Roost has logged it out. Your chats are still here, hidden until you "
-            + "log in again. A login to another account deletes them.",
+        title: t("Your browser has lost its keys"),
+        text: t("It could not read them again, so Roost has logged it out. Your chats are still here, hidden until you "
+            + "log in again. A login to another account deletes them."),
     },
     cleared: {
-        title: "Your browser has cleared Roost",
-        text: "Browsers do that when space runs out, or after a long absence. Your messages are gone from here, and "
-            + "still on your other devices.",
-        hint: isIosBrowser ? "Put Roost on your home screen, and log in there. That is safer from being cleared."
-            : "Install Roost, and most browsers keep it.",
+        title: t("Your browser has cleared Roost"),
+        text: t("Browsers do that when space runs out, or after a long absence. Your messages are gone from here, and "
+            + "still on your other devices. A recovery code brings them back too."),
+        hint: isIosBrowser ? t("Put Roost on your home screen, and log in there. That is safer from being cleared.")
+            : t("Install Roost, and most browsers keep it."),
     },
-    disabled: { title: "This account is closed", text: "The people who run this server have closed it. Ask them." },
+    disabled: { title: t("This account is closed"),
+        text: t("The people who run this server have closed it. Ask them.") },
 };
+
+/** @param {ConstructorParameters<typeof import("./gate.js").Gate>} options */
+async function showGate(...options) {
+    const { Gate } = await import("./gate.js");
+    showDoorstep(new Gate(...options));
+}
 
 /** Shows the conversations, or the door if nobody is logged in. */
 export async function start() {
@@ -66,55 +70,57 @@ export async function start() {
     const link = linkValues();
     if (link.has("sso")) return finishSignOn(link, account);
     // A login would replace the account that is here.
-    if (link.has("reset")) return showDoorstep(new Gate("reset", account?.token ? undefined : enter));
+    if (link.has("reset")) return showGate("reset", account?.token ? undefined : enter);
     if (link.has("invite") && account?.token) {
         dropLink();
-        toast("You have an account here, so the invitation stays unused");
+        toast(t("You have an account here, so the invitation stays unused"));
     }
     if (account) return account.token ? open(account, known) : tellRemoved(account, known);
     if (lostUser && place !== "login") tell("cleared", { name: lostUser });
-    else showDoorstep(new Gate(place === "login" ? "login" : "create", enter, known));
+    else await showGate(place === "login" ? "login" : "create", enter, known);
 }
 
 /** @param {URLSearchParams} answer @param {Account} [account] */
 function finishSignOn(answer, account) {
     const login = returnFromProvider(answer);
-    if (login) return account?.token ? location.reload() : showDoorstep(new Gate("name", enter, { login }));
+    if (login) return account?.token ? location.reload() : showGate("name", enter, { login });
     showNotice({
-        title: "This login began elsewhere", text: "Go back to the window in which you began it, or begin again here.",
-        button: { text: "Open Roost", click: () => location.reload() },
+        title: t("This login began elsewhere"),
+        text: t("Go back to the window in which you began it, or begin again here."),
+        button: { text: t("Open Roost"), click: () => location.reload() },
     });
 }
 
 /** @param {keyof notices} notice @param {Known} known @param {HTMLElement} [other] */
 function tell(notice, known, other) {
-    const click = () => showDoorstep(new Gate("login", enter, known));
-    showNotice({ ...notices[notice], button: { text: "Log in again", click } }, other);
+    const click = () => showGate("login", enter, known);
+    showNotice({ ...notices[notice], button: { text: t("Log in again"), click } }, other);
 }
 
 /** @param {Account} account @param {Known} known */
-function tellRemoved({ user, device }, known) {
+async function tellRemoved({ user, device }, known) {
+    const { hasLostKeys } = await import("./home.js");
     const notice = hasLostKeys(device) ? "keyless" : "removed";
-    tell(notice, { name: user, ...known }, button("Delete the chats", async () => {
+    tell(notice, { name: user, ...known }, button(t("Delete the chats"), async () => {
         const answer = await ask({
-            title: "Delete the chats?", text: "They are gone from this browser for good.", keep: "Keep them",
-            choices: [{ value: "delete", text: "Delete", isBad: true }],
+            title: t("Delete the chats?"), text: t("They are gone from this browser for good."), keep: t("Keep them"),
+            choices: [{ value: "delete", text: t("Delete"), isBad: true }],
         });
         if (!answer) return;
         await forget(user);
-        showDoorstep(new Gate("login", enter, known));
+        showGate("login", enter, known);
     }, "text-btn"));
 }
 
 /** @param {boolean} isComplete */
 function tellDeleted(isComplete) {
-    const text = isComplete ? "Your chats are gone from this browser. Your other devices hide theirs, and offer to "
-            + "delete them."
-        : "Your chats are gone from this browser. The server has not confirmed that it has deleted all your data: ask "
-            + "the people who run it.";
-    const click = () => showDoorstep(new Gate("create", enter));
-    const title = `Your account is ${isComplete ? "deleted" : "closed"}`;
-    showNotice({ title, text, button: { text: "Done", click } });
+    const text = isComplete ? t("Your chats are gone from this browser. Your other devices hide theirs, and offer to "
+            + "delete them.")
+        : t("Your chats are gone from this browser. The server has not confirmed that it has deleted all your data: "
+            + "ask the people who run it.");
+    const click = () => showGate("create", enter);
+    const title = isComplete ? t("Your account is deleted") : t("Your account is closed");
+    showNotice({ title, text, button: { text: t("Done"), click } });
 }
 
 /** @param {Account} account */
@@ -141,13 +147,15 @@ function leave() {
  */
 async function forget(user) {
     leave();
+    localStorage.removeItem("roost recovery declined");
     await Promise.all([forgetAccount(user), deleteLocalStores(), forgetFiles()]);
 }
 
 /** @param {Account} account @param {Known} known */
 async function open(account, known) {
+    const [{ Home }, { House }] = await Promise.all([import("./home.js"), import("./house.js")]);
     const ended = new AbortController();
-    /** @type {Promise<Home>} */
+    /** @type {Promise<import("./home.js").Home>} */
     const opening = Home.open(account, async (code, text) => {
         // The end can come before the first screen.
         const home = await opening;
@@ -164,7 +172,7 @@ async function open(account, known) {
         }
         location.hash = "";
         if (isDeleting) tellDeleted(await home.deletion);
-        else if (isLeaving) showDoorstep(new Gate("login", enter, known));
+        else if (isLeaving) showGate("login", enter, known);
         else tellRemoved(account, known);
     });
     const home = await opening;
@@ -172,19 +180,20 @@ async function open(account, known) {
     localStorage.setItem(marker, account.user);
     /** @type {boolean | undefined} */
     let wasUnlinked;
-    const arrange = () => {
+    const arrange = async () => {
         const { standing } = home.client.trust;
         // The password alone does not show the chats of an earlier device.
         const isUnlinked = standing === "starting" ? !!account.isBack : standing !== "listed";
         if (isUnlinked && home.problem) {
-            const again = { text: "Start again", click: () => location.reload() };
-            return showNotice({ title: "Roost has stopped", text: home.problem, button: again });
+            const again = { text: t("Start again"), click: () => location.reload() };
+            return showNotice({ title: t("Roost has stopped"), text: home.problem, button: again });
         }
         if (isUnlinked === wasUnlinked) return;
         wasUnlinked = isUnlinked;
-        if (isUnlinked) showDoorstep(new LinkThis(home));
-        else show(new House(home));
+        if (!isUnlinked) return show(new House(home));
+        const { LinkThis } = await import("./link-this.js");
+        if (wasUnlinked && !ended.signal.aborted) showDoorstep(new LinkThis(home));
     };
     home.addEventListener("change", arrange, { signal: ended.signal });
-    arrange();
+    await arrange();
 }

@@ -17,7 +17,7 @@ extension RoostClient {
 
         /// Includes linked devices that the nodes do not list: they could hide one that still gets keys.
         func devices(linked: [DeviceID], current: DeviceID? = nil) -> [Device] {
-            let listed = devices.compactMap { DeviceID($0.device) }
+            let listed = devices.compactMap { DeviceID($0.device) }.filter { !$0.isRecoveryCode }
             return (listed + linked.filter { !listed.contains($0) }).map { id in
                 let entry = devices.first { $0.device == String(id) }
                 return Device(
@@ -43,6 +43,9 @@ extension RoostClient {
     /// Removes another device. Contacts stop encrypting for it.
     public func removeDevice(_ id: Device.ID, password: String) async throws(Failure) {
         guard id != deviceID else { throw .invalid(reason: "this is the current device: log out instead") }
+        if DeviceID(id).isRecoveryCode, try ownChain().recoveryCode?.device == DeviceID(id) {
+            return try await removeRecoveryCode(password: password)
+        }
         if try await devices().contains(where: { $0.id == id && $0.isLinked }) {
             guard state == .ready else { throw .notLinked }
             try await changeDevices(password: password) { try machine?.removeDevice(DeviceID(id)) }
@@ -102,7 +105,7 @@ extension RoostClient {
         try await wait(to: "publish this device's keys") { state == .ready }
     }
 
-    private var linkedDevices: [DeviceID] { machine?.encryption.keys.ownChain.devices.map(\.id) ?? [] }
+    private var linkedDevices: [DeviceID] { machine?.encryption.keys.ownChain.readers.map(\.id) ?? [] }
 
     func changeDevices(password: String? = nil, _ begin: () throws -> Void) async throws(Failure) {
         try await wait(to: "change the devices") { machine?.isOnline == true && !deviceChanges.isChanging }

@@ -105,15 +105,16 @@ extension RoostClient {
 
     /// Removes this device from the account, and deletes its keys, its history and its unsent messages.
     ///
-    /// Without any device, the account needs a new identity and all contacts are warned. So this throws
+    /// Without any device, the account needs its recovery code, or a new identity. So this throws
     /// ``Failure/lastDevice`` unless `evenIfLastDevice` is set. To keep the keys, call ``close()`` instead.
     public func logOut(evenIfLastDevice: Bool = false) async throws(Failure) {
         if let device = deviceID {
             let isLinked = state == .ready
             let others = try await devices().filter { $0.isLinked && !$0.isCurrent && $0.addedAt != nil }
             if isLinked, others.isEmpty, !evenIfLastDevice { throw .lastDevice }
+            if others.isEmpty { try await backUp() }
             do {
-                if isLinked, !others.isEmpty {
+                if isLinked, !others.isEmpty || hasRecoveryCode {
                     try await changeDevices { try machine?.removeDevice(DeviceID(device)) }
                 } else {
                     try await request(.DELETE, "/v1/sessions")

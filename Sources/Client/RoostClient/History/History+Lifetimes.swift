@@ -48,14 +48,20 @@ extension History {
     }
 
     private func tell(lifetimesWhere condition: String, _ arguments: StatementArguments, to recipient: String) throws {
-        let sql = "SELECT * FROM conversation WHERE lifetime > 0 AND \(condition) ORDER BY id"
+        for content in try lifetimes(where: "lifetime > 0 AND \(condition)", arguments) {
+            try write(content, to: recipient)
+        }
+    }
+
+    func lifetimes(where condition: String, _ arguments: StatementArguments) throws -> [Content] {
+        let sql = "SELECT * FROM conversation WHERE \(condition) ORDER BY id"
         let all = try rows(sql, arguments).compactMap { row in
             Address(row["id"] as String).map {
                 ChatLifetime(chat: $0, seconds: row["lifetime"], changedAt: row["lifetimeChangedAt"])
             }
         }
-        for start in stride(from: 0, to: all.count, by: Content.listMax) {
-            try write(.lifetimes(Array(all[start...].prefix(Content.listMax))), to: recipient)
+        return stride(from: 0, to: all.count, by: Content.listMax).map {
+            .lifetimes(Array(all[$0...].prefix(Content.listMax)))
         }
     }
 }

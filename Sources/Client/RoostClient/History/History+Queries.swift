@@ -41,7 +41,7 @@ extension History {
             JOIN search ON search.rowid = id WHERE search MATCH ? AND search.rowid < ?
             AND conversation = coalesce(?, conversation) ORDER BY search.rowid DESC LIMIT ?
             """,
-            [terms.map { "\"\(String($0))\"*" }.joined(separator: " "), before ?? .max, conversation, max(0, limit)])
+            [SearchQuery.matching(terms.map { String($0) }), before ?? .max, conversation, max(0, limit)])
     }
 
     private func messages(_ clauses: String, _ arguments: StatementArguments) throws -> [Message] {

@@ -75,7 +75,7 @@ extension RoostClient {
             let conversations: [Entry]
         }
         // Without another device, this one knows best.
-        guard machine?.encryption.keys.ownChain.devices.count ?? 0 > 1, try !unreadMessages(limit: 1).isEmpty,
+        guard machine?.encryption.keys.ownChain.readers.count ?? 0 > 1, try !unreadMessages(limit: 1).isEmpty,
             let last = try messages(in: nil, limit: 1).first
         else { return }
         let counts = try await request(.GET, "/v1/unread", as: Unread.self).conversations.map { ($0.with, $0.unread) }

@@ -58,6 +58,10 @@ extension RoostClient {
             public static let memberReturned = Note(rawValue: "memberReturned")
             /// A restore of the server has taken the author out of the group. The body is `unknown`.
             public static let memberMissing = Note(rawValue: "memberMissing")
+            /// The author has a message of this account that the recovered backup lacked. The body is `unknown`.
+            public static let backupOlder = Note(rawValue: "backupOlder")
+            /// A member has written where only admins may. The body is the text or the file: show it only on request.
+            public static let notFromAdmin = Note(rawValue: "notFromAdmin")
 
             /// The note's name.
             public let rawValue: String
@@ -124,6 +128,9 @@ extension RoostClient {
             case .unknown where note == .newIdentity: "\(author) has a new identity"
             case .unknown where note == .memberReturned: "a restore of the server has brought \(author) back"
             case .unknown where note == .memberMissing: "a restore of the server has taken \(author) out"
+            case .unknown where note == .backupOlder:
+                "the backup is older than your last message to \(author): the server has given you an older one, "
+                    + "or the lost device had not saved yet"
             case .unknown: "made by a newer app"
             }
         }

@@ -1,4 +1,5 @@
 import Foundation
+import RoostCore
 
 extension RoostClient {
     /// A fact that the person must know. The description is an English sentence for them.
@@ -51,6 +52,8 @@ extension RoostClient {
                 "nobody has confirmed the members of \(group): messages wait until you have checked and trust them"
             case .membersDiffer(let group, let user):
                 "the server shows you and \(user) different members of \(group): compare your lists"
+            case .deviceAdded(let device) where DeviceID(device).isRecoveryCode:
+                "a recovery code was made, which can read your chats: replace it if that was not you"
             case .deviceAdded(let device):
                 "device \(device) was added and can read your messages: remove it if it is not yours"
             case .deviceIdle(let device, let time): "device \(device) will be removed unless you use it before \(time)"

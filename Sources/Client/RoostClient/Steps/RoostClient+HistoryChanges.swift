@@ -27,10 +27,14 @@ extension RoostClient {
             if case .lifetimes = message.content {
                 try history.receive(message.content, hash: message.id, Arrival(message.place, reader: user))
             } else if message.place.to == Address(user) {
+                try witness(message.content, from: message.place.from, in: history)
                 try filesReceived(message.content, from: message.place.from, in: step)
             }
         case .show(let message, _):
             try history.receive(message.content, hash: message.id, Arrival(message.place, reader: user))
+            if case .online = connection, message.place.to.isGroup, message.content.marks?.note == .adminsWrite {
+                step.afterCommit { self.catchUp() }
+            }
         case .waiting(let place, let hash):
             try history.receive(entry: .waiting, hash: hash, Arrival(place, reader: user))
         case .lost(let place, let hash):
@@ -69,7 +73,8 @@ extension RoostClient {
             let isOwn = author == step.history.user && signer == machine.map { "\($0.encryption.keys.own.device)" }
             try step.history.tellLifetime(inGroup: group, hasAddedPeople: isOwn)
         }
-        if case .online = connection, try step.history.conversation(group).title == group {
+        let isBack = change?.event == .added && change?.members?.contains(step.history.user) == true
+        if case .online = connection, try isBack || step.history.conversation(group).title == group {
             step.afterCommit { self.catchUp() }
         }
     }

@@ -49,6 +49,7 @@ extension RoostClient {
                 try step.history.removeExpired()
                 return try step.history.needsScrub
             }
+            try backUpIfDue()
             let begin = now.instant
             guard begin.since(timer.scrubbedAt) >= (needsScrub ? timer.scrubPause : StepTimer.scrubPeriod) else {
                 return

@@ -23,6 +23,11 @@ extension FileTransfers {
             if let photo { return photo }
             return try file.read(0..<size)
         }
+        return try await send(bytes: bytes, days: nil)
+    }
+
+    /// Stores a few bytes as they are, in one request. Without `days` the nodes keep them as long as they can.
+    package func send(bytes: [UInt8], days: Int?) async throws(TransferFailure) -> FileID {
         var hasher = FileHasher()
         hasher.update(bytes)
         let id = hasher.id()
@@ -30,7 +35,7 @@ extension FileTransfers {
         for node in nodes {
             let answer: TransferAnswer
             do {
-                answer = try await create(id, bytes, at: node)
+                answer = try await create(id, bytes, days: days, at: node)
             } catch {
                 failure = .interrupted(error as? ClientError ?? .connectionLost(url: node.description))
                 continue
@@ -44,12 +49,14 @@ extension FileTransfers {
     }
 
     /// Begins an upload with all of its bytes.
-    private func create(_ id: FileID, _ bytes: [UInt8], at node: NodeAddress) async throws -> TransferAnswer {
+    private func create(_ id: FileID, _ bytes: [UInt8], days: Int?, at node: NodeAddress) async throws -> TransferAnswer
+    {
         let resources = NodeResources(node, token: token)
         var head = resources.head(.POST, "/v1/media")
+        let lifetime: String = days.map { ",days \(Data("\($0)".utf8).base64EncodedString())" } ?? ""
         head.headers.add(contentsOf: [
             "Tus-Resumable": "1.0.0", "Upload-Length": String(bytes.count),
-            "Upload-Metadata": "id \(Data("\(id)".utf8).base64EncodedString())",
+            "Upload-Metadata": "id \(Data("\(id)".utf8).base64EncodedString())\(lifetime)",
             "Content-Type": "application/offset+octet-stream", "Content-Length": String(bytes.count),
         ])
         let answer = try await resources.send(head, orThrow: TransferFailure.self) { writer in

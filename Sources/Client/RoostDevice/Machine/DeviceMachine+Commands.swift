@@ -124,6 +124,12 @@ extension DeviceMachine {
         perform(try encryption.removeDevice(device))
     }
 
+    /// The recovery code has added this device to the chain. `trust` comes from the backups.
+    public mutating func recover(with code: RecoveryKeys, trust: [Content], now: Time) {
+        advance(to: now)
+        perform(encryption.recover(with: code, trust: trust, now: wall))
+    }
+
     /// Begins a new chain with this unlinked device, because all others are lost. Ends with the notice `changeEnded`.
     public mutating func beginIdentity() throws(EncryptedSession.ChangeFailure) {
         perform(try encryption.beginIdentity())

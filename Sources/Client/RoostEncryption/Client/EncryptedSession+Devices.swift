@@ -128,7 +128,7 @@ extension EncryptedSession {
             $0.value.talkedAt > 0 && now.since($0.value.talkedAt) < SentCopy.lifetime
         }
         for other in Set(recent.keys).union([user]).sorted() {
-            write(.answer, to: other, only: keys[other].chain.devices.map(\.id))
+            write(.answer, to: other, only: keys[other].chain.readers.map(\.id))
         }
     }
 

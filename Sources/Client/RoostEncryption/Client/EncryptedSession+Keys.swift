@@ -163,7 +163,7 @@ extension EncryptedSession {
     private mutating func takePrekeys(_ answer: KeysAnswer, now: WallTime) {
         var prekeys: [Reader: [UInt8]] = [:]
         var isIncomplete = false
-        for device in keys[answer.user].chain.devices {
+        for device in keys[answer.user].chain.readers {
             let reader = Reader(user: answer.user, device: device.id)
             if let published = answer.prekeys[device.id] {
                 prekeys[reader] = published

@@ -7,6 +7,7 @@ extension EncryptedSession {
         let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
+            if awaitsAuthor(of: unread[index], now: now) { continue }
             let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
             unread[index].tries += 1
@@ -21,7 +22,7 @@ extension EncryptedSession {
         }
         for (peer, messages) in due.sorted(by: { $0.key < $1.key }) {
             let writer = peer.reader
-            let devices = keys[writer.user].chain.devices.map(\.id).filter {
+            let devices = keys[writer.user].chain.readers.map(\.id).filter {
                 writer.user != user || $0 != keys.own.device
             }
             // If the device was removed, another one of the account may have the messages.

@@ -66,11 +66,15 @@ extension EncryptedSession {
     // MARK: New devices
 
     mutating func sendVerifiedMarks(to device: DeviceID) {
+        for content in verifiedMarks { write(content, to: user, only: [device]) }
+    }
+
+    var verifiedMarks: [Content] {
         let marks = people.sorted { $0.key < $1.key }.filter { $0.key != user }.compactMap { other, person in
             person.verifiedIdentity.map { VerifiedPerson(user: other, identity: $0) }
         }
-        for start in stride(from: 0, to: marks.count, by: Content.listMax) {
-            write(.verified(Array(marks[start...].prefix(Content.listMax))), to: user, only: [device])
+        return stride(from: 0, to: marks.count, by: Content.listMax).map {
+            .verified(Array(marks[$0...].prefix(Content.listMax)))
         }
     }
 

@@ -37,8 +37,8 @@ private struct ContentFields: Codable {
 
     enum Field: String, CodingKey {
         case type, text, about, forwarded, lifetimeS, id, ids, key, size, name, mediaType, preview, durationMs, waveform
-        case keys, lists, people, content, gone, to, chats, chat, changedAtMs
-        case group, user, device, chain, n, `public`, version, hash
+        case keys, lists, people, content, gone, to, chats, chat, changedAtMs, note
+        case group, user, device, chain, n, `public`, version, hash, beforeMs
     }
 
     private enum Kind: String, Encodable {
@@ -46,6 +46,8 @@ private struct ContentFields: Codable {
         case groupKeys = "group keys"
         case fileRequest = "file request"
         case fileAnswer = "file answer"
+        case latestRequest = "latest request"
+        case latestAnswer = "latest answer"
     }
 
     init(content: Content) {
@@ -89,6 +91,8 @@ private struct ContentFields: Codable {
             case .lifetimes: .lifetimes(try fields.list([LifetimeFields].self, .chats).map(\.lifetime))
             case .erasure: .erasure
             case .answer: .answer
+            case .latestRequest: .latestRequest(beforeMs: try fields.long(.beforeMs))
+            case .latestAnswer: .latestAnswer(try fields.message(.id))
             case .verified: .verified(try fields.list([VerifiedPerson].self, .people))
             case .groupKeys: .groupKeys(try GroupKeys(fields))
             case .fileRequest: .fileRequest(try fields.file())
@@ -138,6 +142,12 @@ private struct ContentFields: Codable {
             try fields.encode(lifetimes.map(LifetimeFields.init), forKey: .chats)
         case .erasure: try write(.erasure)
         case .answer: try write(.answer)
+        case .latestRequest(let time):
+            try write(.latestRequest)
+            try fields.encode(String(time), forKey: .beforeMs)
+        case .latestAnswer(let id):
+            try write(.latestAnswer)
+            try fields.encode(Data(id.bytes), forKey: .id)
         case .verified(let people):
             try write(.verified)
             try fields.encode(people, forKey: .people)
@@ -233,13 +243,23 @@ extension KeyedDecodingContainer<ContentFields.Field> {
         Content.Marks(
             about: contains(.about) ? try message(.about) : nil,
             isForwarded: try flag(.forwarded),
-            lifetimeSeconds: contains(.lifetimeS) ? try lifetime() : 0)
+            lifetimeSeconds: contains(.lifetimeS) ? try lifetime() : 0, note: note)
+    }
+
+    /// A note of another form is ignored, as in releases that know none.
+    private var note: Content.Note? {
+        do {
+            return contains(.note) ? Content.Note(rawValue: try text(.note, max: 32)) : nil
+        } catch {
+            return nil
+        }
     }
 }
 
 extension KeyedEncodingContainer<ContentFields.Field> {
     fileprivate mutating func encode(_ marks: Content.Marks) throws {
         if let about = marks.about { try encode(Data(about.bytes), forKey: .about) }
+        try encodeIfPresent(marks.note?.rawValue, forKey: .note)
         if marks.isForwarded { try encode(true, forKey: .forwarded) }
         if marks.lifetimeSeconds > 0 { try encode(marks.lifetimeSeconds, forKey: .lifetimeS) }
     }

@@ -36,8 +36,22 @@ public enum Content: Equatable, Sendable {
     case resend([MessageID])
     /// A message once more, and its recipient; `nil` if it is gone.
     case resent(MessageID, [UInt8]?, to: Address? = nil)
+    /// After a recovery: asks a contact for the latest message that it had got from this account before a time.
+    case latestRequest(beforeMs: UInt64)
+    /// Names that message.
+    case latestAnswer(MessageID)
     /// Made by a newer app, or invalid.
     case unknown
+
+    /// The change of a group's settings that a text tells of.
+    public enum Note: String, Sendable {
+        /// The group has another description.
+        case description
+        /// Only admins write from now on.
+        case adminsWrite
+        /// All members write from now on.
+        case allWrite
+    }
 
     /// What texts and files have in common.
     public struct Marks: Equatable, Sendable {
@@ -47,9 +61,13 @@ public enum Content: Equatable, Sendable {
         public var isForwarded: Bool
         /// After how many seconds the message disappears; 0 for never.
         public var lifetimeSeconds: UInt32
+        /// What the text tells of.
+        public var note: Note?
 
         /// Creates marks.
-        public init(about: MessageID? = nil, isForwarded: Bool = false, lifetimeSeconds: UInt32 = 0) {
+        public init(about: MessageID? = nil, isForwarded: Bool = false, lifetimeSeconds: UInt32 = 0, note: Note? = nil)
+        {
+            self.note = note
             self.about = about
             self.isForwarded = isForwarded
             self.lifetimeSeconds = lifetimeSeconds
@@ -63,6 +81,7 @@ public enum Content: Equatable, Sendable {
     public var isControl: Bool {
         switch self {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
+        case .latestRequest, .latestAnswer: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -70,7 +89,7 @@ public enum Content: Equatable, Sendable {
     /// Whether readers obey it under a sender key.
     var isForWholeGroup: Bool {
         switch self {
-        case .erasure, .groupKeys, .verified, .resend, .resent: false
+        case .erasure, .groupKeys, .verified, .resend, .resent, .latestRequest, .latestAnswer: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .unknown: true
         case .answer, .lifetimes, .fileRequest, .fileAnswer: true
         }

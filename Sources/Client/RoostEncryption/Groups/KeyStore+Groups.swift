@@ -16,7 +16,7 @@ extension KeyStore {
     /// The devices that have to read a message to a group.
     public func readers(in list: MemberList) -> [Reader] {
         list.members.flatMap { user in
-            self[user].chain.devices.map { Reader(user: user, device: $0.id) }
+            self[user].chain.readers.map { Reader(user: user, device: $0.id) }
         }.filter { $0 != Reader(user: own.user, device: own.device) }
     }
 

@@ -16,7 +16,7 @@ extension KeyStore {
     /// The devices that have to read a message: all of the recipient and the other ones of this account.
     public func readers(of user: UserName) -> [Reader] {
         Set([user, own.user]).flatMap { user in
-            self[user].chain.devices.map { Reader(user: user, device: $0.id) }
+            self[user].chain.readers.map { Reader(user: user, device: $0.id) }
         }.filter { !isOwn($0) }.sorted()
     }
 

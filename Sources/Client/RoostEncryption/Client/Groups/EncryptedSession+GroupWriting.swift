@@ -90,7 +90,7 @@ extension EncryptedSession {
         if hasNewKeys(member) { return true }
         let chain = keys[member].chain
         guard !chain.entries.isEmpty else { return link.refetchAt[member] == nil || link.unanswered[member] != nil }
-        return chain.devices.contains { device in
+        return chain.readers.contains { device in
             let reader = Reader(user: member, device: device.id)
             return device.id != keys.own.device && (draft.renews || keys.lacksSession(with: reader, now: now))
                 && needsPrekey(of: reader, for: draft, now: now)

@@ -10,7 +10,7 @@ public struct IndexedFile: Sendable {
     public let digest: UInt64
     /// The length of the file if its bytes are on this disk, otherwise 0.
     public let storedBytes: Int
-    /// From when on the file needs work: it expires, moves to the bucket, or is a picture whose hold is running out.
+    /// From when on the file needs work: it expires, moves to the bucket, or has a hold to check or prolong.
     public let dueAt: WallTime
     private let firstHolder: UserName?
     private let otherHolders: [UserName]
@@ -26,7 +26,7 @@ public struct IndexedFile: Sendable {
         let end: WallTime = hasBytes || isKept ? record.keptUntil : record.overAt
         let renewal: WallTime =
             record.firstAvatarEnd - TimeSpan(nanoseconds: TimeSpan.days(limits.days).nanoseconds / 2)
-        dueAt = hasBytes && filesMove ? 0 : min(end, renewal)
+        dueAt = hasBytes && filesMove ? 0 : min(end, renewal, record.nextBackupCheck)
         let holders: [UserName] = record.holders(at: now)
         firstHolder = holders.first
         otherHolders = holders.filter { $0 != holders.first }

@@ -8,6 +8,8 @@ public struct MediaLimits: Equatable, Sendable {
     public var bytesPerDay: Int
     /// How long a file is kept at most, in days.
     public var days: Int
+    /// The bytes that the backups of one account's chats can keep for longer.
+    public var backupBytes: Int = 1 << 30
 
     /// Creates limits; the defaults are those of the settings.
     public init(fileBytes: Int = 100 << 20, uploads: Int = 4, bytesPerDay: Int = 2 << 30, days: Int = 30) {

@@ -152,12 +152,16 @@ struct MediaKeeper: Sendable {
         }
     }
 
-    /// Extends the holds of profiles and groups that still show the file.
+    /// Extends the holds of profiles and groups that still show the file, and checks those of backups.
     private func prolong(_ record: StoredFile, of file: FileID) async {
         guard let registers = gateway.registers else { return }
-        let prolonged = await registers.prolonged(
+        var prolonged = await registers.prolonged(
             record, of: file, lifetime: .days(gateway.limits.days),
             at: Clock.wallTime)
+        // During a restore, the lists of the backups may not be there yet.
+        if await gateway.currentRing()?.restoration?.stage != .filling {
+            prolonged = await registers.checkingBackups(prolonged, of: file, at: Clock.wallTime)
+        }
         guard prolonged != record else { return }
         store.perform(.copy(file, prolonged)) { _, _ in }
         await announce(file, prolonged)

@@ -11,6 +11,10 @@ public struct DeviceAnswer: Codable, Equatable, Sendable {
     /// Whether the device itself sent the request. Absent when the request did not come from a device.
     public var current: Bool?
 
+    init(recoveryCode id: DeviceID, at now: WallTime) {
+        (device, name, addedAtMs, current) = (String(id), "Recovery code", String(now), false)
+    }
+
     init(_ device: Account.Device, askedBy caller: DeviceID? = nil) {
         self.device = String(device.id)
         name = device.name.text

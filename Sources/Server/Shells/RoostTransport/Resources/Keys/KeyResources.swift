@@ -43,6 +43,8 @@ struct KeyResources: Sendable {
 
     struct NewPrekey: Decodable {
         let prekey: Data
+        /// The id of the recovery code, if the prekey is not the device's own.
+        var code: String?
     }
 
     /// How many changes of the chain a new identity counts for.
@@ -76,7 +78,9 @@ struct KeyResources: Sendable {
         let isComplete = from + entries.count >= published.length
         // Clients stop writing to somebody whose chain has shrunk, and its devices may return only days later.
         var length = published.length
-        if from > length, name != caller.name, await keys.areFromBackup([caller.device], of: caller) { length = from }
+        if from > length, name != caller.name, await keys.areFromBackup([caller.device], of: caller, for: name) {
+            length = from
+        }
         return Keys(
             user: name.text, identity: Data(published.identity), length: length, from: from,
             entries: entries.map { Data($0.bytes) },
@@ -126,9 +130,19 @@ struct KeyResources: Sendable {
         // Clients repeat lost entries by themselves, so without the password, and for devices whose login is lost.
         let mayBeLost = await keys.areFromBackup(removed + [caller.device], of: caller)
         for device in next.devices where stored?.device(device.id) == nil {
-            guard isLoggedIn(device.id) || mayBeLost else { throw .unknownDevice }
+            guard isLoggedIn(device.id) || mayBeLost || device.id.isRecoveryCode else { throw .unknownDevice }
         }
-        if removed.contains(where: { $0 != caller.device }), !mayBeLost || password != nil {
+        guard next.devices.count(where: { $0.id.isRecoveryCode }) <= 1 else {
+            throw .badKeys("a chain lists one recovery code: remove the old one first")
+        }
+        // The signature of the recovery code counts as the password, which it can set anyway.
+        let needsPassword: Bool = entries.contains {
+            $0.device.isRecoveryCode
+                || !$0.signer.isRecoveryCode && $0.device != caller.device && removed.contains($0.device)
+        }
+        let endsCode: Bool = entries.contains { $0.device.isRecoveryCode && $0.change == .remove }
+        if endsCode { try await access.registers.allowEndingRecoveryCode(of: caller.name) }
+        if needsPassword, !mayBeLost || password != nil {
             try await passwords.confirm(password, of: caller)
         }
         // A chain begins only once, and a repeated request changes nothing.
@@ -140,6 +154,7 @@ struct KeyResources: Sendable {
             // Connected clients may still encrypt for the name's former holder.
             try await keys.announceIdentity(of: caller.name, first: first)
         }
+        if endsCode, next.recoveryCode == nil { try await access.registers.deleteChatBackups(of: caller.name) }
         // Last: if this fails, the client repeats the request, and the entries are found in the chain.
         for device in removed {
             do throws(ResourceError) {
@@ -187,6 +202,7 @@ struct KeyResources: Sendable {
             throw ResourceError(error)
         }
         try await passwords.confirm(body.password, of: caller)
+        try await access.registers.allowEndingRecoveryCode(of: caller.name)
         let password = caller.account.password
         let change = AccountChange.setPassword(from: password, to: password, keepingOnly: caller.device)
         try await limits.counting(.chain, KeyResources.limitKey(caller), count: KeyResources.identityCost) {
@@ -196,7 +212,9 @@ struct KeyResources: Sendable {
             }
             // The password stays. This removes the other devices, and fails if the password is a different one by now.
             try await access.change(caller.name, change)
-            try await keys.change(caller.name, .restart(entry))
+            if try await keys.change(caller.name, .restart(entry))?.recoveryCode == nil {
+                try await access.registers.deleteChatBackups(of: caller.name)
+            }
         }
         return Response(status: .noContent)
     }
@@ -214,12 +232,17 @@ struct KeyResources: Sendable {
         guard let prekey = Prekey(Array(body.prekey)) else {
             throw ResourceError.badKeys("a prekey has \(Prekey.byteCount) bytes, and an id above 0")
         }
-        guard let device = try await keys.keysToChange(of: caller.name)?.device(caller.device) else {
+        let code: DeviceID? = try AccountResources.device(body.code, field: "code")
+        guard code?.isRecoveryCode != false,
+            let device = try await keys.keysToChange(of: caller.name)?.device(code ?? caller.device)
+        else {
             throw ResourceError.noKeys
         }
         guard prekey.isSigned(by: device.signingKey, of: device.id, caller.name) else {
             throw ResourceError.badKeys("the signature of the prekey is wrong")
         }
+        // A code has one prekey. Apple's systems sign it differently each time.
+        if code != nil, device.prekey != nil { return Response(status: .noContent) }
         try await keys.change(caller.name, .putPrekey(prekey, of: device.id, signingKey: device.signingKey))
         return Response(status: .noContent)
     }

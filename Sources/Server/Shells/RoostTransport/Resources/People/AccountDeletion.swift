@@ -71,6 +71,7 @@ public struct AccountDeletion: Sendable {
         let stored = try await access.registers.perform(.read(subscriptions)).value()
         let cleared = await access.registers.carryOut(.change(subscriptions, .replace(stored, with: [])))
         _ = try cleared.value { _ in .outcomeUnknown }
+        try await access.registers.deleteChatBackups(of: name)
         await avatars.end(for: account)
         try await access.change(name, AccountChange.delete)
     }

@@ -20,7 +20,11 @@ struct DeviceResources: Sendable {
     /// `GET /v1/devices`
     func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        let devices = caller.account.devices.map { DeviceAnswer($0, askedBy: caller.device) }
+        var devices = caller.account.devices.map { DeviceAnswer($0, askedBy: caller.device) }
+        // Clients that know no recovery code would remove it from the chain, like a device that is logged out.
+        for id in try await linked.all(of: caller.name) where id.isRecoveryCode {
+            devices.append(DeviceAnswer(recoveryCode: id, at: WallClock.now))
+        }
         return try Devices(devices: devices).response(from: request, context: context)
     }
 

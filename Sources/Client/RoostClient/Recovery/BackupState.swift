@@ -1,0 +1,74 @@
+import Foundation
+import RoostCore
+
+/// What a device remembers of its own backup. If it is lost, the next backup uploads all parts again.
+struct BackupState: Codable {
+    static let name = "backup"
+
+    /// The id and the prekey of the code for which the head was encrypted.
+    var code: String?
+    var prekey: Data?
+    var head: String?
+    /// The hash of the head without its time.
+    var digest: Data?
+    /// By the hash of the plaintext.
+    var parts: [String: BackupFormat.Part] = [:]
+    var attachments: Set<String> = []
+    /// The attachments that the nodes lack, or have no room for.
+    var leftOut: Set<String> = []
+    var savedAtMs: Int64?
+    /// When the nodes last confirmed all files.
+    var checkedAtMs: Int64 = 0
+    /// The devices whose backups a recovery has brought here.
+    var absorbed: [String] = []
+    var apps: [String: Data] = [:]
+}
+
+/// When the client saves its backup by itself.
+struct BackupSchedule {
+    var isRunning = false
+    var dueAt = Instant.zero + .seconds(10)
+    /// SQLite's count of changed rows at the start of the last backup, and that backup's own.
+    var changes: Int?
+}
+
+/// The answer to `GET /v1/me/backup`.
+struct BackupListing: Decodable {
+    struct Backup: Decodable {
+        let device: String
+        let code: String
+        let head: String
+    }
+
+    let prekey: Data?
+    let backups: [Backup]
+    let files: [String]
+    let bytes: Int
+    let bytesMax: Int
+}
+
+extension RoostClient {
+    /// The state of this device's backup.
+    public struct BackupStatus: Equatable, Sendable {
+        /// Whether the account has a recovery code. Without one, nothing is saved.
+        public let hasCode: Bool
+        /// When this device last saved a change.
+        public let savedAt: Date?
+        /// The size of the backups of all devices.
+        public let bytes: Int
+        /// The limit of that size.
+        public let bytesMax: Int
+        /// How many files of messages had expired, or did not fit.
+        public let filesLeftOut: Int
+    }
+
+    /// What a recovery has brought back.
+    public struct Recovery: Equatable, Sendable {
+        /// The time of the latest backup; `nil` if the server has none. Show it: the server could withhold a later one.
+        public let savedAt: Date?
+        /// The number of messages in the backups.
+        public let messages: Int
+        /// Whether damaged parts were left out.
+        public let isDamaged: Bool
+    }
+}

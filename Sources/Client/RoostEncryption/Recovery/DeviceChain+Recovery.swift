@@ -1,0 +1,30 @@
+import RoostCore
+
+extension DeviceChain {
+    /// The devices that get messages: all but the recovery code.
+    public var readers: [Listed] { devices.filter { !$0.id.isRecoveryCode } }
+
+    /// The account's recovery code.
+    public var recoveryCode: DeviceParty? {
+        guard let code = devices.first(where: { $0.id.isRecoveryCode }), let keys = code.keys else { return nil }
+        return DeviceParty(user: user, device: code.id, keys: keys)
+    }
+
+    /// The next entries, which remove some devices and then add one, unless it is listed.
+    public func entries(
+        removing devices: [DeviceID], adding party: DeviceParty, by own: OwnDevice
+    ) throws(Refused) -> [[UInt8]] {
+        var next: DeviceChain = self
+        for device in devices { try next.append(try next.entry(removing: device, by: own)) }
+        if keys(of: party.device) != party.keys {
+            try next.append(try next.entry(adding: party.device, party.keys, by: own))
+        }
+        return Array(next.entries.dropFirst(entries.count))
+    }
+
+    /// Whether a recovery code has added the device.
+    func wasRecovered(_ device: DeviceID) -> Bool {
+        guard let index = index(adding: device) else { return false }
+        return DeviceID(entries[index][105..<113].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }).isRecoveryCode
+    }
+}

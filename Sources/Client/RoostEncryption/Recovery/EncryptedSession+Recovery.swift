@@ -1,0 +1,41 @@
+import RoostCore
+
+extension EncryptedSession {
+    /// What a backup keeps of the person's decisions: the verified contacts and the agreed member lists. No keys.
+    public var trustForBackup: [Content] {
+        verifiedMarks + keys.groupKeysForNewDevice().filter { $0.keys.isEmpty }.map(Content.groupKeys)
+    }
+
+    /// The people whom the person has written to or accepted.
+    public var acceptedPeople: [UserName] { people.filter { $0.value.isAccepted }.keys.sorted() }
+
+    /// The messages that wait for their repair.
+    public var unreadIDs: [MessageID] { unread.compactMap(\.message) }
+
+    /// Trusts the own chain if it lists the code and this device, and takes ``trustForBackup`` of the backups.
+    public mutating func recover(with code: RecoveryKeys, trust: [Content], now: WallTime) -> [Action] {
+        let chain: DeviceChain = keys.ownChain
+        guard code.isListed(in: chain), chain.keys(of: keys.own.device) == keys.own.keys else { return [] }
+        let (wasListed, own) = (isListed, Reader(user: user, device: keys.own.device))
+        linking = nil
+        changePerson(user) { $0.verifiedIdentity = chain.identity }
+        for content in trust {
+            if case .groupKeys(let groups) = content {
+                apply(GroupKeys(keys: [], lists: groups.lists), from: own, now: now)
+            }
+            if case .verified(let marks) = content { takeVerifiedMarks(marks, from: own) }
+        }
+        if !wasListed { showEarlyMessages() }
+        announceChain(now: now)
+        fetchKeys(of: user)
+        return finish()
+    }
+
+    /// After a recovery no other device has the messages that waited. So the last question for one stays open as long
+    /// as its author keeps a copy.
+    func awaitsAuthor(of waiting: UnreadMessage, now: WallTime) -> Bool {
+        let sentAt: WallTime = waiting.incoming.place.sentAt
+        return waiting.tries == UnreadMessage.triesMax && sentAt <= now && now.since(sentAt) < SentCopy.lifetime
+            && keys.ownChain.wasRecovered(keys.own.device)
+    }
+}

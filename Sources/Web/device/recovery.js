@@ -1,0 +1,33 @@
+import { write } from "./drafts.js";
+import { takeVerified, verifiedMarks } from "./keys.js";
+import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
+
+// What a backup keeps of the person's decisions. It has no keys of sessions or groups.
+
+/** @typedef {import("./state.js").State} State */
+/** @typedef {import("../encryption/content.js").Content} Content */
+
+/** @param {State} state */
+export async function forBackup(state) {
+    const lists = groupKeysForNewDevice(state).filter(({ keys }) => keys.length === 0);
+    const accepted = state.people.entries.flatMap(([name, { isAccepted }]) => (isAccepted ? name : [])).sort();
+    const contents = [...verifiedMarks(state), ...lists];
+    return { own: state.own, chain: await state.chain(state.user), contents, accepted };
+}
+
+/**
+ * The recovery code has shown that this identity is genuine. The drafts leave once it has added this device.
+ *
+ * @param {State} state
+ * @param {{ identity: Uint8Array, contents: Content[], accepted: string[], witnesses: string[] }} recovery
+ */
+export async function takeRecovery(state, { identity, contents, accepted, witnesses }) {
+    state.changeSelf({ recovered: identity });
+    for (const name of accepted) state.people.change(name, { isAccepted: true });
+    for (const content of contents) {
+        if (content.type === "verified") takeVerified(state, content.people);
+        if (content.type === "group keys") await takeGroupKeys(state, state.own, state.user, { ...content, keys: [] });
+    }
+    const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
+    for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
+}

@@ -1,0 +1,119 @@
+import { fromBase64, isSame, join, Reader, text, u8, u64, utf8 } from "../encryption/bytes.js";
+import { readPrekey } from "../encryption/prekey.js";
+import { agreementPublic, checkSignature, dh, hkdf, seal, sign, unseal } from "../encryption/primitives.js";
+import { decapsulate, systemRandomness } from "../encryption/randomness.js";
+import { Refused } from "../encryption/refused.js";
+
+// The files of a backup: one head, and parts with records.
+
+/** @typedef {import("../history/transfer.js").Saved} Saved */
+/** @typedef {{ id: string, key: string }} Part */
+/**
+ * @typedef {object} Head
+ * @property {number} savedAtMs
+ * @property {Part[]} parts
+ * @property {string[]} contents Payloads of the types `verified`, `group keys` and `lifetimes`.
+ * @property {string[]} accepted
+ * @property {Record<string, string>} apps What only one kind of app understands.
+ */
+
+const format = 1;
+const label = "Roost 1 backup";
+/** Proxies often refuse a request of more than 1 MiB. */
+const partBytesMax = 800_000;
+
+/** @param {string} json Its exact length is hidden. */
+export function padded(json) {
+    const bytes = utf8(json);
+    return join(bytes, utf8(" ".repeat(-bytes.length & 4095)));
+}
+
+/** @param {Uint8Array} bytes */
+export const parse = (bytes) => JSON.parse(new TextDecoder().decode(bytes));
+
+/** @param {Uint8Array} secrets @param {string} user @param {bigint} writer */
+const headKey = (secrets, user, writer) =>
+    hkdf(secrets, new Uint8Array(), join(text(label), text(user), u64(writer)), 32);
+
+/**
+ * @param {Head} head
+ * @param {import("../encryption/device.js").OwnDevice} own
+ * @param {{ device: bigint, keys: import("../encryption/device.js").DeviceKeys }} code
+ * @param {Uint8Array} published The code's prekey.
+ */
+export async function sealHead(head, own, code, published) {
+    const prekey = await readPrekey(published, own.user, code.device, code.keys);
+    const ephemeral = systemRandomness.bytes(32);
+    const { secret, ciphertext } = await systemRandomness.encapsulate(prekey.kem);
+    const start = join(u8(format), await agreementPublic(ephemeral), ciphertext);
+    const key = await headKey(join(await dh(ephemeral, prekey.agree), secret), own.user, own.device);
+    const body = join(start, await seal(key, padded(JSON.stringify(head)), start));
+    return join(body, await sign(own.signingKey, label, body));
+}
+
+/**
+ * @param {Uint8Array} bytes
+ * @param {bigint} writer It is or was in the chain.
+ * @param {import("../encryption/chain.js").Chain} chain
+ * @param {import("./code.js").RecoveryKeys} keys
+ * @returns {Promise<Head>}
+ */
+export async function openHead(bytes, writer, chain, { prekey }) {
+    const entry = chain.entries.find((one) => isSame(one.subarray(33, 41), u64(writer)));
+    if (!entry) throw new Refused("device", "its writer is not in the chain");
+    const body = bytes.slice(0, -64);
+    await checkSignature(entry.slice(41, 73), bytes.slice(-64), label, body);
+    const start = body.slice(0, 1121);
+    const reader = new Reader(start);
+    if (reader.u8() !== format) throw new Refused("format", "a newer app has written it");
+    const secrets = join(await dh(prekey.agree, reader.take(32)), await decapsulate(prekey.kem, reader.take(1088)));
+    return parse(await unseal(await headKey(secrets, chain.user, writer), body.subarray(start.length), start));
+}
+
+/** @param {string} _ @param {unknown} value Other clients would refuse a whole part for half of a surrogate pair. */
+const wellFormed = (_, value) => (typeof value === "string" ? value.replace(/\p{Surrogate}/gu, "\ufffd") : value);
+
+/**
+ * Cuts records into parts at places that depend on their ids, so a change leaves most parts as they are. The last parts
+ * are small, because each new message changes one.
+ *
+ * @param {AsyncIterable<Saved> | Saved[]} records
+ */
+export async function* cut(records) {
+    /** @type {{ json: string, place: number }[]} */
+    const held = [];
+    const take = (/** @type {number} */ count) => padded(`[${held.splice(0, count).map(({ json }) => json)}]`);
+    let bytes = 0;
+    for await (const record of records) {
+        const [high, low] = record.id ? fromBase64(record.id).subarray(-2) : [0, 1];
+        const [json, place] = [JSON.stringify(record, wellFormed), high * 256 + low];
+        held.push({ json, place });
+        bytes += json.length;
+        if (bytes <= partBytesMax && (held.length < 256 || place % 2048 !== 0)) continue;
+        yield take(held.length);
+        bytes = 0;
+    }
+    while (held.length > 0) {
+        yield take(held.findIndex(({ place }, i) => i >= 63 && place % 64 === 0) + 1 || held.length);
+    }
+}
+
+/**
+ * A deletion in any backup wins, and so does an edit.
+ *
+ * @param {Saved[][]} backups The latest first.
+ */
+export function merge(backups) {
+    /** @type {Saved[]} */
+    const merged = [];
+    const places = new Map();
+    for (const [number, backup] of backups.entries()) {
+        for (const record of backup) {
+            const name = record.id ?? `${record.chat} ${record.atMs}`;
+            const known = (number > 0 || record.id) && merged[places.get(name)];
+            if (!known) places.set(name, merged.push(record) - 1);
+            else if (!record.chat || (record.edited && !known.edited && known.chat)) merged[places.get(name)] = record;
+        }
+    }
+    return backups.length > 1 ? merged.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0)) : merged;
+}

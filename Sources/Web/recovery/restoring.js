@@ -1,0 +1,125 @@
+import { Refusal } from "../account/api.js";
+import { fromBase64, isSame } from "../encryption/bytes.js";
+import { isSameDevice } from "../encryption/chain.js";
+import { readContent } from "../encryption/content.js";
+import { unseal } from "../encryption/primitives.js";
+import { fetchStored } from "../files/download.js";
+import { setLifetime } from "../history/lifetimes.js";
+import { preferences } from "../history/local-store.js";
+import { result } from "../history/transaction.js";
+import { entriesOf, takeChats } from "../history/transfer.js";
+import { goneKey, witnessKey } from "../history/witness.js";
+import { saveChoice, savedChoice } from "../languages/choice.js";
+import { keysOf, readCode, wrongCode } from "./code.js";
+import { changeChain, publishPrekey } from "./entries.js";
+import { merge, openHead, parse } from "./format.js";
+import { bytesOfId, idOf } from "./saving.js";
+
+// A new device takes the place of the lost ones.
+
+/** @typedef {import("./entries.js").Home} Home */
+/** @typedef {import("../history/transfer.js").Saved} Saved */
+
+const fileBytesMax = 16 * 1024 * 1024;
+const witnessesMax = 20;
+
+/**
+ * Brings back the history of all backups, then links this device. After an interruption it can be repeated.
+ *
+ * @param {Home} home
+ * @param {string} typed
+ * @param {{ removesOthers: boolean, skipsDamage: boolean }} choices
+ */
+export async function recover(home, typed, { removesOthers, skipsDamage }) {
+    const { client } = home;
+    const [code, chain, { own }] = [await readCode(typed), await client.ownChain(), await client.forBackup()];
+    const keys = await keysOf(code, own.user, chain.heads[1]);
+    // The server cannot derive these keys for another identity, so a chain that lists them is genuine.
+    const listed = chain.devices.get(keys.own.device);
+    if (!listed || !isSameDevice(listed, keys.own.keys)) throw wrongCode();
+    const { backups, isDamaged } = await loadBackups(home, chain, keys);
+    if (isDamaged && !skipsDamage) throw new Refusal("BACKUP_DAMAGED", "the server has changed the backup");
+
+    const records = merge(backups.map((backup) => backup.records));
+    const contents = backups.flatMap((backup) => backup.contents).reverse().map((one) => readContent(fromBase64(one)));
+    const apps = Object.assign({}, ...backups.map((backup) => backup.apps).reverse());
+    const { chats = [], language, shows } = apps.browser ? parse(fromBase64(apps.browser)) : /** @type {any} */ ({});
+    const written = records.flatMap(({ chat = "~", author }) => (author === own.user && chat !== author ? chat : []));
+    const witnesses = [...new Set(written.reverse())].filter((chat) => !chat.startsWith("~")).slice(0, witnessesMax);
+    await client.share(client.database.change(async (changes, transaction) => {
+        await addRecords(changes, transaction, records, own.user);
+        await takeChats(changes, chats);
+        for (const { chat, lifetimeS, changedAtMs } of contents.flatMap((content) => content.chats ?? [])) {
+            setLifetime(await changes.chat(chat), lifetimeS, Number(changedAtMs));
+        }
+        for (const name of witnesses) transaction.objectStore("payloads").put(true, witnessKey(name));
+    }));
+    if (shows) await preferences.put("notification shows", shows);
+    if (language && !await savedChoice()) await saveChoice(language);
+    // The operator may still repair a damaged backup, so it stays.
+    await client.database.keepBackupState({ apps, absorbed: isDamaged ? [] : backups.map(({ device }) => device) });
+    const accepted = backups.flatMap((backup) => backup.accepted);
+    await client.takeRecovery({ identity: chain.heads[1], contents, accepted, witnesses });
+    await publishPrekey(home, keys);
+    await changeChain(home, { added: own, signer: keys.own, removes: () => removesOthers });
+    await client.ownChain();
+    return { savedAtMs: backups[0]?.savedAtMs, count: records.filter(({ content }) => content).length };
+}
+
+/**
+ * @param {import("../history/changes.js").Changes} changes
+ * @param {IDBTransaction} transaction
+ * @param {Saved[]} records
+ * @param {string} user
+ */
+async function addRecords(changes, transaction, records, user) {
+    const [store, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
+    // An earlier device may have left its history in this browser.
+    const kept = await result(transaction.objectStore("records").get("kept"));
+    const here = new Set((await result(store.getAll())).map(({ chat, atMs }) => `${chat} ${atMs}`));
+    const gone = new Set(await result(payloads.getAllKeys()));
+    const isNew = (/** @type {Saved} */ { id, chat, atMs }) =>
+        !(id ? gone.has(goneKey(id)) : here.has(`${chat} ${atMs}`));
+    const entries = entriesOf(records.filter(isNew), user);
+    await changes.addHistory({ entries, lifetimes: [] }, kept?.upTo);
+    for (const { id, chat, author } of records) {
+        if (id) payloads.put("restored", chat ? `${chat} ${id} ${author}` : goneKey(id));
+    }
+    for (const name of new Set(entries.flatMap(({ unread }) => unread ?? []))) await changes.see(name, () => false);
+}
+
+/**
+ * The latest first.
+ *
+ * @param {Home} home
+ * @param {import("../encryption/chain.js").Chain} chain
+ * @param {import("./code.js").RecoveryKeys} keys
+ */
+async function loadBackups({ api }, chain, keys) {
+    let isDamaged = false;
+    /** @template T @param {string} id @param {(bytes: Uint8Array) => Promise<T>} open */
+    const load = async (id, open) => {
+        try {
+            const bytes = new Uint8Array(await (await fetchStored(api, bytesOfId(id), fileBytesMax)).arrayBuffer());
+            if (isSame(await idOf(bytes), bytesOfId(id))) return await open(bytes);
+        } catch (error) {
+            if (error instanceof Refusal && error.code !== "MEDIA_GONE") throw error;
+        }
+        isDamaged = true;
+        return undefined;
+    };
+    const backups = [];
+    for (const { device, code, head: id } of (await api.get("me/backup")).backups.slice(-8)) {
+        if (code !== `${keys.own.device}`) continue;
+        const head = await load(id, (bytes) => openHead(bytes, BigInt(device), chain, keys));
+        if (!head) continue;
+        /** @type {Saved[][]} */
+        const parts = [];
+        for (const part of head.parts) {
+            const open = (/** @type {Uint8Array} */ bytes) => unseal(fromBase64(part.key), bytes, new Uint8Array());
+            parts.push(await load(part.id, (bytes) => open(bytes).then(parse)) ?? []);
+        }
+        backups.push({ ...head, device, records: parts.flat() });
+    }
+    return { backups: backups.sort((a, b) => b.savedAtMs - a.savedAtMs), isDamaged };
+}
