@@ -2,6 +2,7 @@ import "./encryption/vectors.test.js";
 import "./encryption/layers.test.js";
 import "./encryption/messages.test.js";
 import "./encryption/groups.test.js";
+import "./encryption/recovery.test.js";
 import "./files/files.test.js";
 import "./files/media.test.js";
 import "./history/calls.test.js";

@@ -5,6 +5,7 @@ import { webcrypto } from "node:crypto";
 // Node 18 has WebCrypto, but not under the name that browsers use.
 globalThis.crypto ??= /** @type {Crypto} */ (/** @type {unknown} */ (webcrypto));
 
+await import("./catalogs.test.js");
 await import("./imports.test.js");
 const { runTests } = await import("./all.js");
 const { passed, failed } = await runTests(console.log, process.argv[2]);

@@ -2,7 +2,7 @@ import { t } from "../languages/text.js";
 import { make } from "./make.js";
 import { button } from "./parts.js";
 import { go } from "./route.js";
-import { clock, fullDate, list } from "./words.js";
+import { clock, deviceTitle, fullDate, list } from "./words.js";
 
 /** @typedef {{ key: string, text: string, yes: [string, () => unknown], no: [string, () => unknown] }} Card */
 
@@ -33,7 +33,7 @@ export function* cardsOf(home) {
     }
     if (endingDevices.length > 0) {
         const soonest = fullDate(Math.min(...endingDevices.map(({ endsAtMs }) => endsAtMs)));
-        const devices = list(endingDevices.map(({ name }) => name || t("A device without a name")));
+        const devices = list(endingDevices.map(({ name }) => deviceTitle(name)));
         const dismiss = () => {
             home.endingDevices = [];
             home.note();

@@ -171,6 +171,7 @@ export function follow(parent, items, draw) {
  * @param {HTMLElement} focused Had the focus in it.
  */
 function refocus(child, focused) {
-    const first = child.matches("[tabindex]") ? child : child.querySelector("a, button");
+    const twin = focused.dataset.key && child.querySelector(`[data-key="${CSS.escape(focused.dataset.key)}"]`);
+    const first = twin || (child.matches("[tabindex]") ? child : child.querySelector("a, button"));
     /** @type {HTMLElement | null} */ (child.contains(focused) ? focused : first)?.focus({ preventScroll: true });
 }

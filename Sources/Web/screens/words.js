@@ -110,3 +110,9 @@ export function explain(error) {
  * @param {string} code
  */
 export const reasonOf = (code) => reasons()[code] ?? t("The server has refused it.");
+
+/** @param {string} [name] As stored. Browsers name themselves in English. */
+export function deviceTitle(name) {
+    const [, browser, system] = name?.match(/^(\w+) on (\w+)$/) ?? [];
+    return system ? t("{browser} on {system}", { browser, system }) : name || t("A device without a name");
+}

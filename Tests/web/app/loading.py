@@ -4,7 +4,7 @@ from world import nodes
 
 FIRST_SCREEN_BYTES_MAX = 150_000
 # The worker begins after the first screen. Held back, it leaves each visit as cold as the first.
-HELD_WORKER = "navigator.serviceWorker.register = () => new Promise(() => {})"
+HELD_WORKER = "if (navigator.serviceWorker) navigator.serviceWorker.register = () => new Promise(() => {})"
 LOADED = """Object.fromEntries(performance.getEntries().filter((entry) => "encodedBodySize" in entry)
     .map(({ name, encodedBodySize }) => [new URL(name).pathname, encodedBodySize])
     .filter(([path]) => !path.startsWith("/v1/")))"""
@@ -13,7 +13,7 @@ LOADED = """Object.fromEntries(performance.getEntries().filter((entry) => "encod
 def test_the_first_screen_is_small(world):
     largest = max((nodes.ROOT / "Sources/Web/languages").glob("*.json"), key=lambda path: path.stat().st_size)
     mira = world.visit(
-        world.new_name("mira"), url="about:blank", script=f"if (navigator.serviceWorker) {HELD_WORKER}",
+        world.new_name("mira"), url="about:blank", script=HELD_WORKER,
         has_worker=True, locale=largest.stem)
     # Any route turns the browser's cache off.
     mira.context.route("**/nothing", lambda route: route.abort())
