@@ -53,6 +53,9 @@ extension Simulation {
         case saveIncarnations
         case claimed(node: Int, incarnation: Int, address: String)
         case setRight(node: Int)
+        case knock(FarNetwork.End, at: Int)
+        case signal(FarNetwork.End, FarNetwork.Signal)
+        case setFence(order: Int)
         case fault(Fault)
     }
 
@@ -79,6 +82,8 @@ extension Simulation {
         case copyDirectory(node: Int)
         case restore(node: Int)
         case clone(node: Int)
+        case regionsCut(Route, Bool)
+        case moveHome(Address)
     }
 
     mutating func handle(_ event: Event) {
@@ -141,6 +146,9 @@ extension Simulation {
         case .claimed(let node, let incarnation, let address):
             verifyIdentity(of: node, incarnation: incarnation, claimedAt: address)
         case .setRight(let node): setRight(node)
+        case .knock(let caller, let node): knock(caller, at: node)
+        case .signal(let end, let signal): signalArrived(signal, at: end)
+        case .setFence(let order): setFence(for: order)
         case .fault(let fault): handle(fault)
         }
     }
@@ -155,12 +163,13 @@ extension Simulation {
             .voteSynced(let node, _, _, _), .claimed(let node, _, _),
             .account(let node, _), .changeGroup(let node, _), .takeHandle(let node), .useChain(let node):
             node
-        case .peerBytes(_, let to, _, _, _), .datagram(_, let to, _): to
+        case .peerBytes(_, let to, _, _, _), .datagram(_, let to, _), .knock(_, let to): to
+        case .signal(let end, _): end.node
         case .dial(let from, _), .linkLost(let from, _, _): from
         case .restart, .serverFrame, .serverClosed, .connect, .produce, .link, .revoke, .write, .insist, .acknowledge,
             .resend, .resendToGroup,
             .ask, .type, .readMessages, .knowReceipts, .relationChange, .askRelationChange, .stepHandle, .misbehave,
-            .look, .fault, .heartbeat, .saveIncarnations, .setRight:
+            .look, .fault, .heartbeat, .saveIncarnations, .setRight, .setFence:
             nil
         }
     }
@@ -196,6 +205,8 @@ extension Simulation {
         case .copyDirectory(let node): copyDirectory(of: occupant(for: node))
         case .restore(let node): restore(occupant(for: node))
         case .clone(let node): clone(occupant(for: node))
+        case .regionsCut(let regions, let isCut): if isFaulty { setCut(regions, isCut) }
+        case .moveHome(let user): if isFaulty { moveHome(of: user) }
         }
     }
 }

@@ -42,6 +42,8 @@ public struct Simulation {
         public var loads: Int
         /// How often an account has left a node's memory.
         public var evictions: Int
+        /// How often a user has moved to another region.
+        public var moves: Int
         /// The violated rules; empty for a good run.
         public var violations: [Violation]
     }
@@ -83,7 +85,13 @@ public struct Simulation {
     /// When the last frame of each connection and direction arrives: frames do not overtake each other.
     var lastClientArrival: [Int: Instant] = [:]
     var record = RunRecord()
-    var epochs = EpochChain()
+    /// The rings of each region.
+    var epochs: [EpochChain]
+    var far = FarNetwork()
+    var homes = HomeLedger()
+    var moveOrders: [MoveOrder] = []
+    /// Whether people connect only to their home regions.
+    var staysAtHome: Bool = false
     var fence = FenceCheck()
     var mutantMemory = MutantMemory()
     var accounts = AccountLoad()
@@ -124,6 +132,7 @@ public struct Simulation {
         self.seed = seed
         self.options = options ?? mutant?.options(seed: seed) ?? SimulationOptions(seed: seed)
         self.mutant = mutant
+        epochs = Array(repeating: EpochChain(), count: self.options.regions)
         random = SeededRandom(seed: seed)
         presenceRandom = SeededRandom(seed: seed ^ 0x9E5E)
         receiptRandom = SeededRandom(seed: seed ^ 0x4EAD)
@@ -150,14 +159,19 @@ public struct Simulation {
     /// The liveness phase, and the checks at its end.
     mutating func finish() {
         healEverything()
-        let end = now + .seconds(UInt64(options.livenessSeconds))
-        while now < end, !isDone, violations.isEmpty { step(until: min(end, now + .milliseconds(500))) }
-        if violations.isEmpty { checkEnd() }
+        settle()
         if violations.isEmpty { checkHandles() }
         if violations.isEmpty { checkChains() }
         if violations.isEmpty { checkReceiptsKnown() }
+        if violations.isEmpty, options.hasRegions, options.isolation > 0 { checkIsolation() }
         if violations.isEmpty, options.lossStory > 0 { return checkLossStory() }
         if violations.isEmpty { checkPresence() }
+    }
+
+    /// Waits until all work is done, and reports what is left when the time runs out.
+    mutating func settle() {
+        _ = wait(seconds: options.livenessSeconds, until: \.isDone)
+        if violations.isEmpty { checkEnd() }
     }
 
     /// The result so far.
@@ -169,7 +183,8 @@ public struct Simulation {
             lost: record.excused.values.reduce(0) { $0 + $1.count },
             refused: record.refused, presenceMessages: record.presenceMessages,
             loads: nodes.reduce(record.loads) { $0 + $1.shard.counts.loads },
-            evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, violations: violations)
+            evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, moves: homes.moves,
+            violations: violations)
     }
 
     /// The slot of a name in this run's ring.
@@ -210,19 +225,25 @@ public struct Simulation {
         eventQueue.add(.saveIncarnations, at: now + Simulation.keepInterval)
         for index in 0..<options.nodes { start(index) }
         step(until: now + .seconds(1))
-        guard let slotCount = SlotCount(options.slots) else {
-            return violate(.liveness, "\(options.slots) slots are no ring")
-        }
         if options.upgrade > 0 { offerFormerVersion() }
-        control(0) { [count = options.nodes] machine, now, actions in
-            machine.initRequested(token: 1, expected: count, slotCount: slotCount, now: now, into: &actions)
+        for region in epochs.indices {
+            // Rings of different sizes reveal a slot that is numbered for the wrong region.
+            guard let slotCount = SlotCount(options.slots << (region % 2)) else {
+                return violate(.liveness, "\(options.slots) slots are no ring")
+            }
+            control(region) { [count = options.hosts(in: region, of: options.nodes).count] machine, now, actions in
+                machine.initRequested(token: 1, expected: count, slotCount: slotCount, now: now, into: &actions)
+            }
         }
         for _ in 0..<240 where !isCluster { step(until: now + .milliseconds(500)) }
         guard isCluster else { return violate(.liveness, "the nodes did not become a cluster") }
         if options.upgrade > 0, isUpgraded { return violate(.epochChain, "the first ring has the new version") }
         // The links between all nodes are open a moment after the ring exists.
         step(until: now + .seconds(2))
+        if options.lateLink == 0 { linkRegions() }
         register()
+        if options.lateLink > 0 { linkRegions() }
         registerClaimants()
+        registerChainOwners()
     }
 }

@@ -7,8 +7,20 @@ import RoostNode
 /// Swarm testing (Groce and others, ISSTA 2012): most runs leave out most faults, because their absence finds other
 /// errors than their presence.
 public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
-    /// Nodes of the cluster.
+    /// Nodes of all regions together.
     public var nodes = 3
+    /// Linked clusters. The nodes and the spares belong to them in turn.
+    public var regions: Int = 1
+    /// The shortest time from one region to another.
+    public var regionDelayMilliseconds: Int = 40
+    /// Times that regions lose each other.
+    public var regionCuts: Int = 0
+    /// Times that an operator moves a user to another region.
+    public var homeMoves: Int = 0
+    /// Whether the clusters are linked after the people have registered.
+    public var lateLink: Int = 0
+    /// Whether all regions are cut off after the faults, and must go on for their own people.
+    public var isolation: Int = 0
     /// Nodes that wait to be added.
     public var spares = 0
     /// Slots of the ring, a power of two. With few slots, each move affects pending messages.
@@ -301,6 +313,8 @@ extension SimulationOptions {
         ("clones", \.clones), ("gap-seconds", \.gapSeconds), ("loss-story", \.lossStory),
         ("cache", \.cacheAccounts), ("idle-ms", \.idleMilliseconds), ("inside-bytes", \.insideBytes),
         ("absences", \.absences), ("upgrade", \.upgrade), ("plain-gossip", \.plainGossip),
+        ("regions", \.regions), ("region-delay-ms", \.regionDelayMilliseconds), ("region-cuts", \.regionCuts),
+        ("home-moves", \.homeMoves), ("late-link", \.lateLink), ("isolation", \.isolation),
     ]
 
     /// One line with all options that differ from a run without faults, as `name=number`.
@@ -321,5 +335,6 @@ extension SimulationOptions {
             else { return nil }
             self[keyPath: field.path] = number
         }
+        guard areRegionsValid else { return nil }
     }
 }

@@ -51,6 +51,30 @@ struct SimulationTests {
         #expect(loads > 160)
     }
 
+    private func runInRegions(seed: UInt64) -> Simulation.Report {
+        var options = SimulationOptions(seed: seed)
+        options.useRegions(seed: seed)
+        options.shorten()
+        var simulation = Simulation(seed: seed, options: options)
+        return simulation.run()
+    }
+
+    @Test func `people travel and move between regions, and nothing is lost`() {
+        let reports: [Simulation.Report] = (1...60).map(runInRegions)
+        for report in reports {
+            #expect(report.violations.isEmpty, "roost-sim --regions --short --seed \(report.seed) --trace")
+            #expect(report.delivered == report.sent || report.options.mayDrop)
+            #expect(SimulationOptions(report.options.description) == report.options)
+        }
+        #expect(reports.reduce(0) { $0 + $1.moves } > 40)
+        #expect(runInRegions(seed: 1) == reports[0])
+    }
+
+    @Test(arguments: ["regions=0", "regions=4 nodes=3", "regions=2 clones=1"])
+    func `options that regions cannot have are refused`(text: String) {
+        #expect(SimulationOptions(text) == nil)
+    }
+
     @Test(arguments: [3, 11, 29]) func `a seed always gives the same run`(seed: Int) {
         var first = Simulation(seed: UInt64(seed))
         var second = Simulation(seed: UInt64(seed))

@@ -5,17 +5,23 @@ import RoostRegisters
 
 /// Device chains that grow at several nodes at once, far enough for their old entries to move to pages.
 extension Simulation {
-    private static let chainsCount = 2
+    private static let chainOwners: [UserName] = ["chained-0", "chained-1"].compactMap { (name: String) in
+        UserName(name)
+    }
     /// The most pairs of entries in one append: one adds a device, the next removes it.
     private static let pairsMax = 30
     /// A client vanishes after one step in this many.
     private static let stepsUntilLeaving = 12
 
+    /// With regions, a chain needs an account, which gives it a home.
+    mutating func registerChainOwners() {
+        for name in Simulation.chainOwners where options.hasRegions && options.chainChanges > 0 { register(name) }
+    }
+
     /// Plans the operations in bursts, so that they conflict.
     mutating func planChains() {
         guard options.chainChanges > 0 else { return }
-        chainLoad.chains = (0..<Simulation.chainsCount).compactMap { UserName("chained-\($0)") }
-            .map { ChainLoad.Chain(user: $0) }
+        chainLoad.chains = Simulation.chainOwners.map { ChainLoad.Chain(user: $0) }
         var left = options.chainChanges
         while left > 0 {
             let begin = chainRandom.below(options.safetySeconds * 1000)

@@ -58,7 +58,7 @@ extension ReplicaRequest {
         case .prepareRegister(_, _, let ballot), .acceptRegister(_, _, let ballot, _): ballot
         case .replicate, .ask, .askUnread, .askRequests, .askReaders, .fetch, .readRegister, .subscribe, .unsubscribe,
             .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .pullChanges, .compare, .confirm, .collect, .finish,
-            .accountCheck, .erase, .closeGap, .listAccounts, .restore:
+            .accountCheck, .erase, .closeGap, .listAccounts, .restore, .exportAccount:
             nil
         }
     }
@@ -75,6 +75,7 @@ extension ReplicaRequest {
         case .finish(let finish): finish.token
         case .accountCheck(let accountCheck): accountCheck.token
         case .erase(let erase): erase.token
+        case .exportAccount(let token, _, _, _): token
         case .closeGap(let close): close.isFinal ? nil : close.token
         case .subscribe, .unsubscribe, .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .pullChanges, .compare,
             .confirm, .listAccounts, .restore:

@@ -63,6 +63,12 @@ public enum Invariant: String, CaseIterable, Sendable {
     case liveness = "liveness"
     /// Hostile clients do not disturb honest people, and learn nothing that they may not know.
     case hostile = "hostile clients"
+    /// A name is created in one region only.
+    case names = "one account for a name"
+    /// Only a user's home region serves it. In the end every move is over, and no other region keeps its data.
+    case homes = "one home"
+    /// A region that is cut off goes on for its own people and groups.
+    case isolation = "a region goes on alone"
     /// A scenario ends as planned.
     case scenario = "scenario"
 }

@@ -10,9 +10,11 @@ extension Simulation {
     private static let deadPercentMax = 30
 
     /// The first difference between copies; `nil` if there is none.
-    var unequalCopies: String? {
-        guard let ring = epochs.ring, let slots = epochs.record?.slots else { return nil }
-        let running = nodes.filter(\.isUp)
+    var unequalCopies: String? { firstOfRegions(unequalCopies(in:)) }
+
+    private func unequalCopies(in region: Int) -> String? {
+        guard let ring = epochs[region].ring, let slots = epochs[region].record?.slots else { return nil }
+        let running = nodes(in: region).filter(\.isUp)
         for slot in slots.indices.map({ Slot($0) }) {
             let owners = ring.owners(of: slot)
             var first: (node: Int, digest: UInt64)?

@@ -13,7 +13,7 @@ extension Simulation {
                     : node.incarnation == 0 || node.isRemoved || node.isLost || node.foreignDirectory == .clone
             } && untoldEnd == nil && groupLoad.open.isEmpty && !relations.isWaiting
             && !handleLoad.isBusy && !chainLoad.isBusy && unfinishedGroup == nil && unequalCopies == nil
-            && uncleanDisk == nil && isUpgraded
+            && uncleanDisk == nil && isUpgraded && unfinishedMove == nil
     }
 
     private func isDone(_ person: Person) -> Bool {
@@ -77,6 +77,7 @@ extension Simulation {
 
     /// Checks the state at the end of a run.
     mutating func checkEnd() {
+        if let unfinishedMove { violate(.homes, unfinishedMove) }
         for person in people {
             for stream in person.outbox { check(stream, of: person) }
         }

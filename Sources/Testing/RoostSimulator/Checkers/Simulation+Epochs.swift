@@ -7,16 +7,18 @@ extension Simulation {
     mutating func checkAdoption(of ring: EpochRecord, _ table: RingTable, on index: Int) {
         // The ring of an outdated directory is not one that its node has adopted last.
         guard nodes[index].foreignDirectory == nil else { return }
-        let isNew = epochs.record(of: ring.number) == nil
-        violate(epochs.adopt(ring, table, by: nodes[index].id, index: index))
+        let region: Int = region(of: index)
+        let isNew = epochs[region].record(of: ring.number) == nil
+        violate(epochs[region].adopt(ring, table, by: nodes[index].id, index: index))
         guard isNew else { return }
-        noteLostMajority(ring)
-        if ring.number == epochs.ring?.epoch { checkKept("epoch \(ring.number) is current") }
+        noteLostMajority(ring, in: region)
+        for user in homes.movers { checkSingleHome(of: user) }
+        if ring.number == epochs[region].ring?.epoch { checkKept("epoch \(ring.number) is current") }
     }
 
     /// A loss was accepted: messages that none of the remaining owners has may be missing from now on, and no others.
-    private mutating func noteLostMajority(_ ring: EpochRecord) {
-        guard let previous = epochs.record(of: ring.number.previous) else { return }
+    private mutating func noteLostMajority(_ ring: EpochRecord, in region: Int) {
+        guard let previous = epochs[region].record(of: ring.number.previous) else { return }
         for (place, entry) in previous.slots.enumerated() {
             let left = entry.owners.map { previous.members[Int($0)].id }.filter { !isLost($0) }
             let owners = ring.slots[place].owners.map { ring.members[Int($0)].id }

@@ -12,7 +12,7 @@ extension Simulation {
             violate(.directories, "n\(index), \(foreignDirectory.rawValue), says \(message)")
         case .control(.epochPromised), .control(.epochAccepted):
             violate(.directories, "n\(index), \(foreignDirectory.rawValue), votes on the next ring")
-        case .control, .hello, .ping, .pong, .question:
+        case .control, .hello, .ping, .pong, .question, .relayed:
             break
         }
     }

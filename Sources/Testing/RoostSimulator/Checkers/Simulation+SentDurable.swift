@@ -55,7 +55,7 @@ extension Simulation {
     ) {
         let reader = people[mailbox]
         let stored = doneUpTo(key, reader: mailbox)
-        guard upTo > stored, upTo >= from, let ring = epochs.ring else { return }
+        guard upTo > stored, upTo >= from, let ring = homeRing(of: reader.user) else { return }
         let slot = ring.slot(of: reader.user)
         let owners = ring.owners(of: slot).current
         let lost = owners.count { owner in

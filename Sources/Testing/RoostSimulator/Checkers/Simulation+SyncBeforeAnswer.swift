@@ -40,14 +40,18 @@ extension Simulation {
     }
 
     /// A sequencer's fan-out starts: the answers to it are checked, with one token for all nodes.
-    mutating func noteFanOut(_ fanOut: FanOut) {
-        var known = groupLoad.fanOuts[fanOut.token] ?? fanOut
+    mutating func noteFanOut(_ fanOut: FanOut, in region: Int) {
+        var known = groupLoad.fanOuts[fanOut.token]?[region] ?? fanOut
+        // A repetition leaves out the members whose regions are cut off.
+        if options.hasRegions {
+            known.recipients.removeAll { old in fanOut.recipients.contains { $0.slot == old.slot } }
+        }
         known.recipients += fanOut.recipients.filter { !known.recipients.contains($0) }
-        groupLoad.fanOuts[fanOut.token] = known
+        groupLoad.fanOuts[fanOut.token, default: [:]][region] = known
     }
 
     private mutating func checkFanOutStored(_ slots: [Slot], token: GatewayToken, by index: Int) {
-        guard let fanOut = groupLoad.fanOuts[token] else { return }
+        guard let fanOut = groupLoad.fanOuts[token]?[region(of: index)] else { return }
         let disk = nodes[index].disk.index
         for recipient in fanOut.recipients where slots.contains(recipient.slot) {
             let key = StreamKey.ofGroup(fanOut.group, since: recipient.since)

@@ -26,7 +26,7 @@ extension Simulation {
                     left: options.messages))
             people[index].groupLeft = options.groups > 0 ? options.groupMessages : 0
             // Two nodes try at once, and one of them creates the account.
-            for salt in 0..<2 { create(index, salt: UInt8(salt), at: anyNode()) }
+            for salt in 0..<2 { create(index, salt: UInt8(salt)) }
         }
         for _ in 0..<100 where accounts.isWaiting { step(until: now + .milliseconds(250)) }
         for index in people.indices where !accounts.isMade(people[index].user) { createAtLast(index) }
@@ -46,7 +46,9 @@ extension Simulation {
         planPresence()
     }
 
-    private mutating func create(_ index: Int, salt: UInt8, at node: Int) {
+    private mutating func create(_ index: Int, salt: UInt8) {
+        // Clusters that are not linked yet would both create the name.
+        let node: Int = options.lateLink > 0 ? anyNode(in: index % options.regions) : anyNode()
         let person = people[index]
         let device = Account.Device(id: person.device, secretHash: person.token.secretHash, addedAt: 1)
         let account = Account(
@@ -62,11 +64,21 @@ extension Simulation {
     /// The outcome of the registration is unknown: repeats it through one node at a time until it is known.
     private mutating func createAtLast(_ index: Int) {
         for _ in 0..<10 {
-            create(index, salt: 2, at: anyNode())
+            create(index, salt: 2)
             for _ in 0..<100 where accounts.isWaiting { step(until: now + .milliseconds(250)) }
             if accounts.isMade(people[index].user) { return }
         }
         violate(.liveness, "\(people[index].name) could not be registered")
+    }
+
+    /// Registers an account without devices.
+    mutating func register(_ name: UserName) {
+        for _ in 0..<10 where !accounts.isMade(Address(name)) {
+            let account = Account(name: name, password: Simulation.password(salt: 7))
+            beginAccountOperation(accounts.plan(Address(name), .create(account)), at: anyNode())
+            for _ in 0..<100 where accounts.isWaiting { step(until: now + .milliseconds(250)) }
+        }
+        if violations.isEmpty, !accounts.isMade(Address(name)) { violate(.liveness, "\(name) could not be registered") }
     }
 
     // MARK: Contested accounts
@@ -121,6 +133,7 @@ extension Simulation {
             return
         }
         if token >= ChainLoad.firstToken { return chainAnswered(token, answer) }
+        if token >= MoveOrder.firstToken { return moveAnswered(token, answer) }
         if token >= HandleLoad.firstToken { return handleAnswered(token, answer) }
         if token >= RelationLoad.firstToken { return relationAnswered(token, isSo: answer.isValue) }
         if token >= GroupLoad.firstToken { return groupChangeAnswered(token, answer) }

@@ -74,7 +74,7 @@ extension Simulation {
 
     mutating func connect(_ index: Int) {
         guard people[index].link == .offline, !people[index].isResting else { return }
-        let host = people[index].wantedHost.take() ?? random.below(occupants.count)
+        let host = people[index].wantedHost.take() ?? host(for: index)
         let node = occupants[host]
         guard nodes[node].isRunning, nodes[node].hasRing else { return connectLater(index) }
         nextConnection += 1

@@ -155,9 +155,9 @@ extension Simulation {
 
     /// A node with sessions whose death the cluster survives.
     private var doomedNode: Int? {
-        guard let owners = epochs.ring?.owners(of: Slot(0)), owners.currentCount >= 3 else { return nil }
         for person in people where person.index % 3 == 1 {
-            if case .online(let node, _) = person.link { return node }
+            guard case .online(let node, _) = person.link else { continue }
+            if epochs[region(of: node)].ring?.owners(of: Slot(0)).currentCount ?? 0 >= 3 { return node }
         }
         return nil
     }

@@ -3,6 +3,7 @@ import RoostControl
 import RoostCore
 import RoostMembership
 import RoostNode
+import RoostRegionLinks
 import RoostRing
 
 /// One node of a simulation: its machines while it runs, and its disk, which survives restarts.
@@ -32,6 +33,8 @@ final class SimulatedNode {
     var hasRing = false
     var shard: ShardMachine
     var control: ControlMachine
+    var regionLinks: RegionLinkMachine
+    var outbox = RegionOutbox()
     var timerAt = Instant.distantFuture
     /// When the last running sync is done. Syncs end in the order in which they began.
     var lastSync = Instant.zero
@@ -104,8 +107,9 @@ final class SimulatedNode {
             memory: KnownIncarnations(),
             now: .zero)
         shard = ShardMachine(node: id, nodeName: "n\(index)", shard: 0, random: random)
+        regionLinks = RegionLinkMachine(node: id, boot: 0, address: "", offer: VersionOffer())
         control = SimulatedNode.control(
-            index: index, host: index, id: id, boot: 0, record: nil, hosts: options.nodes + options.spares,
+            index: index, host: index, id: id, boot: 0, record: nil, options: options,
             random: random)
     }
 
@@ -117,14 +121,16 @@ final class SimulatedNode {
     }
 
     static func control(
-        index: Int, host: Int, id: NodeID, boot: BootCounter, record: EpochRecord?, vote: EpochVote? = nil, hosts: Int,
+        index: Int, host: Int, id: NodeID, boot: BootCounter, record: EpochRecord?, vote: EpochVote? = nil,
+        options: SimulationOptions,
         random: SeededRandom
     ) -> ControlMachine {
         let local = MemberDescription(
             id: id, name: "n\(index)", zone: zone(host), address: address(host), clientAddress: "c\(host):1",
             boot: boot)
+        let hosts: [Int] = options.hosts(in: host % options.regions, of: options.nodes + options.spares)
         return ControlMachine(
-            local: local, record: record, vote: vote, seeds: (0..<hosts).map { address($0) }, random: random)
+            local: local, record: record, vote: vote, seeds: hosts.map { address($0) }, random: random)
     }
 
     static func zone(_ host: Int) -> String { "z\(host % 3)" }

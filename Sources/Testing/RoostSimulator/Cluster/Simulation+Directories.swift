@@ -92,7 +92,7 @@ extension Simulation {
         let node = nodes[index]
         guard isFaulty, let copy = copies[node.host], copy.node == index, mayLose(index), !isAnyForeign,
             isRemembered(copy),
-            let ring = epochs.record
+            let ring = epochs[0].record
         else {
             // Until then the other nodes may remember more.
             if isFaulty { eventQueue.add(.fault(.restore(node: index)), at: now + Simulation.restoreInterval) }

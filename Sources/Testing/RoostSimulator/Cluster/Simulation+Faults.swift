@@ -27,6 +27,8 @@ extension Simulation {
         planRingChanges()
         planDirectoryFaults()
         planAbsences()
+        planRegionCuts()
+        planHomeMoves()
         if options.upgrade > 0 { eventQueue.add(.fault(.finalizeUpgrade), at: min(moment(), moment())) }
     }
 
@@ -79,7 +81,9 @@ extension Simulation {
     }
 
     private mutating func anyNode(but other: Int) -> Int {
-        (other + 1 + random.below(occupants.count - 1)) % occupants.count
+        // Most pairs of nodes in different regions have no connection that could break.
+        if options.hasRegions, case let near = anyNode(in: region(of: other)), near != other { return near }
+        return (other + 1 + random.below(occupants.count - 1)) % occupants.count
     }
 
     private mutating func planDiskFaults() {
@@ -104,6 +108,7 @@ extension Simulation {
         isFaulty = false
         for route in network.cuts.sorted() { heal(from: route.from, to: route.to, both: false) }
         for route in network.clogs.sorted() { unclog(from: route.from, to: route.to) }
+        for regions in far.cuts { setCut(regions, false) }
         stopForeignNodes()
         for index in nodes.indices {
             if nodes[index].isPaused { resume(index, incarnation: nodes[index].incarnation) }

@@ -21,7 +21,7 @@ extension Simulation {
 
     /// Whether the promises still hold if this node loses its data.
     func mayLose(_ index: Int) -> Bool {
-        guard let ring = epochs.record, !nodes[index].isLost, !nodes[index].isRemoved,
+        guard let ring = epochs[region(of: index)].record, !nodes[index].isLost, !nodes[index].isRemoved,
             nodes[index].foreignDirectory == nil,
             ring.members.contains(where: { $0.id == nodes[index].id && $0.standing == .member }),
             solidMembers(of: ring) >= Simulation.membersMin
@@ -59,7 +59,7 @@ extension Simulation {
     /// Two owners of a person's slot lose their disks at once, and enough voters remain to decide what to do. The third
     /// owner has everybody's accounts.
     mutating func loseMajority() {
-        guard let ring = epochs.ring, let members = epochs.record?.members, epochs.record?.isAtRest == true,
+        guard let ring = epochs[0].ring, let members = epochs[0].record?.members, epochs[0].record?.isAtRest == true,
             members.count >= Simulation.membersOfTwoLosses, !members.contains(where: { isLost($0.id) }),
             !nodes.contains(where: { !$0.disk.damagedSlots.isEmpty })
         else { return }
@@ -78,7 +78,9 @@ extension Simulation {
     /// A node dies, and a part of its synced data is damaged.
     mutating func rot(_ index: Int) {
         let node = nodes[index]
-        guard mayLose(index), let ring = epochs.record, let segment = node.disk.log.rot(random: &random) else {
+        guard mayLose(index), let ring = epochs[region(of: index)].record,
+            let segment = node.disk.log.rot(random: &random)
+        else {
             return
         }
         trace.note(

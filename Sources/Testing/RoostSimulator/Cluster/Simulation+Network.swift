@@ -3,6 +3,7 @@ import RoostCore
 import RoostMembership
 import RoostNode
 import RoostPeerCodec
+import RoostRegionLinks
 
 extension Simulation {
     typealias Route = VirtualNetwork.Route
@@ -73,6 +74,7 @@ extension Simulation {
             if let known, known < boot { machine.nodeRestarted(peer, now: now, into: &actions) }
             machine.nodeReachable(peer, now: now, into: &actions)
         }
+        regionLinks(from) { $0.localLinkUp(to: peer, boot: boot, capabilities: Simulation.capabilities, into: &$2) }
     }
 
     mutating func breakLink(from: Int, to: Int, after span: TimeSpan = .milliseconds(0), within milliseconds: Int) {
@@ -90,6 +92,7 @@ extension Simulation {
         let peer = nodes[to].id
         guard mutant != .deadGatewayStays || nodes[to].isUp else { return redial(from: from, to: to) }
         shard(from) { machine, now, actions in machine.nodeUnreachable(peer, now: now, into: &actions) }
+        regionLinks(from) { $0.localLinkDown(to: peer, into: &$2) }
         redial(from: from, to: to)
     }
 
@@ -138,6 +141,8 @@ extension Simulation {
                     now, .control, UInt64(from * 16 + to), UInt64(bytes.count), UInt64(CRC32C.checksum(bytes)),
                     saying: "n\(from) → n\(to) control, \(bytes.count) bytes")
                 control(to) { machine, now, actions in machine.received(message, from: peer, now: now, into: &actions) }
+            case .relayed(let message):
+                regionLinks(to) { $0.relayed(message, into: &$2) }
             case .hello, .ping, .pong, .question:
                 violate(.wire, "n\(from) sent a message that only links may send")
             }
@@ -194,5 +199,6 @@ extension Simulation {
     /// Delivers the blocked messages, if nothing blocks them any more.
     private mutating func flow(from: Int, to: Int) {
         for bytes in network.takeUnblocked(on: Route(from, to)) { transmit(bytes, from: from, to: to) }
+        flowFar()
     }
 }

@@ -6,6 +6,7 @@ import RoostLog
 import RoostMembership
 import RoostNode
 import RoostPeerCodec
+import RoostRegionLinks
 import RoostRing
 
 extension Simulation {
@@ -54,7 +55,8 @@ extension Simulation {
             isLogDamaged: !corruptions.isEmpty, memory: memory(on: index), now: clock(index))
         node.control = SimulatedNode.control(
             index: index, host: node.host, id: node.id, boot: node.disk.boot, record: ring, vote: vote(on: index),
-            hosts: occupants.count, random: random)
+            options: options, random: random)
+        startRegionLinks(on: index)
         node.hasRing = false
         node.table = nil
         node.timerAt = .distantFuture
@@ -100,6 +102,7 @@ extension Simulation {
             }
             for other in nodes.indices where other != index { breakLink(from: other, to: index, within: 50) }
             for other in nodes.indices { network.close(Route(index, other)) }
+            endFarConnections(of: index)
             accounts.nodeDied(index)
             groupLoad.nodeDied(index)
             handleLoad.nodeDied(index)
@@ -151,6 +154,11 @@ extension Simulation {
             place += 1
             tamper(action, on: index, into: &actions)
             if case .send(let peer, let message) = action {
+                if options.hasRegions, let (region, exported) = nodes[index].shard.export(message, to: peer) {
+                    noteSent(exported, from: index, to: peer)
+                    nodes[index].outbox.send(exported, to: peer, in: region)
+                    continue
+                }
                 noteSent(message, from: index, to: peer)
                 guard peer == nodes[index].id else {
                     if let to = route(from: index, to: peer) { send(.message(message), from: index, to: to) }
@@ -165,6 +173,7 @@ extension Simulation {
         if let work, case let node = nodes[index] { stepCost?.add(actions, work: node.shard.work - work) }
         actions.removeAll(keepingCapacity: true)
         shardActions = actions
+        if !nodes[index].outbox.isEmpty { flushOutbox(of: index) }
         schedule(index)
     }
 
@@ -197,7 +206,7 @@ extension Simulation {
         case .presence:
             if peer != nodes[index].id { record.presenceMessages += 1 }
         case .fanOut(let fanOut):
-            noteFanOut(fanOut)
+            if let to = places[peer] { noteFanOut(fanOut, in: region(of: to)) }
         case .subscribeAgain, .identity:
             break
         }
@@ -205,7 +214,7 @@ extension Simulation {
 
     mutating func schedule(_ index: Int) {
         let node = nodes[index]
-        let deadline = min(node.shardDeadline, node.controlDeadline)
+        let deadline = min(node.shardDeadline, node.controlDeadline, node.regionLinks.nextDeadline)
         guard deadline < node.timerAt else { return }
         node.timerAt = deadline
         // Never at the same time again: a deadline in the past costs a microsecond, so that time advances.
@@ -227,6 +236,7 @@ extension Simulation {
             }
         }
         if isControlDue { control(index) { machine, now, actions in machine.timerFired(now: now, into: &actions) } }
+        regionLinks(index) { $0.timerFired(now: $1, into: &$2) }
         schedule(index)
     }
 
@@ -300,6 +310,7 @@ extension Simulation {
         checkAdoption(of: record, table, on: index)
         let seen: RingTable = tamper(with: table, of: record)
         shard(index) { machine, now, actions in machine.ringAdopted(seen, now: now, into: &actions) }
+        regionLinks(index) { $0.ringAdopted(record, now: $1, into: &$2) }
         tamperWithMerges(table, on: index)
         tamperWithOldCopies(table, of: record, on: index)
     }

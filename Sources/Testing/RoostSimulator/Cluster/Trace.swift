@@ -16,6 +16,7 @@ struct Trace: Sendable {
         case directoryCopied, directoryRestored, directoryRefused, cloned, claimed, setRight
         case linked
         case revoked, story
+        case abroad, regionNews, home
     }
 
     private(set) var hash: UInt64 = 0xCBF2_9CE4_8422_2325

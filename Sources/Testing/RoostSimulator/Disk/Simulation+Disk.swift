@@ -30,6 +30,7 @@ extension Simulation {
         // Also if the log refuses them: the replica already acts on these marks.
         checkWatermarks(records, on: index)
         checkFormats(records, on: index)
+        if options.hasRegions { checkHomes(records, on: index) }
         guard !percent(options.refusedAppendsPercent) else {
             if !tamperWithRefusal(isDurable: isDurable, records: records.count, token: token, on: index) {
                 // The refusal is reported at once, as in production, before the shard takes the next event.
@@ -67,6 +68,7 @@ extension Simulation {
         for stored in nodes[index].disk.log.sync(position) {
             let lost: [Address] = takeIntoIndex(stored, on: index)
             if stored.record.isBundle { checkRemoval(lost: lost, on: index, "synced a bundle") }
+            checkSingleHomes(after: stored.record, on: index)
         }
     }
 
@@ -79,6 +81,7 @@ extension Simulation {
         }
         if case .bundle(let head) = record { return nodes[index].disk.index.add(head, items, at: stored.location) }
         nodes[index].disk.index.add(record, at: stored.location)
+        if options.hasRegions, case .register(let key, _) = record { homeSynced(key, on: index) }
         return []
     }
 

@@ -65,8 +65,8 @@ struct GroupLoad: Sendable {
     var open: [Int] = []
     /// The number up to which the streams in the groups' mailboxes are finished, as a sequencer reported.
     var finished: [StreamKey: StreamNumber] = [:]
-    /// The content of each fan-out, by its token.
-    var fanOuts: [GatewayToken: FanOut] = [:]
+    /// The content of each fan-out, by its token and the region of its recipients.
+    var fanOuts: [GatewayToken: [Int: FanOut]] = [:]
 
     /// A node died: its open operations get no answer.
     mutating func nodeDied(_ node: Int) {

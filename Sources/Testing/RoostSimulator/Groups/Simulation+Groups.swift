@@ -21,9 +21,11 @@ extension Simulation {
                 id: random.next(),
                 at: 1)
             guard case .success(let group) = made else { return violate(.liveness, "group \(index) cannot be made") }
+            // A real node draws the number of a new group, so two regions never create the same one.
+            let region: Int = anyRegion()
             for _ in 0..<10 where !groupLoad.groups[index].isMade {
                 for _ in 0..<2 {
-                    beginGroupChange(planGroupChange(.create(group), id: 0, of: index), at: anyNode())
+                    beginGroupChange(planGroupChange(.create(group), id: 0, of: index), at: anyNode(in: region))
                 }
                 for _ in 0..<100 where !groupLoad.open.isEmpty { step(until: now + .milliseconds(250)) }
             }

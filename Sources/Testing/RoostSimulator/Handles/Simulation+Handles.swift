@@ -19,12 +19,7 @@ extension Simulation {
         for index in 0..<Simulation.claimantsCount {
             guard let name = UserName("taker-\(index)") else { return violate(.liveness, "no such name") }
             handleLoad.claimants.append(name)
-            for _ in 0..<10 where !accounts.isMade(Address(name)) {
-                let account = Account(name: name, password: Simulation.password(salt: 7))
-                beginAccountOperation(accounts.plan(Address(name), .create(account)), at: anyNode())
-                for _ in 0..<100 where accounts.isWaiting { step(until: now + .milliseconds(250)) }
-            }
-            guard accounts.isMade(Address(name)) else { return violate(.liveness, "\(name) could not be registered") }
+            register(name)
         }
     }
 

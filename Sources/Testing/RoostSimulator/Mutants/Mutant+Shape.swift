@@ -10,6 +10,10 @@ extension Mutant {
         case .bundleWithoutMessages, .bundleNotMoved, .referenceNotKept, .bundleHidesLater, .bundleNotCopied,
             .bundleBeforeUpgrade:
             options = idleOptions(seed: seed)
+        case .strangerServed, .nameNotClaimed, .memberAbroadLeftOut, .moveWithoutMessages, .moveWithoutMarks,
+            .moveFromOneOwner, .moveToOneOwner, .fenceLifted, .oldHomeKeeps, .sessionStaysBehind, .cutNotNoticed,
+            .foreignRingStays:
+            options = regionOptions()
         case .answerBeforeSync, .refusalIsDurable, .minorityCounts, .votesForgotten, .promiseBroken,
             .readFromOne, .watermarkAbove, .noHoldForPredecessor, .retryNotMarked,
             .gapNotRepaired, .unreadableIsEmpty, .cleanWithoutMoving, .wrongSession, .receiptAbove,

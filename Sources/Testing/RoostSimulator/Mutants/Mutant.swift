@@ -144,4 +144,28 @@ public enum Mutant: String, CaseIterable, Sendable {
     case bundleNotCopied = "bundle-not-copied"
     /// A node logs bundles while the cluster may still go back to the former release.
     case bundleBeforeUpgrade = "bundle-before-upgrade"
+    /// An owner takes messages for a user of another region.
+    case strangerServed = "stranger-served"
+    /// A region creates a name that another one has claimed.
+    case nameNotClaimed = "name-not-claimed"
+    /// A refusal counts as the delivery to a group's member.
+    case memberAbroadLeftOut = "member-abroad-left-out"
+    /// A user moves without its waiting messages.
+    case moveWithoutMessages = "move-without-messages"
+    /// A user moves without its watermarks.
+    case moveWithoutMarks = "move-without-marks"
+    /// A move copies the data of one old owner.
+    case moveFromOneOwner = "move-from-one-owner"
+    /// A move goes on when one new owner has the copy.
+    case moveToOneOwner = "move-to-one-owner"
+    /// The old home serves a user again after the move.
+    case fenceLifted = "fence-lifted"
+    /// The old home keeps a user's data.
+    case oldHomeKeeps = "old-home-keeps"
+    /// A session does not follow its user to the new home.
+    case sessionStaysBehind = "session-stays-behind"
+    /// Shards do not learn that another region is cut off.
+    case cutNotNoticed = "cut-not-noticed"
+    /// Shards keep the first ring of another region.
+    case foreignRingStays = "foreign-ring-stays"
 }

@@ -113,7 +113,7 @@ extension Simulation {
             let raised = Ballot(round: promised.round + 1, proposer: ballot.proposer)
             tampered.kind = .acceptRegister(token: token, key: key, ballot: raised, value: value)
         default:
-            break
+            tampered = tamperAbroad(with: request)
         }
         return [(from, .request(tampered))]
     }
@@ -181,7 +181,7 @@ extension Simulation {
             guard case .acceptRegister(_, _, let ballot, _) = fence.request(reply.token)?.kind else { break }
             tampered.kind = .registerAccepted(ballot)
         default:
-            break
+            return tamperAbroad(with: reply, from: from, to: index)
         }
         return [(from, .reply(tampered))]
     }

@@ -53,7 +53,8 @@ extension Simulation {
         endHolding(of: stream.reader, by: author)
         guard let audience = relations.restricted[stream.reader], author != stream.reader,
             !relations.everAccepted.contains(pair),
-            audience == .nobody || !relations.everContacts.contains(pair), let ring = epochs.ring
+            audience == .nobody || !relations.everContacts.contains(pair),
+            let ring = homeRing(of: people[stream.reader].user)
         else { return }
         let user = people[stream.reader].user
         let slot = ring.slot(of: user)
@@ -75,7 +76,9 @@ extension Simulation {
 
     /// Whether an arriving message should still wait as a request.
     func isHeld(_ stream: RunRecord.Stream, _ number: StreamNumber) -> Bool {
-        guard let version = relations.held[stream]?[number], let ring = epochs.ring else { return false }
+        guard let version = relations.held[stream]?[number], let ring = homeRing(of: people[stream.reader].user) else {
+            return false
+        }
         return ring.version(of: ring.slot(of: people[stream.reader].user)) == version
     }
 }

@@ -58,7 +58,7 @@ extension Simulation {
     mutating func noteSilenced(_ stream: RunRecord.Stream, _ number: StreamNumber) {
         let pair = RelationLoad.Pair(owner: stream.reader, other: first(of: stream.sender))
         guard relations.standings[pair]?.isBlocked == true, relations.first(of: pair.owner)?.ends(pair) != true,
-            let key = people[pair.owner].user.people, let ring = epochs.ring
+            let key = people[pair.owner].user.people, let ring = homeRing(of: people[stream.reader].user)
         else { return }
         let slot = ring.slot(of: key)
         // A confirmed value was accepted by a majority. If all owners have accepted the same value, it is this one.
@@ -86,7 +86,8 @@ extension Simulation {
         }
         let sender = first(of: stream.sender)
         let name = "\(people[device].name) got \(number) of \(people[sender].name)"
-        if !isCopy, let version = relations.silenced[stream]?[number], let ring = epochs.ring,
+        if !isCopy, let version = relations.silenced[stream]?[number],
+            let ring = homeRing(of: people[stream.reader].user),
             ring.version(of: ring.slot(of: people[stream.reader].user)) == version
         {
             return violate(.blocks, "\(name), whom it had blocked before the message was written")

@@ -20,9 +20,9 @@ extension Simulation {
 
     /// An operator requests a change at any node that answers.
     mutating func changeRing() {
-        guard let index = operatorsNode(), let ring = nodes[index].control.record else { return }
+        guard let index = operatorsNode(in: anyRegion()), let ring = nodes[index].control.record else { return }
         let members = ring.members
-        let spares = nodes.filter { node in
+        let spares = nodes(in: region(of: index)).filter { node in
             node.isUp && node.table == nil && !members.contains { $0.id == node.id } && !node.isRemoved
         }
         let staying = members.filter { $0.standing == .member }
@@ -54,8 +54,8 @@ extension Simulation {
         }
     }
 
-    mutating func operatorsNode() -> Int? {
-        let able = nodes.indices.filter { nodes[$0].isRunning && nodes[$0].table != nil && !nodes[$0].isRemoved }
+    mutating func operatorsNode(in region: Int) -> Int? {
+        let able = nodes(in: region).filter { $0.isRunning && $0.table != nil && !$0.isRemoved }.map(\.index)
         return able.isEmpty ? nil : able[random.below(able.count)]
     }
 
@@ -82,7 +82,11 @@ extension Simulation {
     /// Operators react to lost nodes, and resume paused moves after all faults have healed.
     mutating func look() {
         eventQueue.add(.look, at: now + Simulation.lookInterval)
-        guard let ring = epochs.record, let index = operatorsNode() else { return }
+        for region in epochs.indices { look(at: region) }
+    }
+
+    private mutating func look(at region: Int) {
+        guard let ring = epochs[region].record, let index = operatorsNode(in: region) else { return }
         if !isFaulty, ring.handoff.isPaused { return ask(.resume, at: index) }
         let dead = ring.members.map(\.id).filter(isLost)
         if isMajorityLost(in: ring, with: dead) { return ask(.acceptLoss(dead), at: index) }
@@ -90,7 +94,7 @@ extension Simulation {
         guard let lost = ring.members.first(where: { $0.standing != .leaving && isGone($0.id) }),
             !isFaulty || random.below(2) == 0
         else { return }
-        let spare = nodes.first { $0.isUp && $0.table == nil && !$0.isRemoved && $0.incarnation > 0 }
+        let spare = nodes(in: region).first { $0.isUp && $0.table == nil && !$0.isRemoved && $0.incarnation > 0 }
         if let spare, random.below(2) == 0 {
             ask(.replace(lost.id, with: member(spare)), at: index)
         } else if ring.members.contains(where: { $0.standing == .member && $0.id != lost.id }) {
@@ -128,8 +132,10 @@ extension Simulation {
     }
 
     /// The first unfinished change of the ring; `nil` if there is none.
-    var unfinishedRing: String? {
-        guard let ring = epochs.record else { return nil }
+    var unfinishedRing: String? { firstOfRegions(unfinishedRing(in:)) }
+
+    private func unfinishedRing(in region: Int) -> String? {
+        guard let ring = epochs[region].record else { return nil }
         if ring.members.contains(where: { isLost($0.id) }) { return "a node whose disk is lost is still a member" }
         if !ring.isAtRest { return "the ring of epoch \(ring.number) is not at rest" }
         for node in nodes where node.isUp && ring.members.contains(where: { $0.id == node.id }) {

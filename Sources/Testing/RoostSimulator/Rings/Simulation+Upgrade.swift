@@ -6,7 +6,7 @@ import RoostServerCore
 
 /// A cluster begins at the version before bundles, and an operator raises it during the faults.
 extension Simulation {
-    var isUpgraded: Bool { epochs.ring?.clusterVersion ?? 0 >= EpochRecord.scaleVersion }
+    var isUpgraded: Bool { epochs[0].ring?.clusterVersion ?? 0 >= EpochRecord.scaleVersion }
 
     /// Call it before the first ring, which gets the lowest version that its members offer.
     mutating func offerFormerVersion() {
@@ -20,7 +20,7 @@ extension Simulation {
     mutating func finalizeUpgrade() {
         guard !isUpgraded else { return }
         eventQueue.add(.fault(.finalizeUpgrade), at: now + .seconds(3))
-        if let index = operatorsNode() { ask(.raiseVersion(EpochRecord.scaleVersion), at: index) }
+        if let index = operatorsNode(in: 0) { ask(.raiseVersion(EpochRecord.scaleVersion), at: index) }
     }
 
     /// Until the upgrade is final, the former release must be able to read each log.

@@ -38,7 +38,7 @@ extension ScenarioRun {
 
     /// A running owner, if there is one.
     private mutating func owner(of name: String) -> Int? {
-        guard let ring = simulation.epochs.ring else { return nil }
+        guard let ring = simulation.epochs[0].ring else { return nil }
         let running = ring.owners(of: simulation.slot(of: name)).current.compactMap { simulation.places[$0] }
             .filter { simulation.nodes[$0].isRunning }
         return running.isEmpty ? nil : running[random.below(running.count)]

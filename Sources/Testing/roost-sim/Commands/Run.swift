@@ -21,6 +21,9 @@ struct Run: AsyncParsableCommand {
     @Option(help: "Accounts that each node keeps in memory. With 0, they leave and return all the time.")
     var cache: UInt16?
 
+    @Flag(help: "Two or three linked clusters, with travellers, cuts between them, and users who move.")
+    var regions: Bool = false
+
     @Flag(help: "Shorter runs: a quarter of the time and load, with half of the faults of each kind.")
     var short: Bool = false
 
@@ -34,6 +37,11 @@ struct Run: AsyncParsableCommand {
     var jobs = 2
     @Option(help: "Save each seed with a violation as a file in this directory.", completion: .directory)
     var keep: String?
+
+    func validate() throws {
+        guard scenario != nil, try regions || parsedOptions()?.regions ?? 1 > 1 else { return }
+        throw ValidationError("a scenario runs in one cluster: leave out the regions or --scenario")
+    }
 
     func run() async throws {
         if let seed {
@@ -51,14 +59,15 @@ struct Run: AsyncParsableCommand {
     private func makeRunner(seeds: ClosedRange<UInt64>) throws -> SeedRunner {
         SeedRunner(
             seeds: seeds, mutant: mutant, scenario: scenario, options: try parsedOptions(),
-            cache: cache.map { Int($0) }, isShort: short, jobs: max(1, jobs))
+            cache: cache.map { Int($0) }, hasRegions: regions, isShort: short, jobs: max(1, jobs))
     }
 
     /// The arguments that a run needs besides its seed, each with a space after it.
     private var shape: String {
         let words: [String?] = [
             scenario.map { "--scenario \($0.name) " }, options.map { "--options '\($0)' " },
-            mutant.map { "--mutant \($0.rawValue) " }, cache.map { "--cache \($0) " }, short ? "--short " : nil,
+            mutant.map { "--mutant \($0.rawValue) " }, cache.map { "--cache \($0) " }, regions ? "--regions " : nil,
+            short ? "--short " : nil,
         ]
         return words.compactMap { $0 }.joined()
     }
@@ -91,6 +100,7 @@ struct Run: AsyncParsableCommand {
             messages sent a seed, \((milliseconds * 10).rounded() / 10) ms of a core a seed
             """)
         Output.line("\(totals.evictions) evictions and \(totals.loads) loads of accounts in all")
+        if totals.moves > 0 { Output.line("\(totals.moves) moves to another region") }
         guard totals.failed.isEmpty else {
             let failed = totals.failed.sorted()
             Output.line(
@@ -109,6 +119,7 @@ struct Run: AsyncParsableCommand {
         var sent = 0
         var loads: Int = 0
         var evictions: Int = 0
+        var moves: Int = 0
         var failed: [UInt64] = []
 
         mutating func add(_ report: Simulation.Report) {
@@ -116,6 +127,7 @@ struct Run: AsyncParsableCommand {
             events += report.events
             sent += report.sent
             loads += report.loads
+            moves += report.moves
             evictions += report.evictions
             if !report.violations.isEmpty { failed.append(report.seed) }
         }

@@ -59,7 +59,14 @@ struct EventCostTests {
         .send(.init(to: recipient, stream: 7, number: number, body: [1]))
     }
 
-    @Test mutating func `a message to one person`() throws {
+    /// Makes the cluster one of two regions. Among its own people, that must cost nothing.
+    private mutating func linkRegion() throws {
+        cluster = try ShardCluster(nodes: 3, shards: 1, isLinked: true)
+        for name in names { try cluster.register(name) }
+    }
+
+    @Test(arguments: [false, true]) mutating func `a message to one person`(isLinked: Bool) throws {
+        if isLinked { try linkRegion() }
         let (people, key) = (try connect(2), key)
         let first = cost { $0.say(Self.send(1), people[0]) }
         let sending = ["replicate": 2, "replicated": 2]
@@ -143,7 +150,15 @@ struct EventCostTests {
         #expect(costs[3] == Cost(messages: ["typingFor": members * 2 / 3]))
     }
 
-    @Test mutating func `typing to one person`() throws {
+    @Test mutating func `a group within one region costs the same as without regions`() throws {
+        let alone: [Cost] = try cost(ofGroupMessages: 2, members: 3)
+        try linkRegion()
+        let linked: [Cost] = try cost(ofGroupMessages: 2, members: 3)
+        #expect(linked == alone)
+    }
+
+    @Test(arguments: [false, true]) mutating func `typing to one person`(isLinked: Bool) throws {
+        if isLinked { try linkRegion() }
         let people = try connect(2)
         let typing = cost { $0.say(.typing(to: "user1", isRecording: false), people[0]) }
         #expect(typing == Cost(messages: ["typingFor": 1]))

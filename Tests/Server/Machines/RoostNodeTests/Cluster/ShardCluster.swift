@@ -65,16 +65,28 @@ struct ShardCluster {
     /// How many segments the nodes have deleted.
     private(set) var cleanings: Int = 0
     private(set) var ring: RingTable
+    private var farRing: RingTable?
 
-    /// Makes nodes that wait for ``begin()``, so that records can be put into their logs first.
-    init(nodes: Int, shards: Int, restoration: Restoration? = nil) throws {
+    /// Makes nodes that wait for ``begin()``, so that records can be put into their logs first. With
+    /// `isLinked`, there is another region, whose nodes never answer.
+    init(nodes: Int, shards: Int, restoration: Restoration? = nil, isLinked: Bool = false) throws {
         shardCount = shards
         ids = (1...nodes).map { UniqueID(high: 7, low: UInt64($0)) }
         let members = ids.enumerated().map { index, id in
             Member(id: id, name: "n\(index)", zone: "z", address: "a:\(index + 1)", clientAddress: "c:\(index + 1)")
         }
+        let far = Member(id: UniqueID(high: 8, low: 1), name: "f", zone: "z", address: "f:1", clientAddress: "f:2")
+        let (own, other): (ClusterID, ClusterID) = (UniqueID(high: 3, low: 3), UniqueID(high: 4, low: 4))
+        var regions: [Region] = []
+        if isLinked {
+            regions = [
+                Region(id: other, name: "far", slotCount: .standard),
+                Region(id: own, name: "near", slotCount: .standard),
+            ]
+            farRing = RingTable(try EpochRecord.first(clusterID: other, members: [far], regions: regions))
+        }
         ring = RingTable(
-            try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: members, restoration: restoration))
+            try EpochRecord.first(clusterID: own, members: members, restoration: restoration, regions: regions))
         leads = ids.map { _ in 0 }
         machines = ids.indices.map { node in
             (0..<shards).map { shard in
@@ -169,11 +181,15 @@ struct ShardCluster {
 
     private mutating func start(_ node: Int, damage: [SlotDamage] = []) {
         let bodies: [[UInt8]?] = bodies
+        let farRing: RingTable? = farRing
         for shard in 0..<shardCount {
             step(Place(node: node, shard: shard)) { machine, now, actions, ring in
                 if !damage.isEmpty { machine.slotsDamaged(damage, now: now, into: &actions) }
                 machine.replayed(readBundle: { bodies[Int($0.index)] }, into: &actions)
                 machine.ringAdopted(ring, now: now, into: &actions)
+                guard let farRing else { return }
+                machine.regionAdopted(farRing, now: now, into: &actions)
+                machine.nodeReachable(farRing.members[0].id, now: now, into: &actions)
             }
         }
     }
@@ -317,6 +333,7 @@ struct ShardCluster {
             index += 1
             switch action {
             case .send(let peer, let message):
+                if peer == farRing?.members[0].id { messages.append(message) }
                 guard let to = ids.firstIndex(of: peer) else { continue }
                 if to != place.node {
                     messages.append(message)

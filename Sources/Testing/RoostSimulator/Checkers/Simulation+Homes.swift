@@ -1,0 +1,124 @@
+import RoostConsensus
+import RoostCore
+import RoostNode
+import RoostRegisters
+import RoostRing
+import RoostServerCore
+
+/// A name is created in one region, at most one region serves a user, and the others keep nothing of it in the end.
+extension Simulation {
+    /// Checks the records that a replica is about to log. It already acts on them.
+    mutating func checkHomes(_ records: [LogRecord], on index: Int) {
+        for record in records where record.kind == ReplicaRecord.Kind.register.rawValue {
+            guard case .register(let key, let state) = record.contents?.record, !state.value.isEmpty else { continue }
+            let region: Int = region(of: index)
+            if key == key.whole, !homes.stored(key, in: region) {
+                return violate(.names, "n\(index) creates \(key) in a second region")
+            }
+            guard key.isHomeMark, let mark = HomeMark(stored: state.value) else { continue }
+            trace.note(
+                now, .home, UInt64(index), mark.version,
+                saying: "n\(index) marks \(key.whole) as \(mark.stage), version \(mark.version)")
+            noteWipe(by: mark, at: key, on: index)
+            if homes.marked(mark, of: key.whole, in: region) { arrived(key.whole, in: region) }
+        }
+    }
+
+    /// A register's record is on stable storage.
+    func homeSynced(_ key: Address, on index: Int) {
+        guard key.isHomeMark, let mark = HomeMark(stored: nodes[index].disk.index.register(key).value) else { return }
+        noteWipe(by: mark, at: key, on: index)
+    }
+
+    private func noteWipe(by mark: HomeMark, at key: Address, on index: Int) {
+        if mark.stage == .gone { nodes[index].disk.index.giveUp { $0 != key && $0.whole == key.whole } }
+    }
+
+    private mutating func arrived(_ user: Address, in region: Int) {
+        // As after the move of a slot, one of the new owners may not know of a block or a restriction yet.
+        if let reader = people.firstIndex(where: { $0.user == user }) {
+            relations.silenced = relations.silenced.filter { $0.key.reader != reader }
+            endHolding(of: nil, by: reader)
+        }
+        checkKept("\(user) is at home in region \(region)")
+    }
+
+    /// The regions in which a majority of the owners has the account on disk, and no fence.
+    private func servingRegions(of user: Address) -> [Int] {
+        epochs.indices.filter { region in
+            guard let ring = epochs[region].ring else { return false }
+            let slot: Slot = ring.slot(of: user)
+            let owners: [Int] = ring.owners(of: slot).current.compactMap { places[$0] }
+            let serving: Int = owners.count { owner in
+                let disk: VirtualDisk = nodes[owner].disk
+                let mark: HomeMark? = HomeMark(stored: disk.index.register(user.part(HomeMark.part)).value)
+                return mark?.stage ?? .here == .here && !disk.index.register(user).value.isEmpty
+                    && !disk.damagedSlots.contains(slot)
+            }
+            return 2 * serving > owners.count
+        }
+    }
+
+    /// Checks the users of a slot, after a node has synced one of its registers.
+    mutating func checkSingleHomes(after record: LogRecord, on index: Int) {
+        guard record.kind == ReplicaRecord.Kind.register.rawValue else { return }
+        for user in homes.movers where nodes[index].table?.slot(of: user) == record.slot { checkSingleHome(of: user) }
+    }
+
+    mutating func checkSingleHome(of user: Address) {
+        let serving: [Int] = servingRegions(of: user)
+        guard serving.contains(where: { $0 != homes.region(of: user) }) else { return }
+        violate(.homes, "\(user) is at home in region \(homes.region(of: user) ?? -1), and is served in \(serving)")
+    }
+
+    // MARK: The end
+
+    var isMoving: Bool { nodes.contains { $0.isUp && $0.shard.counts.homeMoves > 0 } }
+
+    /// The first move that has not come to an end; `nil` if there is none.
+    var unfinishedMove: String? {
+        guard !homes.movers.isEmpty else { return nil }
+        if isMoving { return "a node still works on a move" }
+        for user in homes.movers {
+            guard servingRegions(of: user).count == 1 else { return "\(user) is served in \(servingRegions(of: user))" }
+            for node in nodes where node.isUp && homes.isFormer(region(of: node.index), of: user) {
+                if let record = remains(of: user, on: node) {
+                    return "n\(node.index) is not the home, and keeps \(record)"
+                }
+            }
+        }
+        return nil
+    }
+
+    /// A record of a user, other than its mark, that the cleaner of a node would keep.
+    private func remains(of user: Address, on node: SimulatedNode) -> ReplicaRecord? {
+        guard let slot = node.table?.slot(of: user) else { return nil }
+        for stored in node.disk.log.segments.lazy.flatMap(\.records) where stored.record.slot == slot {
+            guard let (record, items) = stored.record.contents else { continue }
+            if record.isData(of: user), node.shard.isLive(record, at: stored.location) { return record }
+            for item in items where item.record.isData(of: user) {
+                if node.shard.isLive(item, inBundleOf: user, slot: slot, at: stored.location) { return item.record }
+            }
+        }
+        return nil
+    }
+}
+
+extension Address {
+    var isHomeMark: Bool { kind == .part && whole.kind == .user && self == whole.part(HomeMark.part) }
+}
+
+extension ReplicaRecord {
+    /// Shared bodies do not count: the check of waiting messages finds those.
+    fileprivate func isData(of user: Address) -> Bool {
+        switch self {
+        case .message(let head): head.recipient.whole == user
+        case .watermark(let mark): mark.user.whole == user
+        case .receipt(let receipt): receipt.user.whole == user
+        case .register(let key, _): key.whole == user && !key.isHomeMark
+        case .lastSeen(let address, _): address == user
+        case .lost(let loss): loss.user == user
+        case .merged, .restored, .fanOut, .sharing, .bundle: false
+        }
+    }
+}
