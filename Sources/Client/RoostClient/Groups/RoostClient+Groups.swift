@@ -16,6 +16,9 @@ extension RoostClient {
         let hasLink: Bool
         let members: [Member]
         let invited: [String]?
+        /// `nil` if the answer has no settings.
+        let description: String?
+        let writers: Writers?
     }
 
     /// The number of people that one request can add.
@@ -23,12 +26,19 @@ extension RoostClient {
 
     /// The groups that this person is in.
     public func groups() async throws(Failure) -> [GroupSummary] {
-        struct List: Decodable { let groups: [GroupSummary] }
-        let groups = try await request(.GET, "/v1/groups", as: List.self).groups
+        struct List<Entry: Decodable>: Decodable { let groups: [Entry] }
+        struct Rule: Decodable { let writers: Writers? }
+        let json = try await request(.GET, "/v1/groups")
+        let groups = try RoostClient.decode(List<GroupSummary>.self, from: json).groups
+        let rules = try RoostClient.decode(List<Rule>.self, from: json).groups
         _ = try groups.map(\.id).map(RoostClient.groupAddress)
         _ = try credentials()
         try step { step in
-            for group in groups { try step.history.setTitle(group.name, of: group.id) }
+            for (group, rule) in zip(groups, rules) {
+                try step.history.setTitle(group.name, of: group.id)
+                try step.history.setWriters(rule.writers, of: group.id)
+            }
+            try step.history.forgetWriters(outside: Set(groups.map(\.id)))
         }
         return groups
     }
@@ -63,6 +73,7 @@ extension RoostClient {
         let address = try RoostClient.groupAddress(id)
         var rest = try Set(users).sorted().map(RoostClient.userName)
         var group = try await group(id)
+        let settings = (group.about, group.isAdminsOnly)
         var invited: [String] = []
         while !rest.isEmpty {
             let next = Array(rest.prefix(RoostClient.addedMax))
@@ -78,6 +89,7 @@ extension RoostClient {
         let added = try users.filter { !invited.contains($0) }.map(RoostClient.userName)
         try await waitForList(of: id) { Set($0.members).isSuperset(of: added) }
         group.invited = invited
+        (group.about, group.isAdminsOnly) = settings
         return group
     }
 
@@ -96,6 +108,24 @@ extension RoostClient {
     /// Gives a group another name.
     public func rename(_ group: String, to name: String) async throws(Failure) {
         _ = try remember(try await request(.PATCH, try path(group), ["name": name]))
+    }
+
+    /// Sets a group's description of at most 2,048 bytes, and tells the members. The nodes can read it.
+    public func describe(_ group: String, as text: String) async throws(Failure) {
+        _ = try remember(try await request(.PATCH, try path(group), ["description": text]))
+        try announce("I have changed the description of this group.", .description, in: group)
+    }
+
+    /// Lets only admins, or all members, send texts and files, and tells the members. Messages of others then fail.
+    public func setAdminsOnly(_ isOn: Bool, in group: String) async throws(Failure) {
+        _ = try remember(try await request(.PATCH, try path(group), ["adminsOnly": isOn]))
+        let text = "\(isOn ? "Only admins" : "All members") can write here from now on."
+        try announce(text, isOn ? .adminsWrite : .allWrite, in: group)
+    }
+
+    private func announce(_ text: String, _ note: Content.Note, in group: String) throws(Failure) {
+        let address = try RoostClient.groupAddress(group)
+        try step { try post(.text(text, Content.Marks(note: note)), to: address, in: $0) }
     }
 
     /// Makes a member an admin, or an admin a plain member.
@@ -160,7 +190,10 @@ extension RoostClient {
     private func remember(_ json: [UInt8]) throws(Failure) -> Group {
         let answer = try RoostClient.decode(GroupAnswer.self, from: json)
         let address = try RoostClient.groupAddress(answer.group)
-        try step { try $0.history.setTitle(answer.name, of: address.text) }
+        try step { step in
+            try step.history.setTitle(answer.name, of: address.text)
+            if answer.description != nil { try step.history.setWriters(answer.writers, of: address.text) }
+        }
         // The server must not hide a reader, least of all from a person who is asked to trust the list.
         let list = machine?.encryption.keys.members(of: address)
         let shown = Set(answer.members.map(\.user))
@@ -169,7 +202,8 @@ extension RoostClient {
             id: answer.group, name: answer.name, avatar: answer.avatar,
             members: answer.members.map { Group.Member(user: $0.user, isAdmin: $0.admin) }
                 + hidden.map { Group.Member(user: $0, isAdmin: false) },
-            invited: answer.invited ?? [], hasLink: answer.hasLink || list?.isLinkOpen == true)
+            invited: answer.invited ?? [], hasLink: answer.hasLink || list?.isLinkOpen == true,
+            about: answer.description ?? "", isAdminsOnly: answer.writers != nil)
     }
 
     /// Signs the member list as this device knows it. If that is out of date, it waits for the missing changes.

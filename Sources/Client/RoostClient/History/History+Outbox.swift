@@ -19,6 +19,7 @@ extension History {
         where !held.contains(row[1]) {
             guard let entry = try outbox(where: "id = ?", [row[0] as Int64]).first else { continue }
             guard !entry.waitsForTarget, let address = Address(entry.conversation),
+                try !isBarred(entry.content, by: user, in: entry.conversation),
                 let draft = try compose(entry.content, address)
             else {
                 held.insert(entry.conversation)

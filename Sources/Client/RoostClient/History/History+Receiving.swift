@@ -38,6 +38,10 @@ extension History {
         let isUnread = isNew && arrival.author != user && (content.marks != nil || content == .unknown)
         let id = try placeholder ?? insert(hash: hash, arrival)
         try fill(id, with: body, content, isUnread: isUnread)
+        try followWriters(content, arrival)
+        if try isBarred(content, by: arrival.author, in: arrival.conversation, at: arrival.time) {
+            try run("UPDATE message SET note = ? WHERE id = ?", [Message.Note.notFromAdmin.rawValue, id])
+        }
         if !isUnread { try startLifetime(of: id) }
         if arrival.author == user { try settle(id, isNew: true) }
         try run("UPDATE payload SET message = ? WHERE hash = ?", [id, hash.data])
@@ -52,8 +56,9 @@ extension History {
         let placeholder = try hash.flatMap { try self.placeholder(for: $0, arrival) }
         let id = try placeholder ?? insert(hash: hash, arrival)
         try fill(id, with: body, nil, isUnread: hash != nil && !isRead && arrival.author != user)
-        if case .groupChanged(let change) = body, let name = change.name {
-            try setTitle(name, of: arrival.conversation)
+        if case .groupChanged(let change) = body {
+            if let name = change.name { try setTitle(name, of: arrival.conversation) }
+            try followWriters(change, in: arrival.conversation)
         }
         try report(id) { placeholder == nil ? .message($0) : .changed($0) }
     }

@@ -129,6 +129,9 @@ extension RoostClient {
     {
         _ = try credentials()
         let message = try step.history.write(content, to: address.text, replyingTo: replyingTo)
+        if case .online = connection, try step.history.isBarred(content, by: step.history.user, in: address.text) {
+            step.afterCommit { self.catchUp() }
+        }
         if let message, message.isForwarded { try holdFile(of: message, in: step) }
         return message
     }

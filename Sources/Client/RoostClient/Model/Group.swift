@@ -21,6 +21,10 @@ extension RoostClient {
         public internal(set) var invited: [String]
         /// Whether people can join with a link. So long, the server could add readers too.
         public let hasLink: Bool
+        /// What the admins say about the group. The nodes can read it.
+        public internal(set) var about = ""
+        /// Whether only admins send texts and files. All members can react and vote.
+        public internal(set) var isAdminsOnly = false
     }
 
     /// An entry in the list of this person's groups.

@@ -98,13 +98,18 @@ struct GroupAccess: Sendable {
         }
     }
 
-    /// Joins a group by its link.
-    func join(_ address: Address, linkHash hash: [UInt8], as user: UserName) async throws(ResourceError) -> Standing {
+    /// The group, if this is its link.
+    func group(_ address: Address, linkHash hash: [UInt8]) async throws(ResourceError) -> Group {
         guard let group = try await group(address), group.isOpen(to: hash) else {
             // Without a valid link, the caller does not learn which groups exist either.
             throw ResourceError(Group.Refusal.badLink)
         }
-        try check(.join(hash: hash), of: group, by: user)
+        return group
+    }
+
+    /// Joins a group by its link.
+    func join(_ address: Address, linkHash hash: [UInt8], as user: UserName) async throws(ResourceError) -> Standing {
+        try check(.join(hash: hash), of: try await group(address, linkHash: hash), by: user)
         try await note(address, for: user)
         do throws(ResourceError) {
             return try await edit(address, .join(hash: hash), by: user)
@@ -149,6 +154,7 @@ struct GroupAccess: Sendable {
         guard let group = try GroupAccess.group(in: await registers.carryOut(.change(address, .group(change)))) else {
             throw .internalError
         }
+        if group.isDissolved { await removeSettings(of: address) }
         let wanted = version(group)
         for look in 0...GroupAccess.pauses.count {
             if let order = await registers.order(of: address), order.version >= wanted {

@@ -10,6 +10,11 @@ struct GroupAnswer: ResponseEncodable {
         let since: String
     }
 
+    struct Writers: Encodable {
+        let admins: [String]
+        let sinceMs: UInt64
+    }
+
     let group: String
     let name: String
     /// The id of the picture, or empty.
@@ -22,9 +27,14 @@ struct GroupAnswer: ResponseEncodable {
     let members: [Member]
     /// The people whom this request invited instead of adding.
     let invited: [String]?
+    /// Only in the answers to `GET`, `PATCH` and `join`, like `writers`.
+    let description: String?
+    let writers: Writers?
 
-    init(_ standing: GroupAccess.Standing) {
+    init(_ standing: GroupAccess.Standing, settings: GroupSettings? = nil) {
         let group = standing.group
+        description = settings?.description
+        writers = settings?.writers(in: group)
         self.group = standing.address.text
         name = group.name.text
         avatar = group.avatar.text
@@ -46,9 +56,17 @@ struct GroupListAnswer: ResponseEncodable {
         let avatar: String
         let admin: Bool
         let members: Int
+        let writers: GroupAnswer.Writers?
     }
 
     let groups: [Entry]
+}
+
+/// What the holder of a link learns before joining.
+struct GroupPreviewAnswer: ResponseEncodable {
+    let name: String
+    let members: Int
+    let description: String
 }
 
 /// A link to a group: anybody with the secret can join.

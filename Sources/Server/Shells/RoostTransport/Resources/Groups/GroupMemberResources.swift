@@ -124,11 +124,12 @@ struct GroupMemberResources: Sendable {
         let entrance = try await RequestBody.decode(Entrance.self, request, context)
         let hash = GroupMemberResources.hash(of: entrance.secret)
         let address = try GroupRequest.group(in: context)
+        let settings = try await access.settings(of: address)
         let standing = try await access.join(address, linkHash: hash, as: caller.name)
-        return try GroupAnswer(standing).response(from: request, context: context)
+        return try GroupAnswer(standing, settings: settings).response(from: request, context: context)
     }
 
-    private static func hash(of secret: String) -> [UInt8] { SHA256.hash(Array(secret.utf8)) }
+    static func hash(of secret: String) -> [UInt8] { SHA256.hash(Array(secret.utf8)) }
 
     private func edit(
         _ edit: Group.Edit, by author: UserName, _ request: Request, _ context: ResourceContext

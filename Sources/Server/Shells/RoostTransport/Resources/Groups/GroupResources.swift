@@ -19,6 +19,8 @@ struct GroupResources: Sendable {
     struct Edit: Decodable {
         var name: String?
         var avatar: String?
+        var description: String?
+        var adminsOnly: Bool?
     }
 
     struct Successor: Decodable {
@@ -45,28 +47,42 @@ struct GroupResources: Sendable {
     /// `GET /v1/groups`
     func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
-        // Each group costs a request to its owners.
+        // Each group costs two requests to owners.
         try limits.take(.mailbox, .account(caller.name))
-        var entries: [GroupListAnswer.Entry] = []
-        for entry in try await access.accounts.joined(by: caller.name).entries {
+        let user: UserName = caller.name
+        let entries: [GroupListAnswer.Entry?] = try await access.accounts.joined(by: user).entries.mapSideBySide {
+            entry -> GroupListAnswer.Entry? in
             let address = Address(group: entry.group)
-            if let group = try await access.group(address), let member = group.member(Address(caller.name)) {
-                entries.append(
-                    .init(
-                        group: address.text, name: group.name.text, avatar: group.avatar.text, admin: member.isAdmin,
-                        members: group.count))
-            } else if entry.notedAt + GroupResources.pendingTimeMax < access.now {
-                try await access.change(caller.name, .remove(entry))
+            guard let group = try await access.group(address), let member = group.member(Address(user)) else {
+                if entry.notedAt + GroupResources.pendingTimeMax < access.now {
+                    try await access.change(user, .remove(entry))
+                }
+                return nil
             }
+            return GroupListAnswer.Entry(
+                group: address.text, name: group.name.text, avatar: group.avatar.text, admin: member.isAdmin,
+                members: group.count, writers: try await access.settings(of: address).writers(in: group))
         }
-        return try GroupListAnswer(groups: entries).response(from: request, context: context)
+        return try GroupListAnswer(groups: entries.compactMap(\.self)).response(from: request, context: context)
     }
 
     /// `GET /v1/groups/{group}`
     func show(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
         let standing = try await access.standing(try GroupRequest.group(in: context), seenBy: caller.name)
-        return try GroupAnswer(standing).response(from: request, context: context)
+        return try GroupAnswer(standing, settings: try await access.settings(of: standing.address))
+            .response(from: request, context: context)
+    }
+
+    /// `POST /v1/groups/{group}/preview`: needs the secret of the link, but no account.
+    func preview(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        try limits.take(.lookup, .address(context.clientAddress.limitKey))
+        let entrance = try await RequestBody.decode(GroupMemberResources.Entrance.self, request, context)
+        let address = try GroupRequest.group(in: context)
+        let group = try await access.group(address, linkHash: GroupMemberResources.hash(of: entrance.secret))
+        let description = try await access.settings(of: address).description
+        return try GroupPreviewAnswer(name: group.name.text, members: group.count, description: description)
+            .response(from: request, context: context)
     }
 
     /// `PATCH /v1/groups/{group}`
@@ -76,8 +92,10 @@ struct GroupResources: Sendable {
         let address = try GroupRequest.group(in: context)
         let name = try body.name.map(GroupRequest.name)
         let avatar = try body.avatar.map(GroupRequest.avatar)
-        guard name != nil || avatar != nil else {
-            throw ResourceError.badRequest("name or avatar is missing")
+        if let description = body.description { try GroupSettings.check(description: description) }
+        let changesSettings = body.description != nil || body.adminsOnly != nil
+        guard name != nil || avatar != nil || changesSettings else {
+            throw ResourceError.badRequest("name, avatar, description or adminsOnly is missing")
         }
         if let avatar {
             // The file is kept only for somebody who may show it.
@@ -86,10 +104,18 @@ struct GroupResources: Sendable {
             try await avatars.keep(avatar, for: address, by: caller.name)
         }
         var standing: GroupAccess.Standing?
+        if changesSettings {
+            standing = try await access.standing(address, seenBy: caller.name)
+            guard standing?.group.member(Address(caller.name))?.isAdmin == true else {
+                throw ResourceError(Group.Refusal.notAnAdmin)
+            }
+            try await access.set(description: body.description, adminsOnly: body.adminsOnly, of: address)
+        }
         if let name { standing = try await access.edit(address, .rename(name), by: caller.name) }
         if let avatar { standing = try await access.edit(address, .setAvatar(avatar), by: caller.name) }
         guard let standing else { throw ResourceError.internalError }
-        return try GroupAnswer(standing).response(from: request, context: context)
+        return try GroupAnswer(standing, settings: try await access.settings(of: address))
+            .response(from: request, context: context)
     }
 
     /// `POST /v1/groups/{group}/dissolve`
