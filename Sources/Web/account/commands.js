@@ -4,11 +4,12 @@ import { agreeToGroup } from "../device/groups.js";
 import { agreeToPerson, verifiedMarks } from "../device/keys.js";
 import { firstEntry, retire } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
+import { forBackup, takeRecovery } from "../device/recovery.js";
 import { reporting } from "../device/reports.js";
 import { groupKeysForNewDevice } from "../device/sender-keys.js";
 import { groupOf, isGroup, minute } from "../device/state.js";
 import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
-import { headAfterAdding, isSameDevice, makeEntry } from "../encryption/chain.js";
+import { headAfterAdding, isRecoveryCode, isSameDevice, makeEntry } from "../encryption/chain.js";
 import { createLinkCode, linkAnswer, linkRequest, readLinkCode } from "../encryption/linking.js";
 import { signInvitation, signMembers } from "../encryption/members.js";
 import { safetyNumber } from "../encryption/safety-number.js";
@@ -152,7 +153,27 @@ export class Commands {
 
     /** The person has looked at the new devices of the account. */
     knowDevices() {
-        return this.#do((state) => state.changeSelf({ newDevices: [] }));
+        return this.#do((state) => state.changeSelf({ newDevices: state.self.newDevices.filter(isRecoveryCode) }));
+    }
+
+    /** The person knows of the account's recovery code. */
+    knowCode() {
+        return this.#do((state) =>
+            state.changeSelf({ newDevices: state.self.newDevices.filter((id) => !isRecoveryCode(id)) }));
+    }
+
+    /** The chain of this account after a new request. */
+    async ownChain() {
+        return this.#chain((await this.#own()).user);
+    }
+
+    forBackup() {
+        return this.#do(forBackup);
+    }
+
+    /** @param {Parameters<typeof takeRecovery>[1]} recovery */
+    takeRecovery(recovery) {
+        return this.#do((state) => takeRecovery(state, recovery));
     }
 
     /** @param {string} user */
@@ -196,6 +217,21 @@ export class Commands {
      */
     agree(chat) {
         return this.#do((state) => (isGroup(chat) ? agreeToGroup : agreeToPerson)(state, chat));
+    }
+
+    /**
+     * Takes a message back. False if it may have left this browser.
+     *
+     * @param {number} id
+     */
+    withdraw(id) {
+        return this.#do((state) => {
+            const draft = state.drafts.get(id);
+            if (!draft || draft.posted) return false;
+            state.drafts.delete(id);
+            state.updates.push({ type: "withdrawn", id });
+            return true;
+        });
     }
 
     /** @param {string} name A person or a group. */
@@ -245,7 +281,7 @@ export class Commands {
         return { ...answer, invited };
     }
 
-    /** @param {string} group @returns {Promise<{ secret: string }>} */
+    /** @param {string} group @returns {Promise<{ secret: string, version: number }>} */
     openLink(group) {
         return this.#changeGroup(group, "link", []);
     }
@@ -343,6 +379,7 @@ export class Commands {
         /** @type {{ devices: { device: string }[] }} */
         const { devices } = await this.#api.get("devices");
         for (const id of chain.devices.keys()) {
+            if (isRecoveryCode(id)) continue;
             if (id !== own.device && !devices.some(({ device }) => device === `${id}`)) await this.#changeChain(id);
         }
     }
@@ -403,7 +440,7 @@ export class Commands {
             const people = isLink ? {} : { members: added, invitations: invitations.map(toBase64) };
             const change = { version: `${version}`, signature: toBase64(signature), ...people };
             try {
-                return await this.#api.post(`groups/${group}/${resource}`, change);
+                return { version, ...await this.#api.post(`groups/${group}/${resource}`, change) };
             } catch (error) {
                 passOnUnlessChanged(error, attempt);
             }

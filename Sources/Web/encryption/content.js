@@ -76,7 +76,35 @@ const hash = bytes(32);
 const name = string(64);
 const text = string(65_536);
 const lifetimeS = integer(365 * 24 * 3600);
-const marks = { "about?": id, "forwarded?": boolean, "lifetimeS?": lifetimeS };
+
+/** @param {Check} field @returns {Check} */
+const ignoredIfBroken = (field) => (value) => {
+    try {
+        return field(value);
+    } catch {
+        return undefined;
+    }
+};
+
+/** Fields of texts and files that a reader need not know. Drafts and entries have them under the same names. */
+const extras = {
+    album: string(32),
+    note: string(32),
+    /** @type {Check} */
+    call: (value) =>
+        check(value, { id: string(32), "video?": boolean, "state?": string(16), "durationS?": integer(2 ** 31) }),
+};
+
+/** @typedef {Partial<Record<keyof typeof extras, any>>} Extras */
+
+/** @param {object} source @returns {Extras} */
+export const extrasOf = (source) =>
+    Object.fromEntries(Object.entries(source).filter(([key, value]) => Object.hasOwn(extras, key) && value));
+
+const marks = {
+    "about?": id, "forwarded?": boolean, "lifetimeS?": lifetimeS,
+    ...Object.fromEntries(Object.entries(extras).map(([key, field]) => [`${key}?`, ignoredIfBroken(field)])),
+};
 
 /**
  * The fields of each type. Those with a question mark may be missing.
@@ -96,6 +124,10 @@ const types = {
     lifetimes: { chats: list({ chat: name, lifetimeS, changedAtMs: long }, 200) },
     erasure: {},
     answer: {},
+    call: {
+        id: string(32), step: string(16), "side?": string(32), "sdp?": string(32_768),
+        "candidates?": values(string(512), 32), "reason?": string(16), "durationS?": integer(2 ** 31),
+    },
     "group keys": {
         keys: list({ group: name, user: name, device: long, chain: hash, n: integer(1000), public: hash }, 200),
         "lists?": list({ group: name, version: integer(2 ** 32 - 1), hash }, 200),
@@ -104,13 +136,17 @@ const types = {
     "file answer": { id: hash, "gone?": boolean },
     verified: { people: list({ user: name, identity: hash }, 200) },
     history: { id: hash, key: hash, size },
+    "latest request": { beforeMs: long },
+    "latest answer": { id },
     resend: { ids: values(id, 200) },
     resent: { id, "to?": name, "content?": bytesUpTo(65_536), "gone?": boolean },
 };
 
 /** Types that go with `kind: CONTROL`: they are never shown or counted as unread. */
 const controls = [
+    "latest request", "latest answer",
     "answer", "group keys", "file request", "file answer", "verified", "history", "lifetimes", "resend", "resent",
+    "call",
 ];
 
 /** @param {string} type */

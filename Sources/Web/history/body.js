@@ -1,4 +1,5 @@
 import { fromBase64 } from "../encryption/bytes.js";
+import { extrasOf } from "../encryption/content.js";
 
 /**
  * A file, as its readers need it to load and open it. Name and type come from the sender and may be anything.
@@ -24,6 +25,9 @@ import { fromBase64 } from "../encryption/bytes.js";
  * @property {string} [about] The `message` of an entry.
  * @property {number} [lifetimeS]
  * @property {boolean} [forwarded]
+ * @property {string} [album]
+ * @property {import("./calls.js").CallLine} [call]
+ * @property {string} [note]
  * @property {Blob} [source] The file itself, to upload it again when it has expired.
  */
 
@@ -35,7 +39,7 @@ import { fromBase64 } from "../encryption/bytes.js";
 const wellFormed = (text) => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
 /** @param {Draft} draft @returns {import("../encryption/content.js").Content} */
-export function contentOf({ body: { file, ...body }, kind, about: named, lifetimeS = 0, forwarded }) {
+export function contentOf({ body: { file, ...body }, kind, about: named, lifetimeS = 0, forwarded, ...more }) {
     const text = wellFormed(body.text);
     const about = named ? fromBase64(named) : undefined;
     switch (kind) {
@@ -45,7 +49,10 @@ export function contentOf({ body: { file, ...body }, kind, about: named, lifetim
         case "LIFETIME_CHANGE": return { type: "lifetime", lifetimeS };
         case "ERASURE": return { type: "erasure" };
     }
-    const marks = { about, lifetimeS: lifetimeS || undefined, forwarded: forwarded || undefined };
+    const marks = {
+        about, lifetimeS: lifetimeS || undefined, forwarded: forwarded || undefined,
+        ...extrasOf(body), ...extrasOf(more),
+    };
     if (!file) return { type: "text", text, ...marks };
     return { type: "file", ...file, size: BigInt(file.size), name: file.name && wellFormed(file.name), ...marks };
 }

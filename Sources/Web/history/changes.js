@@ -1,10 +1,13 @@
 import { toBase64 } from "../encryption/bytes.js";
 import { isControl, mayChange } from "../encryption/content.js";
 import { ticks } from "../session/outbound-stream.js";
+import { signalled } from "./calls.js";
 import { changed, entryOf } from "./entry.js";
 import { setLifetime, tellLifetimes } from "./lifetimes.js";
 import { Marks } from "./marks.js";
 import { result } from "./transaction.js";
+import { answerLatest, goneKey, showsGap } from "./witness.js";
+import { isBarred, writersAfter } from "./writers.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
 /** @typedef {import("./entry.js").Message} Message */
@@ -23,7 +26,7 @@ import { result } from "./transaction.js";
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
  *     { type: "restored", chat: string, lostMs: number[] } |
- *     { type: "read", read: any } | { type: "done", key: number }} Update
+ *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "done", key: number }} Update
  */
 
 /**
@@ -56,12 +59,17 @@ import { result } from "./transaction.js";
  * @property {number} [draftFiles] How many files are attached to it.
  * @property {boolean} [isMuted]
  * @property {boolean} [isPinned]
+ * @property {boolean} [isArchived] Until the next message, unless the chat is muted.
+ * @property {boolean} [isMentioned] An unread message names this person.
+ * @property {import("./writers.js").Writers} [writers] Only admins write in this group.
+ * @property {{ secret: string, version: number }} [link] The invite link that this device has made.
+ * @property {number} [linkVersion] The group's version at the latest change of its link.
  */
 
 /**
  * What a transaction has changed, for the screen.
  *
- * @typedef {{ entries: Entry[], gone: number[], chats: Chat[], hasTasks?: boolean }} Changed
+ * @typedef {{ entries: Entry[], gone: number[], chats: Chat[], hasTasks?: boolean, signals?: Message[] }} Changed
  */
 
 /** @param {string} name @returns {Chat} */
@@ -90,6 +98,8 @@ export class Changes {
     #hasTasks = false;
     /** @type {string[]} */
     #forgotten = [];
+    /** @type {Message[]} */
+    #signals = [];
     #marks;
     #user;
 
@@ -114,6 +124,10 @@ export class Changes {
             case "progress": return this.progress(update.id, update.fields);
             case "sent": return this.#sent(update.id, update.sentAtMs);
             case "refused": return this.refuse(update.id, update.code);
+            case "withdrawn": {
+                const entry = await this.#byId(update.id);
+                return entry && this.remove({ ...entry, refused: "WITHDRAWN" });
+            }
             case "receipt": return this.#marks.takeReceipt(update.receipt);
             case "groupReceipt": return this.#marks.takeGroupReceipt(update.receipt);
             case "report": return this.#marks.takeReport(update);
@@ -140,7 +154,11 @@ export class Changes {
         if (!message.message || isControl(type)) return this.#add(message);
         // In a repair, a member can claim the id of somebody else's message.
         const ofAuthor = `${key} ${message.author}`;
-        if (await result(this.#payloads.get(ofAuthor))) return;
+        const had = await result(this.#payloads.get(ofAuthor))
+            ?? (type === "waiting" && await result(this.#payloads.get(goneKey(message.message))));
+        // What a backup has brought needs no repair.
+        if (had === "restored" && type === "waiting") this.#forgotten.push(`${message.author} ${message.message}`);
+        if (had) return;
         await this.#add(message);
         if (type === "waiting" || type === "lost") return;
         this.#payloads.put(true, ofAuthor);
@@ -155,6 +173,11 @@ export class Changes {
         const { chat: name, author, atMs, id, content } = message;
         const known = (await this.#named(message.message, name)).find((entry) => entry.author === author);
         if (known && !isPlaceholder(known)) return undefined;
+        const erasedUpToMs = id === undefined ? atMs : Infinity;
+        if (content.note === "erase" && author === this.#user && !name.startsWith("~")) {
+            await this.#erase(name, erasedUpToMs);
+            return this.#addText(message);
+        }
         if (["text", "file", "unknown", "waiting", "lost"].includes(content.type)) return this.#addText(message, known);
         if (known) await this.remove(known);
         const note = (/** @type {any} */ event) => this.append({
@@ -171,7 +194,8 @@ export class Changes {
                 return note({ event: "lifetime", lifetimeS: content.lifetimeS });
             case "erasure":
                 if (name.startsWith("~")) return undefined;
-                await this.#erase(name, id === undefined ? atMs : Infinity);
+                if (author !== this.#user && await this.#hasMessages(name, atMs)) return note({ event: "eraseAsked" });
+                await this.#erase(name, erasedUpToMs);
                 return note({ event: "erased" });
             case "event":
                 if (content.event.event !== "newIdentity") return note(content.event);
@@ -181,6 +205,20 @@ export class Changes {
                 }
                 await note(content.event);
                 return this.#marks.takeNewIdentity(name, author);
+            case "call": {
+                if (name.startsWith("~")) return undefined;
+                // Only changes with a conversation reach the tabs.
+                await this.chat(name);
+                this.#signals.push(message);
+                const entry = await signalled(this.#entries, message);
+                return entry && this.put(entry);
+            }
+            case "latest request": {
+                const answer = await answerLatest(this.#entries, message, this.#user);
+                return answer && this.#addTask(answer);
+            }
+            case "latest answer":
+                return await showsGap(this.#entries, this.#payloads, message) && note({ event: "backupOlder" });
             case "history": {
                 const history = { id: content.id, key: content.key, size: Number(content.size) };
                 return author === this.#user ? this.#addTask({ history }) : undefined;
@@ -395,11 +433,53 @@ export class Changes {
         else this.#payloads.delete(key);
     }
 
+    /**
+     * Empties a conversation on this device. Its files stay on the nodes for the others.
+     *
+     * @param {string} name
+     */
+    async clear(name) {
+        await this.#marks.erase(name, Infinity);
+        for (const entry of await this.#entriesIn(name)) this.#delete(entry);
+        Object.assign(await this.chat(name), { last: null, unread: 0, draft: "", isArchived: false, isPinned: false });
+    }
+
+    /** @param {number} key @param {Partial<Entry>} fields */
+    async amend(key, fields) {
+        const entry = await result(this.#entries.get(key));
+        if (entry) await this.put({ ...entry, ...fields });
+    }
+
+    /**
+     * The backlog may have come before the rule.
+     *
+     * @param {string} name
+     * @param {Chat["writers"]} writers
+     */
+    async setWriters(name, writers) {
+        const chat = await this.chat(name);
+        const isNew = chat.writers?.sinceMs !== writers?.sinceMs;
+        chat.writers = writers;
+        for (const entry of isNew ? await result(this.#entries.index("unread").getAll(name)) : []) {
+            if (isBarred(writers, entry.author, entry.atMs)) await this.put({ ...entry, isFolded: true });
+        }
+    }
+
+    /** @param {string} name @returns {Promise<Entry[]>} */
+    #entriesIn(name) {
+        return result(this.#entries.index("chat").getAll(IDBKeyRange.bound([name, 0], [name, Infinity])));
+    }
+
+    /** @param {string} name @param {number} upToMs */
+    async #hasMessages(name, upToMs) {
+        const entries = await this.#entriesIn(name);
+        return entries.some(({ type, note, atMs }) => type === "text" && note !== "erase" && atMs <= upToMs);
+    }
+
     /** @param {string} name @param {number} upToMs An erasure can arrive behind later messages. */
     async #erase(name, upToMs) {
         await this.#marks.erase(name, upToMs);
-        const all = IDBKeyRange.bound([name, 0], [name, Infinity]);
-        for (const entry of await result(this.#entries.index("chat").getAll(all))) {
+        for (const entry of await this.#entriesIn(name)) {
             if (entry.atMs <= upToMs) this.#delete(entry);
             if (entry.atMs <= upToMs) this.#release(entry);
         }
@@ -409,6 +489,8 @@ export class Changes {
     /** @param {Entry} entry */
     #delete(entry) {
         this.#entries.delete(entry.key);
+        const isLasting = ["text", "gone"].includes(entry.type) && !entry.lifetimeS;
+        if (entry.message && isLasting) this.#payloads.put(true, goneKey(entry.message));
         this.#gone.add(entry.key);
         this.#changed.delete(entry.key);
         this.#forget(entry);
@@ -437,10 +519,11 @@ export class Changes {
     /** Writes the conversations, and returns what is new on the screen. */
     async end() {
         for (const [chat, opened] of await this.#marks.end()) this.#addTask({ chat, opened });
+        for (const chat of this.#chats.values()) chat.isMentioned &&= chat.unread > 0;
         for (const chat of this.#chats.values()) await result(this.#chatStore.put(chat));
         if (this.#forgotten.length > 0) this.#addTask({ forget: this.#forgotten });
         const [entries, chats] = [[...this.#changed.values()], [...this.#chats.values()]];
-        return { entries, gone: [...this.#gone], chats, hasTasks: this.#hasTasks };
+        return { entries, gone: [...this.#gone], chats, hasTasks: this.#hasTasks, signals: this.#signals };
     }
 
     /**
@@ -488,6 +571,9 @@ export class Changes {
         const { unread, ...entry } = entryOf(message, this.#user, Date.now());
         // A message without a lifetime proves nothing: its author may not know of the change either.
         if (entry.lifetimeS && entry.id === undefined) setLifetime(chat, entry.lifetimeS, 0);
+        if (unread && isBarred(chat.writers, entry.author, entry.atMs)) entry.isFolded = true;
+        else if (unread && entry.isMention) chat.isMentioned = true;
+        if (!entry.isFolded && (!chat.isMuted || entry.isMention)) chat.isArchived &&= false;
         if (waiting) {
             // Nobody has seen the text yet.
             const isNew = unread && entry.type === "text" && !waiting.unread;
@@ -530,7 +616,10 @@ export class Changes {
         const key = Number(await result(this.#entries.add(entry)));
         const whole = { ...entry, key };
         this.#changed.set(key, whole);
-        (await this.chat(entry.chat)).last = whole;
+        const chat = await this.chat(entry.chat);
+        chat.last = whole;
+        chat.writers &&= writersAfter(chat.writers, entry);
+        if (["linkMade", "linkRevoked"].includes(entry.event?.event)) chat.linkVersion = entry.event.version;
         return whole;
     }
 

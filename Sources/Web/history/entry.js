@@ -1,6 +1,7 @@
 import { toBase64 } from "../encryption/bytes.js";
-import { mayChange } from "../encryption/content.js";
+import { extrasOf, mayChange } from "../encryption/content.js";
 import { ticks } from "../session/outbound-stream.js";
+import { mentionedIn } from "./markup.js";
 
 // What a conversation consists of, and how messages change it. Nothing here touches the database.
 
@@ -47,6 +48,12 @@ import { ticks } from "../session/outbound-stream.js";
  * @property {string} [answers] The message that it answers.
  * @property {"asked" | "back" | "gone"} [fileState] The file has expired, and its author was asked for it.
  * @property {Record<string, string>} [reactions] By person.
+ * @property {string} [album] Joins files and their caption.
+ * @property {import("./calls.js").CallLine} [call]
+ * @property {string} [note] The change or the request that the text tells of.
+ * @property {boolean} [isDeclined] The person has refused its request to erase the chat.
+ * @property {boolean} [isFolded] A member has written it where only admins may.
+ * @property {boolean} [isMention] It names this person in a group.
  * @property {boolean} [isEdited]
  * @property {boolean} [isForwarded]
  * @property {number} [lifetimeS]
@@ -88,10 +95,13 @@ const addressOf = ({ device, stream, n }) => [device, stream, n];
  */
 export function entryOf({ content, ...place }, user, nowMs) {
     const { type, text = "", about, lifetimeS, forwarded, ...file } = content;
+    const extras = extrasOf(content);
+    for (const name of Object.keys(extras)) delete file[name];
     const isOwn = place.author === user;
     const isSent = isOwn && place.id === undefined;
     return {
-        ...place, text,
+        ...place, text, ...extras,
+        ...(place.chat.startsWith("~") && !forwarded && mentionedIn(text).includes(user) ? { isMention: true } : {}),
         type: type === "file" ? "text" : /** @type {Entry["type"]} */ (type),
         ...(type === "file" ? { file: /** @type {any} */ ({ ...file, size: Number(file.size) }) } : {}),
         ...(about ? { answers: toBase64(about) } : {}),

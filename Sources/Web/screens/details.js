@@ -1,21 +1,26 @@
+import { isolate, t, tCount } from "../languages/text.js";
+import { readNames } from "../typing/people.js";
+import { barrierSentence } from "./barrier.js";
+import { askToErase, deleteChat } from "./chat-removal.js";
 import { ask, fillIn, toast } from "./dialogs.js";
+import { exportChat } from "./export-chat.js";
+import { naming } from "./finding.js";
+import { describe, setAdminsOnly } from "./group-settings.js";
 import { isGroup } from "./home.js";
 import { egg, fill, make, refill, tool } from "./make.js";
 import { Pane } from "./pane.js";
 import { action, choice, person, section, selection } from "./parts.js";
+import { makePoll } from "./polls.js";
+import { portraitButtons } from "./portrait-choice.js";
+import { richText } from "./rich-text.js";
 import { go, pathTo } from "./route.js";
 import { compareSafetyNumber } from "./safety.js";
-import { lastSeen, lifetimes, plural, span } from "./words.js";
-
-/** @param {string} text User names, as somebody types them. */
-export const namesIn = (text) => text.toLowerCase().split(/[\s,]+/).filter(Boolean);
+import { lastSeen, lifetimes, span } from "./words.js";
 
 /** What belongs to a conversation: the person or the members, and what one may change. */
 export class Details extends Pane {
     #page = make("div");
     #state = "";
-    /** The server tells the secret of a link only when the link is made. */
-    #link = "";
 
     /**
      * @param {import("./home.js").Home} home
@@ -28,10 +33,11 @@ export class Details extends Pane {
 
     begin() {
         const { home, name } = this;
-        const close = tool("close", "Close details", { href: pathTo("chat", name) });
-        fill(this, { class: "pane side", role: "region", "aria-label": `Details of ${home.titleOf(name)}` },
+        const close = tool("close", t("Close details"), { href: pathTo("chat", name) });
+        const label = t("Details of {title}", { title: home.titleOf(name) });
+        fill(this, { class: "pane side", role: "region", "aria-label": label },
             make("div", { class: "bar" }, close),
-            make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Details" },
+            make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": t("Details") },
                 this.alert, this.#page));
         if (isGroup(name)) void this.attempt(() => home.refresh(name));
         close.focus();
@@ -39,38 +45,73 @@ export class Details extends Pane {
 
     draw() {
         const { home, name } = this;
-        const { lifetimeS, isMuted, isPinned } = home.chats.get(name) ?? {};
+        const { lifetimeS, isMuted, isPinned, isArchived } = home.chats.get(name) ?? {};
         const { verified, strangers, unconfirmed } = home.client.trust;
         const members = home.known.get(name)?.members?.map((/** @type {any} */ { user }) => home.titleOf(user));
         const state = JSON.stringify([
-            home.known.get(name), home.presence.get(name), lifetimeS, isMuted, isPinned, this.#link, members,
-            verified, strangers.get(name), unconfirmed.get(name),
+            { ...home.known.get(name), atMs: 0 }, home.presence.get(name), lifetimeS, isMuted, isPinned, isArchived,
+            this.#link, members, home.barrierOf(name), verified, strangers.get(name), unconfirmed.get(name),
         ]);
         if (state === this.#state) return;
         this.#state = state;
-        refill(this.#page, isGroup(name) ? this.#group() : this.#person());
+        refill(this.#page,
+            home.known.get(name)?.isGone ? this.#gone() : isGroup(name) ? this.#group() : this.#person());
+    }
+
+    /** The link that this device has made, while it works. */
+    get #link() {
+        const { link, linkVersion = 0 } = this.home.chats.get(this.name) ?? {};
+        if (!link || link.version < linkVersion || !this.home.known.get(this.name)?.hasLink) return "";
+        return `${location.origin}${location.pathname}${pathTo("join", this.name, link.secret)}`;
+    }
+
+    /** @param {string} status @param {...import("./make.js").Child} more */
+    #hero(status, ...more) {
+        const title = this.home.titleOf(this.name);
+        return make("div", { class: "hero" }, egg(this.name, title, "l"), make("h1", { dir: "auto" }, title),
+            make("p", { class: "soft small" }, status), more);
+    }
+
+    #gone() {
+        return [this.#hero(barrierSentence(this.home, this.name)), ...this.#common(), this.#endings()];
+    }
+
+    /** @param {...import("./make.js").Child} more */
+    #endings(...more) {
+        const { home, name } = this;
+        const save = () => this.attempt(() => exportChat(home, name));
+        const remove = () => this.attempt(() => deleteChat(home, name));
+        return section("", [
+            action({ symbol: "download", text: t("Export chat"), act: save }),
+            action({ symbol: "trash", text: t("Delete for me"), isBad: true, act: remove }), ...more,
+        ]);
     }
 
     #common() {
         const { home, name } = this;
-        const { lifetimeS = 0, isMuted = false, isPinned = false } = home.chats.get(name) ?? {};
+        const { lifetimeS = 0, isMuted = false, isPinned = false, isArchived = false } = home.chats.get(name) ?? {};
         const times = lifetimes.includes(lifetimeS) ? lifetimes : [...lifetimes, lifetimeS];
         return [
-            section("", [selection({
-                symbol: "timer", text: "Disappear after", value: lifetimeS,
-                options: times.map((seconds) => ({ value: seconds, text: seconds ? span(seconds) : "Never" })),
+            !home.barrierOf(name) && section("", [selection({
+                symbol: "timer", text: t("Disappear after"), value: lifetimeS,
+                options: times.map((seconds) => ({ value: seconds, text: seconds ? span(seconds) : t("Never") })),
                 change: (lifetimeS) => void home.client.send({
                     to: name, kind: "LIFETIME_CHANGE", body: { text: "" }, ...(lifetimeS ? { lifetimeS } : {}),
                 }),
-            })], "Everybody here can change this. It counts for what is written from then on."),
+            })], t("Everybody here can change this. It counts for what is written from then on.")),
             section("", [
                 choice({
-                    symbol: "mute", text: "Muted", isOn: isMuted,
+                    symbol: "mute", text: t("Muted"), isOn: isMuted,
                     change: (isMuted) => home.client.keep(name, { isMuted }),
                 }),
                 choice({
-                    symbol: "pin", text: "Pinned", isOn: isPinned,
+                    symbol: "pin", text: t("Pinned"), isOn: isPinned,
                     change: (isPinned) => home.client.keep(name, { isPinned }),
+                }),
+                choice({
+                    symbol: "archive", text: t("Archived"), isOn: isArchived,
+                    hint: t("A new message brings it back, unless it is muted."),
+                    change: (isArchived) => home.client.keep(name, { isArchived }),
                 }),
             ]),
         ];
@@ -79,49 +120,43 @@ export class Details extends Pane {
     #person() {
         const { home, name } = this;
         const { state, lastSeenMs } = home.presence.get(name) ?? {};
-        const first = home.shortName(name);
-        const status = state === "ONLINE" ? ", online"
-            : lastSeenMs ? `, ${lastSeen(Number(lastSeenMs), home.client.now())}` : "";
+        const isBlocked = home.barrierOf(name) === "blocked";
+        const status = isBlocked ? t("Blocked") : state === "ONLINE" ? t("online")
+            : lastSeenMs && lastSeen(Number(lastSeenMs), home.client.now());
+        const erase = () => this.attempt(() => askToErase(home, name));
+        const unblock = () => this.attempt(() => home.setBlocked(name, false));
+        const title = home.titleOf(name);
         const addContact = async () => {
-            if (await this.attempt(() => home.api.put(`contacts/${name}`))) toast("Added to your contacts");
+            if (await this.attempt(() => home.api.put(`contacts/${name}`))) toast(t("Added to your contacts"));
         };
         return [
-            make("div", { class: "hero" }, egg(name, home.titleOf(name), "l"),
-                make("h1", { dir: "auto" }, home.titleOf(name)), make("p", { class: "soft small" }, name + status)),
+            this.#hero([isolate(name), status].filter(Boolean).join(" · ")),
             section("", [action({
-                symbol: "shield", text: "Safety number", act: () => compareSafetyNumber(home, name),
-                value: home.client.trust.verified.includes(name) ? "Compared" : "Not compared",
+                symbol: "shield", text: t("Safety number"), act: () => compareSafetyNumber(home, name),
+                value: home.client.trust.verified.includes(name) ? t("Compared") : t("Not compared"),
             })]),
             ...this.#common(),
-            section("", [action({ symbol: "invite", text: "Add to contacts", act: addContact })]),
-            section("", [
-                action({ symbol: "trash", text: "Erase this chat for both", isBad: true, act: () => this.#erase() }),
-                action({ symbol: "block", text: `Block ${first}`, isBad: true, act: () => this.#block() }),
+            !isBlocked && section("", [
+                action({ symbol: "poll", text: t("New poll"), act: () => makePoll(home, name) }),
+                action({ symbol: "invite", text: t("Add to contacts"), act: addContact }),
             ]),
+            this.#endings(
+                !isBlocked && action({ symbol: "trash", text: t("Erase this chat for both"), isBad: true, act: erase }),
+                action({
+                    symbol: "block", isBad: !isBlocked, act: isBlocked ? unblock : () => this.#block(),
+                    text: isBlocked ? t("Unblock {name}", { name: title }) : t("Block {name}", { name: title }),
+                })),
         ];
     }
 
-    async #erase() {
-        const { home, name } = this;
-        const answer = await ask({
-            title: "Erase this chat for both?", keep: "Keep it",
-            choices: [{ value: "erase", text: "Erase it", isBad: true }],
-            text: `All messages between you and ${home.shortName(name)} are deleted, here and there.`,
-        });
-        if (!answer) return;
-        await this.attempt(async () => {
-            await home.api.delete(`conversations/${name}`);
-            await home.client.send({ to: name, kind: "ERASURE", body: { text: "" } });
-        });
-    }
-
     async #block() {
-        const first = this.home.shortName(this.name);
+        const name = this.home.titleOf(this.name);
         const answer = await ask({
-            title: `Block ${first}?`, text: `Nothing that ${first} writes comes to you. Nobody tells ${first}.`,
-            keep: "Do not block", choices: [{ value: "block", text: "Block", isBad: true }],
+            title: t("Block {name}?", { name }),
+            text: t("Nothing that {name} writes comes to you. Nobody tells {name}.", { name }),
+            keep: t("Do not block"), choices: [{ value: "block", text: t("Block"), isBad: true }],
         });
-        if (answer && await this.attempt(() => this.home.api.put(`blocks/${this.name}`))) toast("Blocked");
+        if (answer && await this.attempt(() => this.home.setBlocked(this.name, true))) toast(t("Blocked"));
     }
 
     /**
@@ -146,53 +181,73 @@ export class Details extends Pane {
         const strangers = home.client.trust.strangers.get(name) ?? [];
         const path = `groups/${name}`;
         const rename = () => fillIn({
-            title: "Name of the group", fields: [{ label: "Name", value: title }], deed: "Save",
-            hint: "Everybody in it sees the name.",
+            title: t("Name of the group"), fields: [{ label: t("Name"), value: title }], deed: t("Save"),
+            hint: t("Everybody in it sees the name."),
             save: ([text]) => this.#change(() => home.api.patch(path, { name: text })),
         });
         const add = () => fillIn({
-            title: "Add people", fields: [{ label: "User names" }], hint: "With spaces between them.", deed: "Add",
-            save: ([text]) => this.#change(() => home.client.addMembers(name, namesIn(text))),
+            title: t("Add people"), fields: [{ label: t("User names") }],
+            hint: t("With spaces between them."), deed: t("Add"),
+            save: ([text]) => this.#change(() =>
+                naming(home.api, readNames(text), (names) => home.client.addMembers(name, names))),
         });
         return [
-            make("div", { class: "hero" }, egg(name, title, "l"), make("h1", { dir: "auto" }, title),
-                make("p", { class: "soft small" }, plural(members.length, "member", "members")),
-                isAdmin && make("button", { class: "text-btn small", type: "button", click: rename }, "Rename")),
-            section("Members", [
-                isAdmin && action({ symbol: "invite", text: "Add people", act: add }),
+            this.#hero(tCount(members.length, "{count} member", "{count} members"),
+                isAdmin && make("button", { class: "text-btn small", type: "button", click: rename }, t("Rename")),
+                isAdmin && portraitButtons(home, name)),
+            this.#settings(isAdmin),
+            section(t("Members"), [
+                isAdmin && action({ symbol: "invite", text: t("Add people"), act: add }),
                 ...members.map(({ user, admin }) => make("button", {
                     class: "row", type: "button", id: `member-${user}`, click: () => this.#manage(user, admin, isAdmin),
-                }, person(home, user, strangers.includes(user) && "Not added by a member: reads nothing"),
-                admin && make("span", { class: "val" }, "Admin"))),
+                }, person(home, user, strangers.includes(user) && t("Not added by a member: reads nothing")),
+                admin && make("span", { class: "val" }, t("Admin")))),
             ]),
             isAdmin && this.#invitation(hasLink),
             ...this.#common(),
-            section("", [action({ symbol: "leave", text: "Leave the group", isBad: true, act: () => this.#leave() })]),
+            this.#endings(
+                action({ symbol: "leave", text: t("Leave the group"), isBad: true, act: () => this.#leave() })),
         ];
+    }
+
+    /** @param {boolean} isAdmin */
+    #settings(isAdmin) {
+        const { home, name } = this;
+        const { description, writers } = home.known.get(name) ?? {};
+        // An earlier release of the nodes has no settings.
+        if (description === undefined || !(description || isAdmin)) return undefined;
+        const change = async (/** @type {boolean} */ isOn) => {
+            await this.attempt(() => setAdminsOnly(home, name, isOn));
+            // After a failure the switch goes back.
+            this.#state = "";
+            this.draw();
+        };
+        return section(t("About this group"), [
+            description && make("div", { class: "row" },
+                make("p", { class: "about grow", dir: "auto" }, richText(description))),
+            isAdmin && action({ symbol: "edit", text: t("Edit the description"), act: () => describe(home, name) }),
+            isAdmin && choice({ symbol: "lock", text: t("Only admins write"), isOn: !!writers, change }),
+        ]);
     }
 
     /** @param {boolean} hasLink */
     #invitation(hasLink) {
         const { home, name } = this;
-        const makeLink = () => this.attempt(() => this.#change(async () => {
-            const { secret } = await home.client.openLink(name);
-            this.#link = `${location.origin}${location.pathname}${pathTo("join", name, secret)}`;
-        }));
-        const end = () => this.attempt(() => this.#change(async () => {
-            await home.client.closeLink(name);
-            this.#link = "";
-        }));
+        const makeLink = () => this.attempt(() => this.#change(() => home.client.openLink(name)));
+        const end = () => this.attempt(() => this.#change(() => home.client.closeLink(name)));
         const copy = async () => {
             await navigator.clipboard.writeText(this.#link);
-            toast("Copied");
+            toast(t("Copied"));
         };
-        return section("Invite link", [
-            this.#link && make("p", { class: "row link" }, this.#link),
-            this.#link && action({ symbol: "copy", text: "Copy the link", act: copy }),
-            action({ symbol: "link", text: hasLink ? "Make a new link" : "Make a link", act: makeLink }),
-            hasLink && action({ symbol: "close", text: "Switch the link off", isBad: true, act: end }),
-        ], "Everybody who has the link can come in and read, and while it is on, the server could let somebody in "
-            + "too. A new link ends the old one.");
+        return section(t("Invite link"), [
+            this.#link && make("p", { class: "row link", dir: "ltr" }, this.#link),
+            hasLink && !this.#link
+                && make("p", { class: "row hint" }, t("Only the device that made the link shows it.")),
+            this.#link && action({ symbol: "copy", text: t("Copy the link"), act: copy }),
+            action({ symbol: "link", text: hasLink ? t("Make a new link") : t("Make a link"), act: makeLink }),
+            hasLink && action({ symbol: "close", text: t("Switch the link off"), isBad: true, act: end }),
+        ], t("Everybody who has the link can come in and read, and while it is on, the server could let somebody in "
+            + "too. A new link ends the old one."));
     }
 
     /**
@@ -207,11 +262,11 @@ export class Details extends Pane {
         if (user === me) return;
         const path = `groups/${this.name}`;
         const answer = !isAdmin ? "write" : await ask({
-            title: this.home.titleOf(user), text: `${user}, in this group`, keep: "Close",
+            title: this.home.titleOf(user), text: t("{name}, in this group", { name: user }), keep: t("Close"),
             choices: [
-                { value: "remove", text: "Remove", isBad: true },
-                { value: "role", text: isTheirs ? "Make a plain member" : "Make an admin" },
-                { value: "write", text: "Write" },
+                { value: "remove", text: t("Remove"), isBad: true },
+                { value: "role", text: isTheirs ? t("Make a plain member") : t("Make an admin") },
+                { value: "write", text: t("Write") },
             ],
         });
         if (answer === "write") go("chat", user);
@@ -225,11 +280,12 @@ export class Details extends Pane {
 
     async #leave() {
         const answer = await ask({
-            title: "Leave the group?", text: "You get no more of its messages. What you have stays.", keep: "Stay",
-            choices: [{ value: "leave", text: "Leave", isBad: true }],
+            title: t("Leave the group?"), text: t("You get no more of its messages. What you have stays."),
+            keep: t("Stay"),
+            choices: [{ value: "leave", text: t("Leave"), isBad: true }],
         });
         const path = `groups/${this.name}/members/${this.home.user}`;
-        if (answer && await this.attempt(() => this.home.api.delete(path))) go("chat", this.name);
+        if (answer && await this.attempt(() => this.#change(() => this.home.api.delete(path)))) go("chat", this.name);
     }
 }
 

@@ -1,3 +1,5 @@
+import { t } from "../languages/text.js";
+import { addLayer } from "./layers.js";
 import { make, tool } from "./make.js";
 import { field } from "./parts.js";
 import { explain } from "./words.js";
@@ -16,6 +18,8 @@ export function open(attributes, ...content) {
     dialog.addEventListener("close", () => dialog.remove());
     document.body.append(dialog);
     dialog.showModal();
+    addLayer(() => dialog.open,
+        () => dialog.dispatchEvent(new Event("cancel", { cancelable: true })) && dialog.close());
     return dialog;
 }
 
@@ -25,16 +29,18 @@ export function open(attributes, ...content) {
  * @param {object} question
  * @param {string} question.title
  * @param {string} question.text
+ * @param {import("./make.js").Child[]} [question.more] Stands above the text.
  * @param {string} question.keep The way out says what stays.
  * @param {{ value: string, text: string, isBad?: boolean }[]} question.choices
  * @returns {Promise<string>}
  */
-export function ask({ title, text, keep, choices }) {
+export function ask({ title, text, more, keep, choices }) {
     return new Promise((resolve) => {
         const button = (/** @type {string} */ value, /** @type {string} */ text, classes = "") =>
             make("button", { class: `btn ${classes}`, type: "button", click: () => dialog.close(value) }, text);
         const dialog = open({ "aria-labelledby": "ask-title", close: () => resolve(dialog.returnValue) },
-            make("h2", { id: "ask-title", tabindex: -1, autofocus: true }, title), make("p", { class: "soft" }, text),
+            make("h2", { id: "ask-title", tabindex: -1, autofocus: true }, title), more,
+            make("p", { class: "soft" }, text),
             make("div", { class: "btns" }, button("", keep), choices.map(({ value, text, isBad }, i) => {
                 return button(value, text, `${isBad ? "no" : ""} ${i === choices.length - 1 ? "main" : ""}`);
             })));
@@ -50,7 +56,7 @@ export function ask({ title, text, keep, choices }) {
 export function openDialog(title, ...content) {
     const dialog = open({ "aria-labelledby": "dialog-title" },
         make("div", { class: "bar" }, make("h2", { id: "dialog-title", tabindex: -1, autofocus: true }, title),
-            tool("close", "Close", { click: () => dialog.close() })),
+            tool("close", t("Close"), { click: () => dialog.close() })),
         ...content);
     return dialog;
 }

@@ -1,9 +1,12 @@
 import { Api, Refusal } from "../account/api.js";
+import { isBarred } from "../history/writers.js";
 import { openClient } from "../session/client.js";
 import { ticks } from "../session/outbound-stream.js";
+import { Backups } from "./backups.js";
 import { DraftFiles } from "./draft-files.js";
 import { Names } from "./names.js";
 import { Notifier } from "./notifier.js";
+import { showPortraits } from "./portraits.js";
 import { restWhenFrozen } from "./resting.js";
 import { Uploads } from "./uploads.js";
 
@@ -92,6 +95,10 @@ export class Home extends EventTarget {
     #isNoting = false;
     /** @type {Set<string>} */
     #asked = new Set();
+    /** @type {Set<string>} */
+    #queued = new Set();
+    /** @type {string[]} */
+    #blocked = [];
     #asking = Promise.resolve();
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #awayTimer;
@@ -110,6 +117,7 @@ export class Home extends EventTarget {
         this.user = account.user;
         this.api = new Api(account.token);
         this.notifier = new Notifier(this);
+        this.backups = new Backups(this);
         this.uploads = new Uploads(this);
         this.draftFiles = new DraftFiles(this);
         this.#end = end;
@@ -129,6 +137,7 @@ export class Home extends EventTarget {
         home.#names = undefined;
         restWhenFrozen(home.client, home.#closed.signal);
         for (const chat of chats) home.chats.set(chat.name, chat);
+        showPortraits(home);
         home.client.greet();
         void home.uploads.resume();
         return home;
@@ -158,6 +167,8 @@ export class Home extends EventTarget {
 
     /** The server then ends the connection, and that empties the storage in all tabs. */
     async logOut() {
+        const { code, devices } = this.client.trust;
+        if (code && `${devices}` === this.account.device) await this.backups.save();
         localStorage.setItem(leaving, this.account.device);
         try {
             await this.client.logOut();
@@ -219,7 +230,7 @@ export class Home extends EventTarget {
     get list() {
         // A group cannot be found by its name, so it is here even without a message.
         const shown = [...this.chats.values()].filter(({ name, last, draft, draftFiles }) =>
-            last || draft || draftFiles || (isGroup(name) && this.known.has(name)));
+            last || draft || draftFiles || (isGroup(name) && this.known.has(name) && !this.known.get(name).isGone));
         const place = (/** @type {Chat} */ { last, draft, draftFiles }) =>
             last?.key ?? (draft || draftFiles ? Number.MAX_VALUE : 0);
         return shown.sort((a, b) => Number(b.isPinned ?? false) - Number(a.isPinned ?? false) || place(b) - place(a));
@@ -241,14 +252,58 @@ export class Home extends EventTarget {
     }
 
     /**
-     * The first word of a person's name, for sentences.
+     * A name in a sentence. It is the whole one: its first word may be a title.
      *
      * @param {string} name
      */
     shortName(name) {
-        this.#meet(name);
-        this.#names ??= new Names(this.known);
-        return this.#names.shortName(name);
+        return this.titleOf(name);
+    }
+
+    /**
+     * Empty unless this person is in the group.
+     *
+     * @param {string} chat
+     * @returns {{ user: string, admin: boolean }[]}
+     */
+    membersOf(chat) {
+        return this.known.get(chat)?.members ?? [];
+    }
+
+    /** @param {string} group */
+    isAdmin(group, name = this.user) {
+        return this.membersOf(group).some(({ user, admin }) => admin && user === name);
+    }
+
+    /**
+     * Why the person cannot write in a chat.
+     *
+     * @param {string} chat
+     */
+    barrierOf(chat) {
+        if (this.known.get(chat)?.isGone) return isGroup(chat) ? "left" : "deleted";
+        if (this.#blocked.includes(chat)) return "blocked";
+        return isBarred(this.chats.get(chat)?.writers, this.user) ? "adminsOnly" : "";
+    }
+
+    /**
+     * Whether reactions, votes and deletions can go to a chat.
+     *
+     * @param {string} chat
+     */
+    reaches(chat) {
+        return ["", "adminsOnly"].includes(this.barrierOf(chat));
+    }
+
+    /** @param {string} name @param {boolean} isBlocked */
+    async setBlocked(name, isBlocked) {
+        await this.api.request(isBlocked ? "PUT" : "DELETE", `blocks/${name}`);
+        await this.#refreshBlocks();
+    }
+
+    async #refreshBlocks() {
+        this.#blocked = (await this.api.get("blocks")).blocked;
+        this.note();
     }
 
     /**
@@ -267,7 +322,11 @@ export class Home extends EventTarget {
      * @param {string} name
      */
     show(name) {
-        if (name !== this.#open) this.#meetAgain(name);
+        if (name && name !== this.#open) {
+            this.#meet(name, true);
+            // No frame tells of a block on another device. After a failure the next connection asks again.
+            if (this.#isOnline && !isGroup(name)) this.#refreshBlocks().catch(() => {});
+        }
         this.#open = name;
         this.#watch();
     }
@@ -289,8 +348,15 @@ export class Home extends EventTarget {
      * @param {string} name
      */
     async refresh(name) {
-        const answer = await this.api.get(isGroup(name) ? `groups/${name}` : `users/${name}`);
-        this.learn(name, answer);
+        try {
+            this.learn(name, await this.api.get(isGroup(name) ? `groups/${name}` : `users/${name}`));
+        } catch (error) {
+            const isUnknown = error instanceof Refusal && ["UNKNOWN_GROUP", "UNKNOWN_USER"].includes(error.code);
+            const hasWritten = Object.keys(this.chats.get(name)?.stored ?? {}).length > 0;
+            if (!isUnknown || !(isGroup(name) || hasWritten || this.known.has(name))) throw error;
+            const { name: title, displayName } = this.known.get(name) ?? {};
+            this.learn(name, { name: title, displayName, isGone: true });
+        }
     }
 
     /**
@@ -307,7 +373,13 @@ export class Home extends EventTarget {
         this.known.set(name, known);
         this.#names = undefined;
         void this.client.know(name, known);
+        if ("description" in answer) this.#setWriters(name, answer.writers);
         this.note();
+    }
+
+    /** @param {string} group @param {Chat["writers"]} writers */
+    #setWriters(group, writers) {
+        if (writers || this.chats.get(group)?.writers) void this.client.setWriters(group, writers);
     }
 
     async refreshRequests() {
@@ -328,7 +400,9 @@ export class Home extends EventTarget {
                 return this.#setOnline(true);
             case "history": return void this.dispatchEvent(new Event("history"));
             case "keysLost": return localStorage.setItem(keyless, this.account.device);
-            case "trust": return this.note();
+            case "trust":
+                this.dispatchEvent(new Event("trust"));
+                return this.note();
             case "drained": return void this.#catchUp();
             case "reconnect": return this.#setOnline(false);
             case "stop": return this.#end(event.code, event.text);
@@ -339,11 +413,12 @@ export class Home extends EventTarget {
     /** @param {import("../history/changes.js").Changed} changed */
     #takeChanges(changed) {
         for (const chat of changed.chats) this.chats.set(chat.name, chat);
-        for (const { chat, author, event, tick = 0 } of changed.entries) {
+        for (const { chat, author, event, note, refused, loss, tick = 0 } of changed.entries) {
             if (tick >= ticks.sent) this.delays.delete(chat);
             if (this.#typing.get(chat)?.from === author) this.#typing.delete(chat);
-            if (isGroup(chat) && event) this.#meet(chat, true);
-            if (event?.event === "newIdentity") this.#meetAgain(author);
+            const isBack = author === chat && this.known.get(chat)?.isGone;
+            if ((isGroup(chat) && (event || note)) || refused || loss || isBack) this.#meet(chat, true);
+            if (event?.event === "newIdentity") this.#meet(author, true);
         }
         this.dispatchEvent(new CustomEvent("entries", { detail: changed }));
         this.note();
@@ -393,15 +468,20 @@ export class Home extends EventTarget {
         void this.notifier.subscribe();
         void this.uploads.resume();
         try {
-            const [me, groups] = await Promise.all([
-                this.api.get("me"), this.api.get("groups"), this.client.compareUnread(), this.refreshRequests(),
+            const [me] = await Promise.all([
+                this.api.get("me"), this.client.compareUnread(), this.refreshRequests(), this.#refreshBlocks(),
             ]);
             this.me = me;
-            this.learn(this.user, { displayName: me.displayName });
-            for (const { group, name } of groups.groups) {
-                if (this.known.get(group)?.name !== name) this.#meet(group, true);
+            this.learn(this.user, { displayName: me.displayName, avatar: me.avatar });
+            // This fails while one group is out of reach.
+            const { groups } = await this.api.get("groups");
+            const left = new Set([...this.known.keys()].filter((name) => this.membersOf(name).length > 0));
+            for (const { group, name, writers } of groups) {
+                if (!left.delete(group) || this.known.get(group)?.name !== name) this.#meet(group, true);
                 if (!this.chats.has(group)) await this.client.keep(group, {});
+                this.#setWriters(group, writers);
             }
+            for (const name of [...left, this.#open]) this.#meet(name, true);
             this.note();
             const { mode, usersInvite } = await this.api.get("sign-up");
             this.mayInvite = usersInvite && mode !== "closed";
@@ -423,26 +503,19 @@ export class Home extends EventTarget {
     }
 
     /**
-     * Asks even after a failure: the name of a deleted account can get a new holder.
-     *
-     * @param {string} name
-     */
-    #meetAgain(name) {
-        if (!isGroup(name)) this.#asked.delete(name);
-        this.#meet(name, true);
-    }
-
-    /**
      * Asks the server who somebody is, one question after the other.
      *
      * @param {string} name
-     * @param {boolean} [isOutdated]
+     * @param {boolean} [isOutdated] Asks even after a failure, and behind a request that is on its way.
      */
     #meet(name, isOutdated = false) {
         const isKnown = Date.now() < (this.known.get(name)?.atMs ?? 0) + knownForMs;
-        if (!name || !this.#isOnline || this.#asked.has(name) || (isKnown && !isOutdated)) return;
+        if (!name || !this.#isOnline || this.#queued.has(name)) return;
+        if (!isOutdated && (isKnown || this.#asked.has(name))) return;
+        this.#queued.add(name);
         this.#asked.add(name);
         this.#asking = this.#asking.then(async () => {
+            this.#queued.delete(name);
             try {
                 await this.refresh(name);
                 this.#asked.delete(name);

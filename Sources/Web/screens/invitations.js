@@ -1,8 +1,9 @@
+import { t, tCount } from "../languages/text.js";
 import { drawQrCode } from "./codes.js";
 import { openDialog, openForm, toast } from "./dialogs.js";
 import { make } from "./make.js";
 import { action, button, section, selection } from "./parts.js";
-import { fullDate, plural } from "./words.js";
+import { fullDate } from "./words.js";
 
 /** @typedef {import("./home.js").Home} Home */
 /** @typedef {(act: () => Promise<unknown>) => Promise<unknown>} Change Acts, then draws the page again. */
@@ -19,32 +20,31 @@ export async function invitationsPage(home, change) {
     /** @type {{ invitations: { id: string, uses: number, used: number, expiresAtMs: number }[] }} */
     const { invitations } = await home.api.get("invitations");
     const rows = invitations.map(({ id, uses, used, expiresAtMs }) => make("div", { class: "row" },
-        make("span", { class: "grow" }, `Used by ${used} of ${uses}`,
-            make("span", { class: "hint" }, `until ${fullDate(expiresAtMs)}`)),
-        button("Withdraw", () => change(() => home.api.delete(`invitations/${id}`)), "text-btn small")));
+        make("span", { class: "grow" }, t("Used by {used} of {uses}", { used, uses }),
+            make("span", { class: "hint" }, t("until {date}", { date: fullDate(expiresAtMs) }))),
+        button(t("Withdraw"), () => change(() => home.api.delete(`invitations/${id}`)), "text-btn small")));
     return [
-        section("", [action({ symbol: "link", text: "Make an invitation", act: () => invite(home, change) })],
-            "Whoever has its link can make an account here."),
-        rows.length > 0 && section("Your invitations", rows),
+        section("", [action({ symbol: "link", text: t("Make an invitation"), act: () => invite(home, change) })],
+            t("Whoever has its link can make an account here.")),
+        rows.length > 0 && section(t("Your invitations"), rows),
     ];
 }
 
 /** @param {Home} home @param {Change} change */
 function invite(home, change) {
     const wish = { uses: 1, group: "" };
-    const isAdmin = (/** @type {{ user: string, admin: boolean }} */ { user, admin }) => admin && user === home.user;
-    const groups = home.list.filter(({ name }) => home.known.get(name)?.members?.some(isAdmin))
+    const groups = home.list.filter(({ name }) => home.isAdmin(name))
         .map(({ name }) => ({ value: name, text: home.titleOf(name) }));
     const content = [
         selection({
-            text: "For", value: wish.uses, change: (uses) => Object.assign(wish, { uses }),
-            options: [1, 10, 100].map((value) => ({ value, text: plural(value, "person", "people") })),
+            text: t("For"), value: wish.uses, change: (uses) => Object.assign(wish, { uses }),
+            options: [1, 10, 100].map((value) => ({ value, text: tCount(value, "{count} person", "{count} people") })),
         }),
         groups.length > 0 && selection({
-            text: "Group", value: wish.group, change: (group) => Object.assign(wish, { group }),
-            options: [{ value: "", text: "None" }, ...groups],
+            text: t("Group"), value: wish.group, change: (group) => Object.assign(wish, { group }),
+            options: [{ value: "", text: t("None") }, ...groups],
         }),
-        groups.length > 0 && make("p", { class: "hint" }, "Choosing a group switches its invite link on."),
+        groups.length > 0 && make("p", { class: "hint" }, t("Choosing a group switches its invite link on.")),
     ];
     const save = async () => {
         const { uses, group } = wish;
@@ -52,7 +52,7 @@ function invite(home, change) {
         const made = await home.api.post("invitations", { uses, groups: group ? [group] : [] });
         void change(async () => showLink(`${location.origin}/#invite=${made.code}`, made.expiresAtMs));
     };
-    openForm({ title: "Make an invitation", deed: "Make the link", content, save });
+    openForm({ title: t("Make an invitation"), deed: t("Make the link"), content, save });
 }
 
 /** @param {string} link @param {number} endMs */
@@ -60,10 +60,11 @@ function showLink(link, endMs) {
     const copy = async () => {
         await navigator.clipboard.writeText(link);
         dialog.close();
-        toast("Copied");
+        toast(t("Copied"));
     };
-    const dialog = openDialog("Your invitation",
-        make("p", { class: "soft" }, `It works until ${fullDate(endMs)}. You see it only now.`),
-        link.length <= qrBytesMax && drawQrCode(link, "The link as a code"), make("p", { class: "link" }, link),
-        make("div", { class: "btns" }, button("Copy the link", copy, "btn main")));
+    const dialog = openDialog(t("Your invitation"),
+        make("p", { class: "soft" }, t("It works until {date}. You see it only now.", { date: fullDate(endMs) })),
+        link.length <= qrBytesMax && drawQrCode(link, t("The link as a code")),
+        make("p", { class: "link", dir: "ltr" }, link),
+        make("div", { class: "btns" }, button(t("Copy the link"), copy, "btn main")));
 }

@@ -1,8 +1,12 @@
+import { readPoll, toggleVote } from "../history/poll.js";
+import { t } from "../languages/text.js";
 import { ticks } from "../session/outbound-stream.js";
 import { isEditable } from "./composer.js";
 import { ask, openDialog, openForm, toast } from "./dialogs.js";
 import { isGroup } from "./home.js";
+import { addLayer } from "./layers.js";
 import { fill, icon, make, tool } from "./make.js";
+import { isSent } from "./message.js";
 import { field, person } from "./parts.js";
 import { preview } from "./sentences.js";
 import { clock, explain } from "./words.js";
@@ -23,10 +27,16 @@ export class MessageMenu {
      * @type {HTMLElement | undefined}
      */
     #message;
-    element = make("div", { class: "menu", role: "menu", "aria-label": "Message", popover: "auto" });
+    element = make("div", { class: "menu", role: "menu", "aria-label": t("Message"), popover: "auto" });
     #home;
     #composer;
     #find;
+    /**
+     * A second press can come before the entry shows the first.
+     *
+     * @type {WeakMap<Entry, string>}
+     */
+    #unsaved = new WeakMap();
 
     /**
      * @param {Home} home
@@ -39,8 +49,8 @@ export class MessageMenu {
         this.#find = find;
         /** The buttons beside the message under the mouse. */
         this.hand = make("div", { class: "hand" },
-            tool("reply", "Reply", { tabindex: -1, flip: true, click: () => this.reply(this.#underMouse) }),
-            tool("more", "More", { tabindex: -1, click: () => this.open(this.#underMouse) }));
+            tool("reply", t("Reply"), { tabindex: -1, flip: true, click: () => this.reply(this.#underMouse) }),
+            tool("more", t("More"), { tabindex: -1, click: () => this.open(this.#underMouse) }));
         this.element.addEventListener("keydown", (event) => this.#press(event));
         this.element.addEventListener("toggle", (/** @type {any} */ { newState }) => {
             if (newState === "closed") this.#closed();
@@ -54,7 +64,7 @@ export class MessageMenu {
     /** @param {HTMLElement} message */
     reply(message) {
         const entry = this.#entryOf(message);
-        if (entry?.message && entry.type === "text") this.#composer.reply(entry);
+        if (entry?.message && entry.type === "text" && !this.#home.barrierOf(entry.chat)) this.#composer.reply(entry);
     }
 
     /** @param {HTMLElement} message */
@@ -68,6 +78,7 @@ export class MessageMenu {
         fill(this.element, {}, this.#items(entry));
         const element = /** @type {any} */ (this.element);
         element.showPopover();
+        addLayer(() => element.matches(":popover-open"), () => element.hidePopover());
         element.querySelector(":scope > button")?.focus();
     }
 
@@ -87,9 +98,10 @@ export class MessageMenu {
     #items(entry) {
         const isOwn = entry.author === this.#home.user;
         const isText = entry.type === "text";
-        // A message has its address for good when it is sent.
-        const isSent = !isOwn || (entry.tick ?? 0) >= ticks.sent;
-        const canAnswer = isText && isSent && entry.message !== undefined;
+        const hasLeft = isSent(this.#home, entry);
+        const canAnswer = isText && hasLeft && entry.message !== undefined && this.#home.reaches(entry.chat);
+        const forward = async () => (await import("./forward.js")).forward(this.#home, entry);
+        const choose = async () => (await import("./any-reaction.js")).chooseReaction((text) => this.#set(entry, text));
         /**
          * @param {import("./make.js").Child[]} content
          * @param {() => void} act
@@ -102,22 +114,44 @@ export class MessageMenu {
             },
         }, content);
         const react = (/** @type {string} */ text) =>
-            item([text], () => void this.react(entry, text), { "aria-label": `React with ${text}` });
+            item([text], () => void this.react(entry, text),
+                { "aria-label": t("React with {emoji}", { emoji: text }) });
         return [
             // On a phone the menu may cover its message.
             make("p", { class: "cut hint", dir: "auto", "aria-hidden": true }, preview(this.#home, entry)),
-            canAnswer && make("div", { class: "quick", role: "group", "aria-label": "React" }, reactions.map(react)),
-            canAnswer && item([icon("reply", "flip"), "Reply"], () => this.#composer.reply(entry)),
-            isText && !entry.file && item([icon("copy"), "Copy text"], () => void copy(entry.text)),
-            isOwn && isEditable(entry, this.#home.client.now())
-                && item([icon("edit"), "Edit"], () => this.#composer.edit(entry)),
-            isOwn && canAnswer && item([icon("info"), "Who has it"], () => void this.readers(entry)),
+            // A reaction to a poll would replace the vote.
+            canAnswer && !readPoll(entry.text)
+                && make("div", { class: "quick", role: "group", "aria-label": t("React") },
+                reactions.map(react), item([icon("plus")], choose, { "aria-label": t("Choose a reaction") })),
+            canAnswer && !this.#home.barrierOf(entry.chat)
+                && item([icon("reply", "flip"), t("Reply")], () => this.#composer.reply(entry)),
+            isText && item([icon("forward", "flip"), t("Forward")], forward),
+            isText && !entry.file && item([icon("copy"), t("Copy text")], () => void copy(entry.text)),
+            this.canEdit(entry) && item([icon("edit"), t("Edit")], () => this.#composer.edit(entry)),
+            isOwn && canAnswer && item([icon("info"), t("Who has it")], () => void this.readers(entry)),
             make("hr"),
-            !isOwn && isText && item([icon("alert"), "Report"], () => report(this.#home, entry)),
-            // What waits would go out all the same.
-            (isSent || entry.refused) && item([icon("trash"), "Delete"], () => void this.#delete(entry),
+            !isOwn && isText && item([icon("alert"), t("Report")], () => report(this.#home, entry)),
+            !hasLeft && !entry.refused && !entry.tick
+                && item([icon("close"), t("Do not send")], () => void this.#withdraw(entry), { class: "no" }),
+            (hasLeft || entry.refused) && item([icon("trash"), t("Delete")], () => void this.#delete(entry),
                 { class: "no" }),
         ];
+    }
+
+    /**
+     * An edit of a poll would change what people have voted for.
+     *
+     * @param {Entry} entry
+     */
+    canEdit(entry) {
+        const home = this.#home;
+        return entry.author === home.user && isEditable(entry, home.client.now()) && !entry.note && !entry.call
+            && !readPoll(entry.text) && !home.barrierOf(entry.chat);
+    }
+
+    /** @param {Entry} entry */
+    async #withdraw({ id }) {
+        if (!await this.#home.client.withdraw(id)) toast(t("It may have left already. Delete it when it is sent."));
     }
 
     /**
@@ -127,7 +161,24 @@ export class MessageMenu {
      * @param {string} reaction
      */
     async react(entry, reaction) {
-        const text = entry.reactions?.[this.#home.user] === reaction ? "" : reaction;
+        await this.#set(entry, this.#reactionTo(entry) === reaction ? "" : reaction);
+    }
+
+    /** @param {Entry} entry @param {number} option */
+    async vote(entry, option) {
+        const poll = readPoll(entry.text);
+        if (poll) await this.#set(entry, toggleVote(poll, option, this.#reactionTo(entry)));
+    }
+
+    /** @param {Entry} entry */
+    #reactionTo(entry) {
+        return this.#unsaved.get(entry) ?? new Map(Object.entries(entry.reactions ?? {})).get(this.#home.user);
+    }
+
+    /** @param {Entry} entry @param {string} text */
+    async #set(entry, text) {
+        if (!this.#home.reaches(entry.chat)) return;
+        this.#unsaved.set(entry, text);
         await this.#home.client.send({ to: entry.chat, kind: "REACTION", about: entry.message, body: { text } });
     }
 
@@ -160,12 +211,13 @@ export class MessageMenu {
                 (isGroup(chat) ? loss?.readers.includes(user) : tick < ticks.delivered);
             const readers = answer.readers
                 .map((/** @type {any} */ one) => (lacks(one.user) ? { user: one.user } : one));
-            openDialog("Who has it", make("div", { class: "rows" },
-                this.#part("Read", readers, "readByMs", ({ read }) => read),
-                this.#part("On a device", readers, "deliveredByMs", ({ read, delivered }) => delivered && !read),
-                this.#part(loss ? "Not delivered" : "Waits for them", readers, "", ({ delivered }) => !delivered)));
+            openDialog(t("Who has it"), make("div", { class: "rows" },
+                this.#part(t("Read"), readers, "readByMs", ({ read }) => read),
+                this.#part(t("On a device"), readers, "deliveredByMs", ({ read, delivered }) => delivered && !read),
+                this.#part(loss ? t("Not delivered") : t("Waits for them"), readers, "",
+                    ({ delivered }) => !delivered)));
         } catch (error) {
-            openDialog("Who has it", make("p", { class: "hint no", role: "alert" }, explain(error)));
+            openDialog(t("Who has it"), make("p", { class: "hint no", role: "alert" }, explain(error)));
         }
     }
 
@@ -195,14 +247,14 @@ export class MessageMenu {
     /** @param {Entry} entry */
     async #delete(entry) {
         const isOwn = entry.author === this.#home.user && entry.type === "text" && !entry.refused;
-        const forAll = isOwn && this.#home.client.now() - entry.atMs < deletableForMs;
+        const forAll = isOwn && this.#home.reaches(entry.chat) && this.#home.client.now() - entry.atMs < deletableForMs;
         const answer = await ask({
-            title: "Delete this message?", keep: "Keep it",
-            text: forAll ? "For everyone works for 48 hours. Somebody may have read it already."
-                : "It stays on your other devices, and with others.",
+            title: t("Delete this message?"), keep: t("Keep it"),
+            text: forAll ? t("For everyone works for 48 hours. Somebody may have read it already.")
+                : t("It stays on your other devices, and with others."),
             choices: [
-                { value: "me", text: forAll ? "For me" : "Delete for me", isBad: !forAll },
-                ...(forAll ? [{ value: "all", text: "For everyone", isBad: true }] : []),
+                { value: "me", text: forAll ? t("For me") : t("Delete for me"), isBad: !forAll },
+                ...(forAll ? [{ value: "all", text: t("For everyone"), isBad: true }] : []),
             ],
         });
         const { client } = this.#home;
@@ -228,18 +280,18 @@ export class MessageMenu {
 function report(home, { chat, author, text, file, atMs }) {
     const reason = make("input", { id: "reason", maxlength: 100, autocomplete: "off" });
     const words = [...[file?.name, text].filter(Boolean).join("\n")].slice(0, reportedLengthMax).join("");
-    const notice = make("p", { class: "soft" }, "The people who run this server will see this one message, who wrote "
-        + `it, and your name. ${home.shortName(author)} is not told.`);
+    const notice = make("p", { class: "soft" }, t("The people who run this server will see this one message, who wrote "
+        + "it, and your name. {name} is not told.", { name: home.titleOf(author) }));
     openForm({
-        title: "Report this message?", deed: "Report it", isBad: true,
-        content: [notice, field("What is wrong with it?", reason, "You can leave this empty.")],
+        title: t("Report this message?"), deed: t("Report it"), isBad: true,
+        content: [notice, field(t("What is wrong with it?"), reason, t("You can leave this empty."))],
         save: async () => {
             await home.api.post("reports", {
                 // The node refuses half of a surrogate pair, and an author must not escape a report by that.
                 user: author, text: words.replace(/\p{Cs}/gu, ""), reason: reason.value, sentAt: Math.round(atMs),
                 group: isGroup(chat) ? chat : undefined,
             });
-            toast("Reported");
+            toast(t("Reported"));
         },
     });
 }
@@ -247,5 +299,5 @@ function report(home, { chat, author, text, file, atMs }) {
 /** @param {string} text */
 async function copy(text) {
     await navigator.clipboard.writeText(text);
-    toast("Copied");
+    toast(t("Copied"));
 }

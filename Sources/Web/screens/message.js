@@ -1,8 +1,15 @@
-import { isPicture } from "../files/download.js";
+import { extrasOf } from "../encryption/content.js";
+import { isCall } from "../history/calls.js";
+import { mentionedIn } from "../history/markup.js";
+import { number, t, tCount } from "../languages/text.js";
+import { ticks } from "../session/outbound-stream.js";
+import { isTile } from "./attachments.js";
 import { isGroup } from "./home.js";
 import { egg, icon, make, picture, speaker } from "./make.js";
-import { eventSentence, preview, readersOf, tickOf, troubleOf } from "./sentences.js";
-import { clock, dayName, dayOf, linksIn } from "./words.js";
+import { drawPoll, pollOf } from "./polls.js";
+import { richText } from "./rich-text.js";
+import { isLine, preview, readersOf, tickOf, troubleOf } from "./sentences.js";
+import { clock, dayName, dayOf } from "./words.js";
 
 // A conversation as a list of what is on the screen, and how each of it looks.
 
@@ -22,7 +29,7 @@ import { clock, dayName, dayOf, linksIn } from "./words.js";
  */
 const symbols = {
     lifetime: "timer", newIdentity: "key", chainsDiffer: "alert", membersDiffer: "alert", strangers: "alert",
-    gone: "trash", waiting: "clock",
+    gone: "trash", waiting: "clock", call: "call", videoCall: "call-video",
 };
 
 /**
@@ -31,12 +38,13 @@ const symbols = {
  * @param {object} marks
  * @param {{ key: number, count: number } | null} marks.fresh The first message that was unread when the person came.
  * @param {(id: string) => Entry | undefined} marks.find
+ * @param {boolean} [marks.isPreview] Nothing can be answered.
  * @returns {Item[]}
  */
-export function itemsOf(home, entries, { fresh, find }) {
+export function itemsOf(home, entries, { fresh, find, isPreview }) {
     /** @type {Item[]} */
     const items = [];
-    const lastOwn = entries.filter(({ author, type }) => author === home.user && type !== "event").at(-1)?.key;
+    const lastOwn = entries.filter((entry) => entry.author === home.user && isBubble(home, entry)).at(-1)?.key;
     /** @type {Entry | undefined} */
     let before;
     for (const [i, entry] of entries.entries()) {
@@ -44,29 +52,62 @@ export function itemsOf(home, entries, { fresh, find }) {
         const isNewDay = !before || dayOf(before.atMs) !== day;
         if (isNewDay) items.push({ key: `day ${entry.key}`, type: "day", text: dayName(day, home.client.now()), day });
         const isFresh = fresh?.key === entry.key;
-        if (isFresh) items.push({ key: "new", type: "new", text: `${fresh.count} new` });
-        if (entry.type === "event") {
-            const failure = entry.refused ? "Not sent: " : entry.loss ? "Not delivered: " : "";
-            const text = failure + eventSentence(home, entry);
-            items.push({ key: `${entry.key}`, type: "event", text, event: entry.event.event });
+        if (isFresh) items.push({ key: "new", type: "new", text: tCount(fresh.count, "{count} new", "{count} new") });
+        if (!isBubble(home, entry)) {
+            items.push({ ...lineItem(home, entry), isPreview });
         } else {
-            const isFirst = isNewDay || isFresh || !isRun(before, entry);
-            const endsRun = !isRun(entry, entries[i + 1]);
-            items.push(messageItem(home, entry, { isFirst, endsRun, isLastOwn: entry.key === lastOwn, find }));
+            const isFirst = isNewDay || isFresh || !isRun(home, before, entry);
+            const endsRun = !isRun(home, entry, entries[i + 1]);
+            const place = { isFirst, endsRun, isLastOwn: entry.key === lastOwn, find };
+            items.push({ ...messageItem(home, entry, place), isPreview });
         }
         before = entry;
     }
     return items;
 }
 
+/** @param {Home} home @param {Entry} entry */
+const isBubble = (home, entry) => !entry.isFolded && !isLine(home, entry);
+
+/**
+ * A message has its id for good when it is sent.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ */
+export const isSent = (home, { author, tick = 0 }) => author !== home.user || tick >= ticks.sent;
+
+/** @param {Home} home @param {Entry} entry @returns {Item} */
+function lineItem(home, entry) {
+    if (isCall(entry)) {
+        const text = `${preview(home, entry)} · ${clock(entry.atMs)}`;
+        return { key: `${entry.key}`, type: "event", event: entry.call?.video ? "videoCall" : "call", text };
+    }
+    const { isFolded, refused, loss } = entry;
+    const [text, event] = [preview(home, entry), isFolded ? "" : entry.event?.event ?? entry.note];
+    return {
+        key: `${entry.key}`, type: "event", event, isFolded,
+        text: refused ? t("Not sent: {text}", { text }) : loss ? t("Not delivered: {text}", { text }) : text,
+        asksToErase: ["erase", "eraseAsked"].includes(event) && entry.author !== home.user && !entry.isDeclined,
+    };
+}
+
+/** @param {Home} home @param {Entry} entry */
+function mentionsOf(home, { chat, text }) {
+    const named = new Set(mentionedIn(text));
+    return (named.size > 0 ? home.membersOf(chat) : []).filter(({ user }) => named.has(user))
+        .map(({ user }) => ({ user, title: home.titleOf(user), isMe: user === home.user }));
+}
+
 /**
  * Whether two messages stand together: from the same person, on the same day.
  *
+ * @param {Home} home
  * @param {Entry | undefined} a
  * @param {Entry | undefined} b
  */
-const isRun = (a, b) =>
-    a && b && a.author === b.author && a.type !== "event" && b.type !== "event" && dayOf(a.atMs) === dayOf(b.atMs);
+const isRun = (home, a, b) =>
+    a && b && a.author === b.author && isBubble(home, a) && isBubble(home, b) && dayOf(a.atMs) === dayOf(b.atMs);
 
 /**
  * @param {Home} home
@@ -77,8 +118,11 @@ const isRun = (a, b) =>
 function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
     const isMine = entry.author === home.user;
     const answered = entry.answers && find(entry.answers);
-    const nameOf = (/** @type {string} */ user) => (user === home.user ? "You" : home.shortName(user));
+    const nameOf = (/** @type {string} */ user) => (user === home.user ? t("You") : home.titleOf(user));
+    const poll = pollOf(home, entry);
     return {
+        ...extrasOf(entry), chat: entry.chat, mentions: mentionsOf(home, entry),
+        poll, canVote: poll && isSent(home, entry) && home.reaches(entry.chat),
         key: `${entry.key}`, type: entry.type, isMine, isFirst, author: entry.author, speaker: nameOf(entry.author),
         title: home.titleOf(entry.author),
         text: entry.type === "text" ? entry.text : preview(home, entry),
@@ -86,17 +130,20 @@ function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
         lifetimeS: entry.lifetimeS ?? 0, tick: tickOf(home, entry), trouble: isMine ? troubleOf(home, entry) : "",
         readers: isMine && isLastOwn && isGroup(entry.chat) ? readersOf(home, entry) : "",
         quote: answered && { speaker: nameOf(answered.author), text: preview(home, answered), key: answered.key },
-        reactions: reactionsOf(home, entry, nameOf), isInGroup: isGroup(entry.chat) && !isMine, endsRun,
+        reactions: reactionsOf(home, entry, nameOf, poll?.voters), isInGroup: isGroup(entry.chat) && !isMine, endsRun,
         file: entry.file, fileState: entry.fileState,
-        canRepeat: entry.type === "text" && !!entry.loss && entry.loss.reason !== "accountDeleted",
+        canRepeat: entry.type === "text" && !!entry.loss && entry.loss.reason !== "accountDeleted"
+            && !home.barrierOf(entry.chat),
     };
 }
 
-/** @param {Home} home @param {Entry} entry @param {(user: string) => string} nameOf */
-function reactionsOf(home, { reactions = {} }, nameOf) {
+/** @param {Home} home @param {Entry} entry @param {(user: string) => string} nameOf @param {string[]} voters */
+function reactionsOf(home, { reactions = {} }, nameOf, voters = []) {
     /** @type {Map<string, string[]>} */
     const people = new Map();
-    for (const [user, text] of Object.entries(reactions)) people.set(text, [...(people.get(text) ?? []), user]);
+    for (const [user, text] of Object.entries(reactions)) {
+        if (!voters.includes(user)) people.set(text, [...(people.get(text) ?? []), user]);
+    }
     return [...people].map(([text, users]) => ({
         text, count: users.length, isMine: users.includes(home.user), names: users.map(nameOf).join(", "),
     }));
@@ -116,63 +163,55 @@ export function drawItem(item, drawFile) {
         case "new": return make("li", { class: "perch new", id: "new" }, item.text);
         case "notice":
             return make("li", { class: "event" }, icon("lock", "s"), item.text, make("br"), item.canCompare
-                && make("button", { class: "inline", "data-compare": "" }, "Compare your safety number"));
+                && make("button", { class: "inline", "data-compare": "" }, t("Compare your safety number")));
         case "typing":
             return make("li", { class: "msg first" }, make("div", { class: "bubble typing" },
                 make("span", { class: "sr" }, item.text), make("i"), make("i"), make("i")));
-        case "event":
-            return make("li", { class: "event" },
-                item.event in symbols && icon(symbols[item.event], "s"), make("span", {}, item.text));
+        case "event": return drawLine(item);
         default: return drawMessage(item, drawFile);
     }
+}
+
+/** @param {Item} item */
+function drawLine({ key, event, text, isFolded, asksToErase, isPreview }) {
+    const offer = (/** @type {string} */ answer, /** @type {string} */ label, /** @type {string} */ classes) =>
+        make("button", { class: classes, type: "button", "data-answer": answer, "data-line": key }, label);
+    return make("li", { class: "event" }, event in symbols && icon(symbols[event], "s"), make("span", {}, text),
+        isFolded && [" ", offer("show", t("Show it"), "inline")],
+        asksToErase && !isPreview && make("div", { class: "btns" },
+            offer("keep", t("Keep my copy"), "btn"), offer("erase", t("Erase my copy"), "btn no")));
 }
 
 /** @param {Item} item @param {(item: Item) => HTMLElement} drawFile */
 function drawMessage(item, drawFile) {
     const { isMine, isFirst, quote, reactions, tick } = item;
     const isText = item.type === "text";
-    const isPhoto = isText && isPicture(item.file?.mediaType);
+    const isPhoto = isText && isTile(item.file);
     const classes = ["bubble", !isText && "gone", isPhoto && "photo"].filter(Boolean).join(" ");
     const bubble = make("div", { class: classes, dir: item.file ? null : "auto" },
         make("bdi", { class: "sr" }, `${item.speaker}: `),
         item.isInGroup && isFirst && speaker(item.author, item.title),
-        item.isForwarded && make("span", { class: "soft small forwarded" }, "Forwarded"),
+        item.isForwarded && make("span", { class: "soft small forwarded" }, make("bdi", {}, t("Forwarded"))),
         quote && make("button", { class: "quote", type: "button", "data-to": quote.key },
-            make("b", {}, quote.speaker), make("span", { class: "cut", dir: "auto" }, quote.text)),
+            make("b", {}, make("bdi", {}, quote.speaker)),
+            make("span", { class: "cut", dir: "auto" }, quote.text)),
         isText && item.file && drawFile(item),
         !isText && make("p", {}, icon(symbols[item.type] ?? "alert", "s"), item.text),
-        isText && !item.file && make("p", {}, ...withLinks(item.text)),
-        make("span", { class: "meta" }, item.isEdited && "Edited ", item.lifetimeS > 0 && icon("timer", "s"),
+        item.poll && drawPoll(item.poll, item.canVote && !item.isPreview),
+        isText && !item.file && !item.poll && make("p", {}, richText(item.text, item.mentions)),
+        make("span", { class: "meta" }, item.isEdited && [t("Edited"), " "], item.lifetimeS > 0 && icon("timer", "s"),
             make("time", {}, item.time), tick && picture(`t-${tick.name}`, "t", tick.label)));
     const eggs = reactions.length > 0 && make("div", { class: "eggs" }, reactions.map((/** @type {any} */ reaction) =>
         make("button", {
             type: "button", "data-react": reaction.text, "aria-pressed": reaction.isMine,
-            "aria-label": `${reaction.text}, by ${reaction.names}. ${reaction.isMine ? "Take back" : "Add yours"}`,
-        }, reaction.count > 1 ? `${reaction.text} ${reaction.count}` : reaction.text)));
+            "aria-label": reaction.isMine
+                ? t("{emoji}, by {names}. Take back", { emoji: reaction.text, names: reaction.names })
+                : t("{emoji}, by {names}. Add yours", { emoji: reaction.text, names: reaction.names }),
+        }, reaction.count > 1 ? `${reaction.text} ${number(reaction.count)}` : reaction.text)));
     return make("li", {
         class: `msg ${isMine ? "mine" : ""} ${isFirst ? "first" : ""}`, tabindex: -1, "data-key": item.key,
     }, bubble, eggs, item.isInGroup && item.endsRun && egg(item.author, item.title, "xs face"),
     item.trouble && make("p", { class: "seen" }, item.trouble),
-    item.canRepeat && make("button", { class: "seen again", type: "button", "data-again": "" }, "Send again"),
+    item.canRepeat && make("button", { class: "seen again", type: "button", "data-again": "" }, t("Send again")),
     item.readers && make("button", { class: "seen", type: "button", "data-readers": "" }, item.readers));
-}
-
-/**
- * A text whose addresses can be followed. They are shown as they were written.
- *
- * @param {string} text
- * @returns {(string | HTMLElement)[]}
- */
-export function withLinks(text) {
-    /** @type {(string | HTMLElement)[]} */
-    const parts = [];
-    let at = 0;
-    for (const match of linksIn(text)) {
-        const [address] = match;
-        const start = match.index ?? 0;
-        const link = make("a", { href: address, target: "_blank", rel: "noopener noreferrer" }, address);
-        parts.push(text.slice(at, start), link);
-        at = start + address.length;
-    }
-    return [...parts, text.slice(at)];
 }

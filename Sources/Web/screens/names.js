@@ -1,3 +1,5 @@
+import { t } from "../languages/text.js";
+
 // What people and groups are called on the screen. Anybody can choose any display name, but not a user name.
 
 /** Runs of these could push a user name out of sight. */
@@ -11,15 +13,11 @@ const blanks = /[\s\u115f\u1160\u2800\u3164\uffa0]+/gu;
 const lookOf = (title) =>
     title.normalize("NFKD").replace(/[\p{M}\p{P}\p{Default_Ignorable_Code_Point}\s]/gu, "").toLowerCase();
 
-/** @param {string} title */
-const firstWord = (title) => title.split(" ")[0];
-
 /** Make a new one when something was learnt. */
 export class Names {
     #known;
-    /** The users who could be meant by a whole name, and by the first word of one. */
+    /** The users who could be meant by a name. */
     #byTitle = /** @type {Map<string, Set<string>>} */ (new Map());
-    #byWord = /** @type {Map<string, Set<string>>} */ (new Map());
 
     /** @param {ReadonlyMap<string, any>} known What the server has told about people and groups. */
     constructor(known) {
@@ -29,7 +27,6 @@ export class Names {
             const title = this.#chosen(user);
             add(this.#byTitle, title, user);
             add(this.#byTitle, user, user);
-            add(this.#byWord, firstWord(title), user);
         }
     }
 
@@ -39,21 +36,11 @@ export class Names {
      * @param {string} name
      */
     titleOf(name) {
-        if (name.startsWith("~")) return this.#known.get(name)?.name || "Group";
+        if (name.startsWith("~")) return this.#known.get(name)?.name || t("Group");
         const title = this.#chosen(name);
         if (title === name) return name;
         const imitatesUserName = title.normalize("NFKD").includes("@");
         return imitatesUserName || isShared(this.#byTitle, title, name) ? `${title} (@${name})` : title;
-    }
-
-    /**
-     * The first word of a person's name, if it means nobody else.
-     *
-     * @param {string} name
-     */
-    shortName(name) {
-        const title = this.titleOf(name);
-        return name.startsWith("~") || isShared(this.#byWord, firstWord(title), name) ? title : firstWord(title);
     }
 
     /** @param {string} user @returns {string} */

@@ -1,3 +1,4 @@
+import { t } from "../languages/text.js";
 import { isGroup } from "./home.js";
 import { egg, fill, follow, make, tool } from "./make.js";
 import { drawItem, itemsOf } from "./message.js";
@@ -23,7 +24,7 @@ export class Request extends Pane {
     begin() {
         const { name, home: { api, client } } = this;
         const isInvitation = isGroup(name);
-        const kind = isInvitation ? "an invitation" : "wants to write to you";
+        const kind = isInvitation ? t("an invitation") : t("wants to write to you");
         const path = `requests/${name}`;
         const accept = () => client.acceptRequest(name);
         /**
@@ -39,21 +40,23 @@ export class Request extends Pane {
             };
             return make("button", { class: `btn ${classes}`, type: "button", click }, text);
         };
-        fill(this, { class: "pane room", role: "region", "aria-label": `Request from ${name}` },
-            make("div", { class: "bar" }, tool("back", "Back to chats", { href: "#/", class: "back", flip: true }),
+        fill(this, { class: "pane room", role: "region", "aria-label": t("Request from {name}", { name }) },
+            make("div", { class: "bar" }, tool("back", t("Back to chats"), { href: "#/", class: "back", flip: true }),
                 make("h1", {}, make("span", { class: "row grow" }, this.#egg,
                     make("span", { class: "grow" }, this.#title, make("span", { class: "last" }, kind))))),
-            make("div", { class: "scroll log", tabindex: 0, role: "region", "aria-label": "Messages" }, this.#messages),
+            make("div", { class: "scroll log", tabindex: 0, role: "region", "aria-label": t("Messages") },
+                this.#messages),
             make("div", { class: "foot" }, make("section", { class: "ask", "aria-labelledby": "ask-title" },
-                make("h2", { id: "ask-title" }, isInvitation ? "Do you want to come in?" : `Do you know ${name}?`),
+                make("h2", { id: "ask-title" },
+                    isInvitation ? t("Do you want to come in?") : t("Do you know {name}?", { name })),
                 make("p", {}, isInvitation
-                    ? "Everybody in the group will see your name and what you write there."
-                    : `Until you accept, ${name} does not learn that you have read this.`),
+                    ? t("Everybody in the group will see your name and what you write there.")
+                    : t("Until you accept, {name} does not learn that you have read this.", { name })),
                 this.alert,
                 make("div", { class: "btns" },
-                    answer(isInvitation ? "Come in" : "Accept", "main", accept, "chat", name),
-                    answer("Decline", "", () => api.delete(path), ""),
-                    !isInvitation && answer("Block", "no", () => api.put(`blocks/${name}`), "")))));
+                    answer(isInvitation ? t("Come in") : t("Accept"), "main", accept, "chat", name),
+                    answer(t("Decline"), "", () => api.delete(path), ""),
+                    !isInvitation && answer(t("Block"), "no", () => this.home.setBlocked(name, true), "")))));
         if (!isInvitation) void this.attempt(() => this.#load());
     }
 
@@ -70,7 +73,7 @@ export class Request extends Pane {
         const entries = await home.client.previewRequest(this.name);
         // A file is not loaded: that would tell that somebody has looked.
         const drawFile = (/** @type {import("./message.js").Item} */ { file }) => make("p", {}, fileName(file));
-        const items = itemsOf(home, entries, { fresh: null, find: () => undefined });
+        const items = itemsOf(home, entries, { fresh: null, find: () => undefined, isPreview: true });
         follow(this.#messages, items, (item) => drawItem(item, drawFile));
     }
 }

@@ -1,15 +1,20 @@
-import { drawFile } from "./attachments.js";
-import { Composer, hasFinger, isEditable } from "./composer.js";
+import { isolate, number, t, tCount } from "../languages/text.js";
+import { drawAlbum, drawFile, withAlbums } from "./attachments.js";
+import { barrierSentence, drawBarrier } from "./barrier.js";
+import { callButtons } from "./calls.js";
+import { agreeToErase } from "./chat-removal.js";
+import { Composer, hasFinger } from "./composer.js";
 import { toast } from "./dialogs.js";
 import { isGroup } from "./home.js";
 import { egg, fill, follow, icon, make, refill, tool } from "./make.js";
 import { MessageMenu } from "./message-menu.js";
 import { drawItem, itemsOf } from "./message.js";
 import { Pane } from "./pane.js";
+import { makePoll } from "./polls.js";
 import { pathTo, route } from "./route.js";
 import { compareSafetyNumber, drawHold, holdOf } from "./safety.js";
 import { preview, typingSentence } from "./sentences.js";
-import { lastSeen, list, newMessages, span } from "./words.js";
+import { lastSeen, list, span } from "./words.js";
 
 /** @typedef {import("../history/entry.js").Entry} Entry */
 
@@ -56,7 +61,7 @@ export class Room extends Pane {
     #head = make("div", { class: "bar" });
     #headState = "";
     #hold = make("div");
-    #drop = make("p", { class: "drop", hidden: true }, icon("image"), "Let go to attach");
+    #drop = make("p", { class: "drop", hidden: true }, icon("image"), t("Let go to attach"));
 
     /** @param {import("./home.js").Home} home @param {string} name */
     constructor(home, name) {
@@ -89,7 +94,7 @@ export class Room extends Pane {
             if (message && this.menu && this.menu.hand.parentElement !== message) message.append(this.menu.hand);
         });
         this.listen(this, "dragover", (event) => {
-            this.#drop.hidden = !event.dataTransfer.types.includes("Files");
+            this.#drop.hidden = !event.dataTransfer.types.includes("Files") || this.#hold.hasChildNodes();
             if (!this.#drop.hidden) event.preventDefault();
         });
         this.listen(this, "dragleave", ({ relatedTarget }) => (this.#drop.hidden ||= !this.contains(relatedTarget)));
@@ -103,7 +108,7 @@ export class Room extends Pane {
         new ResizeObserver(() => this.#jump.hidden && this.#toEnd()).observe(this.#log);
         this.listen(this.#jump, "click", () => this.#toEnd("smooth"));
         this.listen(document, "visibilitychange", () => this.#look());
-        this.listen(home, "online", () => {
+        this.listen(home, t("online"), () => {
             // The previous connection, or another tab that had it, may have lost the last word.
             this.#seen = "";
             this.#look();
@@ -156,7 +161,7 @@ export class Room extends Pane {
     async #reveal(key) {
         if (key < this.#entries[0]?.key) {
             const older = await this.home.client.entries(this.name, revealedMax, this.#entries[0].key);
-            if (key < older[0]?.key) return toast("This message is far back. Scroll up to it.");
+            if (key < older[0]?.key) return toast(t("This message is far back. Scroll up to it."));
             this.#prepend(older.filter((entry) => entry.key >= key));
         }
         /** @type {HTMLElement | null} */
@@ -213,32 +218,34 @@ export class Room extends Pane {
         if (!this.#isLoaded) return;
         const items = itemsOf(this.home, this.#entries, { fresh: this.#fresh, find: (id) => this.#find(id) });
         if (!this.#hasOlder) items.unshift({ key: "notice", type: "notice", ...this.#notice() });
-        const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name);
-        if (typing) items.push({ key: "typing", type: "typing", text: `${this.home.shortName(this.name)} ${typing}` });
+        const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name, true);
+        if (typing) items.push({ key: "typing", type: "typing", text: typing });
         items.push(...this.home.uploads.itemsOf(this.name));
-        follow(this.#messages, items, (item) => this.#drawItem(item));
+        follow(this.#messages, withAlbums(items), (item) => this.#drawItem(item));
         this.menu?.follow(this.#messages);
         if (wasAtEnd) this.#toEnd();
     }
 
-    /** @param {import("./message.js").Item} item */
+    /** @param {import("./message.js").Item} item @returns {HTMLElement} */
     #drawItem(item) {
+        if (item.type === "album") return drawAlbum(item, (part) => this.#drawItem(part));
         if (item.type === "upload") return this.home.uploads.draw(item);
         return drawItem(item, (message) => drawFile(this.home, message));
     }
 
     #notice() {
         const { home, name } = this;
-        if (isGroup(name)) return { text: "Only the members of this group can read this." };
+        if (isGroup(name)) return { text: t("Only the members of this group can read this.") };
         const canCompare = !home.client.trust.verified.includes(name);
-        return { text: `Only you and ${home.shortName(name)} can read this.`, canCompare };
+        return { text: t("Only you and {name} can read this.", { name: home.titleOf(name) }), canCompare };
     }
 
     #drawHold() {
-        const reason = holdOf(this.home, this.name);
+        const reason = barrierSentence(this.home, this.name) + holdOf(this.home, this.name);
         if (reason === this.#hold.dataset.reason) return;
         this.#hold.dataset.reason = reason;
-        refill(this.#hold, [drawHold(this.home, this.name)]);
+        const hold = this.home.reaches(this.name) && drawHold(this.home, this.name);
+        refill(this.#hold, [hold || drawBarrier(this.home, this.name)]);
         this.composer?.element.toggleAttribute("hidden", this.#hold.hasChildNodes());
     }
 
@@ -247,41 +254,48 @@ export class Room extends Pane {
         const title = home.titleOf(name);
         const { lifetimeS = 0 } = home.chats.get(name) ?? {};
         // Letters of other scripts can look the same, so no comparison of names finds every imitation.
-        const user = isGroup(name) || title === name ? "" : `@${name}`;
+        const user = isGroup(name) || title === name ? "" : isolate(`@${name}`);
         const status = [user, this.#status()].filter(Boolean).join(" · ");
         const isHome = home.presence.get(name)?.state === "ONLINE";
-        const state = JSON.stringify([title, status, lifetimeS, isHome]);
+        const canWrite = !home.barrierOf(name) && !holdOf(home, name);
+        const state = JSON.stringify([title, status, lifetimeS, isHome, canWrite]);
         if (state === this.#headState) return;
         this.#headState = state;
         this.setAttribute("aria-label", title);
-        this.#log.setAttribute("aria-label", `Messages ${isGroup(name) ? "in" : "with"} ${title}`);
+        this.#log.setAttribute("aria-label",
+            isGroup(name) ? t("Messages in {title}", { title }) : t("Messages with {title}", { title }));
         const hadFocus = this.#head.contains(document.activeElement);
         const details = pathTo("chat", name, "details");
-        const label = `${status ? `${title}, ${status}` : title}. Details`;
+        const label = t("{title}. Details", { title: status ? `${title}, ${status}` : title });
         this.#head.replaceChildren();
-        fill(this.#head, {}, tool("back", "Back to chats", { href: "#/", class: "back", flip: true }),
+        fill(this.#head, {}, tool("back", t("Back to chats"), { href: "#/", class: "back", flip: true }),
             make("h1", {}, make("a", { class: "row grow", href: details, "aria-label": label },
                 egg(name, title, isHome ? "s home" : "s"),
                 make("span", { class: "grow" }, make("span", { class: "name cut", dir: "auto" }, title),
                     status && make("span", { class: "last" }, status)))),
-            lifetimeS > 0 && tool("timer", `Messages disappear after ${span(lifetimeS)}`, { href: details }),
-            tool("search", "Search", { href: "#/search" }));
+            canWrite && callButtons(home, name),
+            lifetimeS > 0
+                && tool("timer", t("Messages disappear after {time}", { time: span(lifetimeS) }), { href: details }),
+            canWrite && isGroup(name) && tool("poll", t("New poll"), { click: () => makePoll(home, name) }),
+            tool("search", t("Search"), { href: "#/search" }));
         if (hadFocus) this.#head.querySelector("a")?.focus();
     }
 
     /** The second line of the head: the first that is true. */
     #status() {
         const { home, name } = this;
+        if (home.barrierOf(name) === "deleted") return t("Deleted account");
+        if (home.barrierOf(name) === "blocked") return t("Blocked");
         const typing = typingSentence(home, name);
         if (typing) return typing;
         if (isGroup(name)) {
-            const members = /** @type {{ user: string }[]} */ (home.known.get(name)?.members ?? []);
-            if (members.length > namedMax) return `${members.length} members`;
-            const others = members.filter(({ user }) => user !== home.user).map(({ user }) => home.shortName(user));
-            return members.length > 0 ? list([...others, "you"]) : "";
+            const members = home.membersOf(name);
+            if (members.length > namedMax) return tCount(members.length, "{count} member", "{count} members");
+            const others = members.filter(({ user }) => user !== home.user).map(({ user }) => home.titleOf(user));
+            return members.length > 0 ? list([...others.map(isolate), t("subject|you")]) : "";
         }
         const { state, lastSeenMs } = home.presence.get(name) ?? {};
-        if (state === "ONLINE") return "online";
+        if (state === "ONLINE") return t("online");
         return state === "OFFLINE" && lastSeenMs ? lastSeen(Number(lastSeenMs), home.client.now()) : "";
     }
 
@@ -312,8 +326,9 @@ export class Room extends Pane {
         if (this.#isAtEnd) this.#missed = 0;
         this.#jump.hidden = this.#isAtEnd;
         this.#jump.replaceChildren();
-        fill(this.#jump, {}, icon("down", "s"), this.#missed > 0 && make("span", { class: "count" }, `${this.#missed}`),
-            make("span", { class: "sr" }, "Jump to the latest message"));
+        fill(this.#jump, {}, icon("down", "s"),
+            this.#missed > 0 && make("span", { class: "count" }, number(this.#missed)),
+            make("span", { class: "sr" }, t("Jump to the latest message")));
         if (this.#log.scrollTop < this.#log.clientHeight) void this.#loadOlder();
         this.#look();
     }
@@ -348,7 +363,8 @@ export class Room extends Pane {
         const tell = () => {
             if (this.#news.length === 0) return;
             const [first, ...others] = this.#news;
-            const sum = `${newMessages(this.#news.length)} in ${this.home.titleOf(this.name)}`;
+            const sum = tCount(this.#news.length, "{count} new message in {title}", "{count} new messages in {title}",
+                { title: this.home.titleOf(this.name) });
             /** @type {HTMLElement} */ (document.querySelector("#news")).textContent = others.length > 0 ? sum : first;
             this.#news = [];
             this.#newsAtMs = Date.now();
@@ -358,7 +374,7 @@ export class Room extends Pane {
 
     #editLast() {
         const entry = this.#entries.filter(({ author, type }) => author === this.home.user && type === "text").at(-1);
-        if (entry && isEditable(entry, this.home.client.now())) this.composer?.edit(entry);
+        if (entry && this.menu?.canEdit(entry)) this.composer?.edit(entry);
     }
 
     /** @param {any} event */
@@ -366,13 +382,19 @@ export class Room extends Pane {
         const entry = this.#entries.find(({ key }) => key === Number(target.closest("[data-key]")?.dataset.key));
         const quote = target.closest("[data-to]");
         const reaction = target.closest("[data-react]");
+        const option = target.closest("[data-vote]:enabled");
+        const { answer, line } = target.closest("[data-answer]")?.dataset ?? {};
+        if (entry && option) void this.menu?.vote(entry, Number(option.dataset.vote));
+        if (answer === "show") void this.home.client.amend(Number(line), { isFolded: false });
+        if (answer === "keep") void this.home.client.amend(Number(line), { isDeclined: true });
+        if (answer === "erase") void agreeToErase(this.home, this.name);
         if (quote) void this.#reveal(Number(quote.dataset.to));
         if (entry && reaction) void this.menu?.react(entry, reaction.dataset.react);
         if (entry && target.closest("[data-readers]")) void this.menu?.readers(entry);
         if (entry && target.closest("[data-again]")) void this.menu?.sendAgain(entry);
         if (target.closest("[data-compare]")) void compareSafetyNumber(this.home, this.name);
         // Safari on a phone has no event for a long press.
-        if (entry && hasFinger() && !target.closest("a, button")) this.menu?.open(target.closest(".msg"));
+        if (entry && hasFinger() && !target.closest("a, button, input")) this.menu?.open(target.closest(".msg"));
     }
 
     /** @param {KeyboardEvent} event */

@@ -34,10 +34,11 @@ export async function fetchUnread() {
         }));
         const names = new Names(known);
         const chats = await Promise.all(unread.map(async ({ name, unread, isMuted = false }) => {
-            const entries = (await client.entries(name)).filter((entry) => entry.unread).slice(-shownMax);
+            const entries = (await client.entries(name))
+                .filter((entry) => entry.unread && !entry.isFolded && (!isMuted || entry.isMention)).slice(-shownMax);
             return { name, title: names.titleOf(name), isMuted, unread, entries };
         }));
-        return { user: account.user, isComplete, chats, known };
+        return { user: account.user, isComplete, chats, known, nowMs: client.now() };
     } finally {
         client.close();
     }

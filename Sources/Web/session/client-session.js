@@ -273,11 +273,11 @@ export class ClientSession {
      * @param {number} nowMs
      * @returns {Action[]}
      */
-    type(to, nowMs) {
+    type(to, nowMs, isRecording = false) {
         const isRecent = this.#typed?.to === to && nowMs < this.#typed.atMs + typingPauseMs;
         if (!this.isOnline || isRecent) return [];
         this.#typed = { to, atMs: nowMs };
-        return [write({ typing: { to } })];
+        return [write({ typing: { to, ...(isRecording && { recording: true }) } })];
     }
 
     /** @param {number} nowMs */

@@ -73,11 +73,23 @@ export async function openClient({ user, device, token, node, tell, socket, api 
         Object.fromEntries(calls));
     return {
         ...commands,
+        // For the backup, which only pages load.
+        database, share,
         /** @param {string} code As the new device shows it. */
         async addDevice(code, withHistory = false) {
             const added = await commands.addDevice(code);
             if (!withHistory) return;
             await commands.sendHistory(added, await uploadQuietly(api, await database.exportHistory()));
+        },
+        /**
+         * The nodes tell the secret only once, so this device keeps it.
+         *
+         * @param {string} group
+         */
+        async openLink(group) {
+            const { secret, version } = await commands.openLink(group);
+            await share(database.keep(group, { link: { secret, version } }));
+            return { secret };
         },
         get trust() {
             return told ?? saved;
@@ -96,6 +108,13 @@ export async function openClient({ user, device, token, node, tell, socket, api 
                 throw new Refusal("BODY_TOO_LARGE", "the message is too long: send it as a file");
             }
             if (body.file && source) await database.keepSource(body.file.id, source);
+            await database.addTask({ to, content });
+            tabs.send({ tasks: true, hurry: true });
+        },
+        /** @param {string} to @param {import("../encryption/content.js").Content} content A signal of a call. */
+        async signal(to, content) {
+            // An invalid content must fail here, not in the tab with the keys.
+            writeContent(content);
             await database.addTask({ to, content });
             tabs.send({ tasks: true, hurry: true });
         },
@@ -129,7 +148,7 @@ export async function openClient({ user, device, token, node, tell, socket, api 
          *
          * @param {string} to
          */
-        type: (to) => tabs.send({ typing: to }),
+        type: (to, isRecording = false) => tabs.send({ typing: to, isRecording }),
         /** Asks for a `status`. */
         greet: () => tabs.send({ greet: true }),
         /** Does not wait for the next attempt to connect. */
@@ -138,6 +157,12 @@ export async function openClient({ user, device, token, node, tell, socket, api 
         keep: (...options) => /** @type {any} */ (share(database.keep(...options))),
         /** @type {Database["remove"]} */
         remove: (...options) => /** @type {any} */ (share(database.remove(...options))),
+        /** @param {string} chat */
+        clear: (chat) => share(database.change((changes) => changes.clear(chat))),
+        /** @param {number} key @param {Partial<import("../history/entry.js").Entry>} fields */
+        amend: (key, fields) => share(database.change((changes) => changes.amend(key, fields))),
+        /** @param {string} group @param {import("../history/writers.js").Writers} [writers] */
+        setWriters: (group, writers) => share(database.change((changes) => changes.setWriters(group, writers))),
         chats: () => database.chats(),
         /** @type {Database["entries"]} */
         entries: (...options) => database.entries(...options),

@@ -1,4 +1,5 @@
 import { Refusal } from "../account/api.js";
+import { t } from "../languages/text.js";
 import { readFrame, writeFrame } from "./frames.js";
 
 /** @typedef {import("./actions.js").Action} Action */
@@ -163,7 +164,8 @@ export class Connection {
             this.#alarm = setTimeout(() => this.do(() => device.wake()), waitMs);
         } catch (error) {
             // The memory is now ahead of the store. To go on could use a key twice, or acknowledge a lost message.
-            if (!this.#isClosed) tell({ type: "stop", code: 0, text: `The messages could not be saved: ${error}` });
+            const text = t("The messages could not be saved: {error}", { error: `${error}` });
+            if (!this.#isClosed) tell({ type: "stop", code: 0, text });
             void this.close();
         } finally {
             this.#running = undefined;

@@ -125,7 +125,7 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (command.tasks) takeTasks();
             if (command.see) see(command.see).catch(fail);
             if (command.watch) connection.tell((s) => s.watch(command.watch));
-            if (command.typing) connection.tell((s, nowMs) => s.type(command.typing, nowMs));
+            if (command.typing) connection.tell((s, nowMs) => s.type(command.typing, nowMs, command.isRecording));
             if (command.greet) share({ type: "status", isOnline: device.session.isOnline });
             if (command.hurry) connection.hurry();
         },

@@ -1,4 +1,5 @@
 import { Refusal } from "../account/api.js";
+import { t } from "../languages/text.js";
 
 /**
  * The tab that leads the others.
@@ -107,7 +108,8 @@ export function joinTabs({ name, lead, tell, takesOver = false }) {
     let turns = Promise.resolve();
     const enqueue = () => {
         turns = turns.then(takeTurns).catch((error) => {
-            if (!isClosed) tell({ type: "stop", code: 0, text: `This tab could not take over: ${error}` });
+            const text = t("This tab could not take over: {error}", { error: `${error}` });
+            if (!isClosed) tell({ type: "stop", code: 0, text });
         });
     };
     enqueue();

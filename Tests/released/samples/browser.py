@@ -93,7 +93,9 @@ class Browser(world.Tab):
 
     def history(self, chat: str) -> list[str]:
         self.to(chat)
-        return self.find(".log .msg[data-key], .log .event:has(span)").evaluate_all(HISTORY)
+        lines = self.find(".log .msg[data-key], .log .event:has(span)").evaluate_all(HISTORY)
+        # The lists have the wording of the releases that showed only the first word of a name.
+        return [line.replace("Alice Ångström 🐓", "Alice") for line in lines]
 
     def chats(self) -> list[str]:
         """The rows of the list of chats: the title, the last message or the draft, and the marks."""

@@ -86,6 +86,9 @@ def test_files_end_with_their_messages(world):
     jonas.go(f"chat/{mira.name}/details")
     jonas.push("Erase this chat for both")
     jonas.push("Erase it")
+    mira.push("Erase my copy")
+    mira.push("Erase it")
+    jonas.see(".event", f"{mira.name} erased this chat for both")
     until("the erased files to go", lambda: [status_of(jonas, path) for path in erased] == [404, 404])
 
 

@@ -130,7 +130,7 @@ if (typeof document !== "undefined") {
     test("an erasure also reaches the sent copies, and is ignored in groups", () => withDatabase(async (database) => {
         const inGroup = { chat: "~5f" };
         await save(database, [received(1, {}, inGroup), received(2, { type: "erasure" }, inGroup)]);
-        await save(database, [own(3, {}), received(4, { type: "erasure" })]);
+        await save(database, [own(3, {}), own(4, { type: "erasure" })]);
         same([await texts(database), (await database.entries("~5f"))[0].text], [["erased"], "message 1"]);
         same([...(await database.tasks(0)).values()], [{ forget: [`mira ${toBase64(idOf(3))}`, "mira 3"] }]);
     }));
@@ -143,9 +143,14 @@ if (typeof document !== "undefined") {
         same(await texts(database), ["message 4"]);
     }));
 
+    test("the other person's erasure only asks", () => withDatabase(async (database) => {
+        await save(database, [received(1), received(2, { type: "erasure" }), received(3, { note: "erase" })]);
+        same(await texts(database), ["message 1", "eraseAsked", "message 3"]);
+    }));
+
     test("an erasure that comes late spares later messages", () => withDatabase(async (database) => {
         await save(database, [received(1), received(3, {}, { atMs: 3000 })]);
-        await save(database, [received(2, { type: "erasure" }, { atMs: 2000 })]);
+        await save(database, [received(2, { type: "erasure" }, { atMs: 2000, author: account.user })]);
         same([await texts(database), await unread(database)], [["message 3", "erased"], [1]]);
     }));
 
