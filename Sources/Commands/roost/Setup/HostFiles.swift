@@ -7,7 +7,7 @@ import RoostStorage
 struct HostFiles {
     static let standardSettings = "/etc/roost/roost.yaml"
     /// The service's user exists only while it runs, and reads through this group.
-    private static let group = "roost-keys"
+    static let group = "roost-keys"
 
     let settings: String
     let folder: String
@@ -23,6 +23,8 @@ struct HostFiles {
     var dataKey: String { "\(folder)/data.key" }
     /// The chain and its key. In one file, they change together.
     var certificate: String { "\(folder)/tls.pem" }
+    var relaySecret: String { "\(folder)/turn-secret.key" }
+    var relaySettings: String { "\(folder)/turnserver.conf" }
     /// Identifies this host to the cluster until it has joined.
     var joinKey: String { "\(folder)/join.key" }
     /// Outlives the data directory, so that a lost disk does not lead to a second cluster.
@@ -55,8 +57,8 @@ struct HostFiles {
         return try KeyFile(path).keyring()
     }
 
-    /// Replaces a file in one step. Only its owner and the service can read it.
-    func write(_ contents: Data, to path: String) throws {
+    /// Replaces a file in one step. Only its owner and a service's group can read it.
+    func write(_ contents: Data, to path: String, group: String = HostFiles.group) throws {
         let temporary = "\(path).new"
         unlink(temporary)
         let file: Int32 = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -64,14 +66,14 @@ struct HostFiles {
             if file >= 0 { close(file) }
             unlink(temporary)
         }
-        guard file >= 0, share(file), Output.writeAll(contents, to: file), fsync(file) == 0,
+        guard file >= 0, share(file, with: group), Output.writeAll(contents, to: file), fsync(file) == 0,
             rename(temporary, path) == 0
         else { throw ChatFailure(system: "write", URL(filePath: path)) }
         try SystemFiles().syncDirectory(folder)
     }
 
-    private func share(_ file: Int32) -> Bool {
-        guard geteuid() == 0, let group = getgrnam(HostFiles.group) else { return true }
+    private func share(_ file: Int32, with name: String) -> Bool {
+        guard geteuid() == 0, let group = getgrnam(name) else { return true }
         return fchown(file, 0, group.pointee.gr_gid) == 0 && fchmod(file, 0o640) == 0
     }
 }

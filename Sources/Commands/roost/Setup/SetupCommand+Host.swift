@@ -41,6 +41,7 @@ extension SetupCommand {
 
     func check(_ settings: NodeSettings, _ service: NodeService, leadOverCluster: TimeInterval? = nil) async throws {
         try service.checkUnit()
+        if calls { try RelayService(node: service).check() }
         guard !skipChecks else { return }
         let checks = HostChecks(
             settings: settings, names: host.names, service: service, leadOverCluster: leadOverCluster)
@@ -65,6 +66,7 @@ extension SetupCommand {
             try files.write(Data(try draft.text().utf8), to: files.settings)
             print("Wrote \(files.settings) and the keys. Keep a copy of \(files.folder) in a safe place.")
         }
+        if calls { try installRelay(settings, service) }
         let mistakes: [String] = SettingsCheck(flags: [:], file: files.settings).mistakes
         guard mistakes.isEmpty else { throw Refused(mistakes.joined(separator: "\n")) }
         try await service.start(within: .seconds(wait))

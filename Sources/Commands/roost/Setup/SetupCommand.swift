@@ -37,6 +37,10 @@ struct SetupCommand: AsyncParsableCommand {
     var tlsKey: String?
     @Option(help: ArgumentHelp("HTTPS ends at these proxies, which forward to port 7400.", valueName: "addresses"))
     var proxy: String?
+    @Flag(help: "Also set up coturn on this host, as the relay for calls.")
+    var calls = false
+    @Option(help: ArgumentHelp("With --calls: this host's public address. (default: the domain's)", valueName: "ip"))
+    var relayAddress: String?
     @Option(help: "The node's name. (default: the host's name)")
     var name: String?
     @Option(help: ArgumentHelp("Where other nodes reach this host. (default: its main address)", valueName: "address"))
@@ -55,6 +59,7 @@ struct SetupCommand: AsyncParsableCommand {
 
     func validate() throws {
         let ways: [String] = [acmeDirectory ?? acmeContact, tlsCertificate, proxy].compactMap { $0 }
+        let isRelayAddressValid: Bool = relayAddress.map { IPAddress($0)?.isUnspecified == false } ?? true
         let rules: [(isKept: Bool, text: String)] = [
             (ways.count < 2, "choose one of --acme-…, --tls-certificate and --proxy"),
             (join == nil || ways.isEmpty && domain == nil, "--join takes the domain and HTTPS from the cluster"),
@@ -62,6 +67,9 @@ struct SetupCommand: AsyncParsableCommand {
             (join != nil || !replace, "--replace needs --join"),
             (join == nil || !restore, "restore on the first host, then let the others join without --restore"),
             (tlsKey == nil || tlsCertificate != nil, "--tls-key needs --tls-certificate"),
+            (calls || relayAddress == nil, "--relay-address needs --calls"),
+            (isRelayAddressValid, "--relay-address must be an IP address without a port"),
+            (join == nil || !calls, "--join takes the relay from the cluster: leave out --calls"),
             ((0...86400).contains(wait), "--wait must be 0 to 86400"),
             (SlotCount(slots) != nil, "--slots must be a power of two from \(SlotCount.least) to \(SlotCount.most)"),
         ]

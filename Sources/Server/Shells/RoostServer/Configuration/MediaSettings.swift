@@ -17,6 +17,8 @@ public struct MediaSettings: Equatable, Sendable {
     public var freePercentMin: Int
     /// The bucket to which files move.
     public var bucket: BucketSettings
+    /// The MiB that the backups of one account's chats may keep.
+    public var backupMebibytes = 1024
 
     /// The default settings.
     public static let defaults = MediaSettings(
@@ -39,8 +41,10 @@ public struct MediaSettings: Equatable, Sendable {
 
     /// The limits for uploads.
     var limits: MediaLimits {
-        MediaLimits(
+        var limits = MediaLimits(
             fileBytes: fileMebibytes << 20, uploads: uploads, bytesPerDay: mebibytesPerDay << 20, days: days)
+        limits.backupBytes = backupMebibytes << 20
+        return limits
     }
 
     func check() throws(SettingsError) {

@@ -68,6 +68,8 @@ public struct NodeSettings: Equatable, Sendable {
     /// `open`, `invitation` or `closed`: who may create an account while the cluster has stored no mode.
     public var signUp = "open"
     var push = PushSettings()
+    /// The relay for calls.
+    public var relay = RelaySettings()
     /// The mistakes in spite of which the node runs.
     public internal(set) var mistakes: [String] = []
     /// The text of each setting that a flag, a variable or the file gives, by its name. It may contain secrets.
@@ -139,6 +141,7 @@ public struct NodeSettings: Equatable, Sendable {
         try acme.check(beside: tls)
         try oidc.check()
         try push.check()
+        try relay.check()
         guard !dataDirectory.isEmpty else { throw .invalid("data", "", "the path of a directory") }
         guard listen != peerListen else {
             throw .mistaken("--listen and --peer-listen are both \(listen): give each its own port")

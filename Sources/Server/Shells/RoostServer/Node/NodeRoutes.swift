@@ -11,6 +11,7 @@ struct NodeRoutes {
     let admin: Router<ResourceContext>
     let drain: ClientDrain
     private let auditing: Task<Void, any Error>
+    private let seeding: Task<Void, any Error>
     private let measuring: RepeatedTask
 
     init(
@@ -35,28 +36,36 @@ struct NodeRoutes {
         admission.hasRoom = { await control.hasRoomForAccounts() }
         measuring = control.watchMemory(limitBytes: settings.memoryLimitBytes)
 
+        let files = RegionalMedia(media, control: control)
         clients = ResourceRouter.make(
             registers: registers, mailboxes: mailboxes, passwords: passwords, health: health, limits: limits,
-            groupMembersMax: settings.conversations.groupMembers, media: media, push: push, departures: departures,
+            groupMembersMax: settings.conversations.groupMembers, media: files, push: push, departures: departures,
             allowedOrigins: settings.access.allowedOrigins, servesWeb: settings.access.servesWeb, admission: admission,
             signOn: try SignOn(settings, logger: logger))
+        CallResources(registers: registers, logins: try settings.relay.open()).add(to: clients)
 
         admin = ResourceRouter.operators(registers: registers, passwords: passwords, admission: admission)
         let cluster = AdminResources(control: control, metrics: metrics)
         cluster.add(to: admin)
         drain = ClientDrain(node: settings.name, shards: registers.shards, health: health, logger: logger)
         DrainResources(drain: drain, control: control, questions: control.questions).add(to: admin)
-        RestorationResources(admin: cluster, registers: registers, accounts: accounts).add(to: admin)
+        let restoration = RestorationResources(admin: cluster, registers: registers, accounts: accounts)
+        restoration.add(to: admin)
+        let regions = RegionResources(desk: RegionDesk(restoration: restoration, calls: control.regionCalls))
+        regions.add(to: admin)
+        seeding = regions.desk.start()
         AccountRelay(mailboxes: mailboxes, control: control).add(to: admin)
         FileBackupResources(control: control, media: media).add(to: admin)
         UserAdminResources(
-            registers: registers, ending: AccountDeletion(registers: registers, media: media, departures: departures),
+            registers: registers, ending: AccountDeletion(registers: registers, media: files, departures: departures),
             control: control, shards: registers.shards
         ).add(to: admin)
-        GroupAdminResources(registers: registers, control: control).add(to: admin)
+        GroupAdminResources(registers: registers).add(to: admin)
         SettingsResources(settings: settings).add(to: admin)
-        AdmissionAdminResources(admission: admission, members: KnownReleases(control: control), directory: accounts)
-            .add(to: admin)
+        AdmissionAdminResources(
+            admission: admission, members: KnownReleases(control: control), directory: accounts,
+            forgetAbroad: regions.forgetAbroad
+        ).add(to: admin)
         auditing = OversightResources(
             registers: registers, directory: accounts, admission: admission, audit: operators.audit, limits: limits,
             logger: logger
@@ -66,6 +75,7 @@ struct NodeRoutes {
     /// Ends the work that the resources do in the background.
     func stop() {
         auditing.cancel()
+        seeding.cancel()
         measuring.cancel()
     }
 }

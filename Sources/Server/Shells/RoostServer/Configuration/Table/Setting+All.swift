@@ -4,7 +4,8 @@ import RoostMedia
 
 extension Setting {
     /// All settings of a node, in the order in which they are read and shown.
-    public static let all: [Setting] = Array([node, addresses, certificates, accounts, limits, media, push].joined())
+    public static let all: [Setting] = Array(
+        [node, addresses, certificates, accounts, limits, media, calls, push].joined())
 
     private static let node: [Setting] = [
         Setting("name", \.name, .nodeName, "The node's name: 1 to 64 characters of a-z 0-9 . _ -"),
@@ -165,6 +166,9 @@ extension Setting {
         Setting(
             "media-mib-per-day", \.media.mebibytesPerDay, .mebibytes(1...(1 << 30)),
             "Uploads per account in 24 hours, in MiB."),
+        Setting(
+            "media-backup-mib", \.media.backupMebibytes, .mebibytes(1...(1 << 30)),
+            "Space for the encrypted backups of one account's chats, in MiB."),
         Setting("media-days", \.media.days, .time(1...3650, .days), "Days for which files are kept at most."),
         Setting(
             "media-free-percent", \.media.freePercentMin, .percent(0...90),
@@ -182,6 +186,13 @@ extension Setting {
         Setting(
             "s3-style", \.media.bucket.style, .lowercase, needs: "media-store",
             "path, or host if the S3 server wants the bucket in its host name."),
+    ]
+
+    private static let calls: [Setting] = [
+        Setting(
+            "turn-urls", \.relay.urls, .relays,
+            "The relay for calls, such as turn:relay.example:3478, separated by commas. (default: direct calls only)"),
+        Setting("turn-secret", \.relay.secretFile, .secretFile, "File with the relay's static-auth-secret."),
     ]
 
     private static let push: [Setting] = [

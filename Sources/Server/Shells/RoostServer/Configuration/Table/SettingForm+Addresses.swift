@@ -71,6 +71,18 @@ extension SettingForm where Value == String {
         return form
     }
 
+    /// A TURN server by RFC 7065. A browser refuses the whole call for one address in another form.
+    fileprivate static var relay: Self {
+        word("a TURN address without a user, such as turn:relay.example:3478?transport=udp") { text in
+            let form = #/(?:(turns?):(?://)?)?([a-z0-9.-]+|\[[0-9a-f:]+\])(?::([0-9]+))?/?(\?transport=(?:udp|tcp))?/#
+            guard let (_, scheme, host, digits, transport) = text.lowercased().wholeMatch(of: form)?.output,
+                let port = UInt16(digits ?? (scheme == "turns" ? "5349" : "3478")), port > 0,
+                host == "localhost" || host.contains(".") || host.contains(":")
+            else { return nil }
+            return "\(scheme ?? "turn"):\(host):\(port)\(transport ?? "")"
+        }
+    }
+
     static var bucket: Self { word("a bucket") { withoutLastSlash($0.lowercased()) } }
 
     /// An email address, which becomes a `mailto:` URL.
@@ -101,5 +113,14 @@ extension SettingForm where Value == String {
 
     private static func withoutLastSlash(_ text: String) -> String {
         text.hasSuffix("/") && !text.hasSuffix("//") ? String(text.dropLast()) : text
+    }
+}
+
+extension SettingForm where Value == [String] {
+    /// Other programs take a relay's password in its address.
+    static var relays: Self {
+        var form = list(.relay)
+        form.mayBeSecret = true
+        return form
     }
 }
