@@ -1,12 +1,13 @@
-import { foldCase } from "../history/database.js";
-import { namesIn } from "./details.js";
+import { locale, t } from "../languages/text.js";
+import { readNames } from "../typing/people.js";
+import { matcher } from "../typing/search.js";
 import { toast } from "./dialogs.js";
+import { findPerson, naming } from "./finding.js";
 import { isGroup } from "./home.js";
 import { egg, fill, follow, icon, make } from "./make.js";
 import { Pane } from "./pane.js";
 import { field, head, person } from "./parts.js";
 import { go, pathTo } from "./route.js";
-import { digits } from "./settings-page.js";
 import { list } from "./words.js";
 
 /** A list of the people whom one knows: contacts, and those with a conversation. */
@@ -24,22 +25,22 @@ class People extends Pane {
     /** Those whose names contain a text, by name. */
     known(text = "") {
         const { home } = this;
-        const wanted = foldCase(text);
+        const matches = matcher(text);
         const names = new Set([...this.#contacts, ...home.chats.keys()]);
         return [...names].filter((name) => !isGroup(name) && name !== home.user)
             .map((name) => ({ key: name, title: home.titleOf(name) }))
-            .filter(({ key, title }) => foldCase(`${title} ${key}`).includes(wanted))
-            .sort((a, b) => a.title.localeCompare(b.title));
+            .filter(({ key, title }) => matches(`${title} ${key}`))
+            .sort((a, b) => a.title.localeCompare(b.title, locale));
     }
 }
 
 /** Finds somebody by the whole user name, e-mail address or number, or among the people one knows. */
 export class NewChat extends People {
     #field = make("input", {
-        type: "search", placeholder: "Name, e-mail or number", autocomplete: "off", autocapitalize: "none",
+        type: "search", placeholder: t("Name, e-mail or number"), autocomplete: "off", autocapitalize: "none",
     });
     #invite = make("a", { class: "row", href: "#/settings/invite" }, fill(egg("~", "", "s"), {}, icon("invite", "s")),
-        make("span", { class: "name" }, "Invite somebody"));
+        make("span", { class: "name" }, t("Invite somebody")));
 
     begin() {
         const submit = (/** @type {Event} */ event) => {
@@ -48,17 +49,22 @@ export class NewChat extends People {
         };
         const group = egg("~", "", "s");
         group.append(icon("users", "s"));
-        fill(this, { class: "pane list", role: "region", "aria-label": "New chat" },
-            head("New chat", { href: "#/", label: "Back to chats" }),
+        fill(this, { class: "pane list", role: "region", "aria-label": t("New chat") },
+            head(t("New chat"), { href: "#/", label: t("Back to chats") }),
             make("form", { class: "rows", submit },
                 make("label", { class: "find" }, icon("search", "s"),
-                    make("span", { class: "sr" }, "Name, e-mail or number"), this.#field), this.alert),
+                    make("span", { class: "sr" }, t("Name, e-mail or number")), this.#field), this.alert),
             make("div", { class: "scroll", tabindex: -1 }, make("div", { class: "rows" },
-                make("a", { class: "row", href: "#/new-group" }, group, make("span", { class: "name" }, "New group")),
-                this.#invite, make("h2", { class: "over" }, "People you know"), this.people,
+                make("a", { class: "row", href: "#/new-group" }, group,
+                    make("span", { class: "name" }, t("New group"))),
+                this.#invite, make("h2", { class: "over" }, t("People you know")), this.people,
                 make("p", { class: "hint foot-note" },
-                    "Others you find by their whole name: type it and press Enter. Nobody is listed."))));
-        this.listen(this.#field, "input", () => this.draw());
+                    t("Others you find by their whole name: type it and press Enter. Nobody is listed.")))));
+        this.listen(this.#field, "input", () => {
+            // A number reads from left to right in every language.
+            this.#field.dir = this.#field.value ? "auto" : "";
+            this.draw();
+        });
         void this.loadContacts();
         this.#field.focus();
     }
@@ -70,13 +76,9 @@ export class NewChat extends People {
     }
 
     async #find() {
-        const text = this.#field.value.trim().toLowerCase();
+        const text = this.#field.value.trim();
         if (!text) return;
-        const isNumber = /^\+?[\d ()/-]{6,}$/.test(text);
-        const query = text.includes("@") ? `?email=${encodeURIComponent(text)}`
-            : isNumber ? `?mobile=${encodeURIComponent(digits(text))}`
-            : `/${encodeURIComponent(text)}`;
-        const found = await this.home.api.get(`users${query}`);
+        const found = await findPerson(this.home.api, text);
         this.home.learn(found.user, found);
         go("chat", found.user);
     }
@@ -87,23 +89,24 @@ export class NewGroup extends People {
     /** @type {Set<string>} */
     #chosen = new Set();
     #name = make("input", { id: "group-name", maxlength: 60, required: true, autocomplete: "off" });
-    #others = make("input", { id: "group-others", autocomplete: "off", autocapitalize: "none" });
+    #others = make("input", { id: "group-others", dir: "ltr", autocomplete: "off", autocapitalize: "none" });
 
     begin() {
         const submit = (/** @type {Event} */ event) => {
             event.preventDefault();
             void this.attempt(() => this.#create());
         };
-        const others = field("Others", this.#others, "User names, with spaces between them");
+        const others = field(t("Others"), this.#others, t("User names, with spaces between them"));
         others.classList.add("set");
-        const name = field("Name", this.#name);
+        const name = field(t("Name"), this.#name);
         name.classList.add("set");
-        const people = make("fieldset", { class: "rows" }, make("legend", { class: "over" }, "Who comes in?"),
+        const people = make("fieldset", { class: "rows" }, make("legend", { class: "over" }, t("Who comes in?")),
             this.people);
         const form = make("form", { class: "pane", submit },
-            head("New group", { href: "#/new", label: "Back" }, make("button", { class: "btn main" }, "Create")),
+            head(t("New group"), { href: "#/new", label: t("Back") },
+                make("button", { class: "btn main" }, t("Create"))),
             this.alert, name, make("div", { class: "scroll", tabindex: -1 }, people, others));
-        fill(this, { class: "pane list", role: "region", "aria-label": "New group" }, form);
+        fill(this, { class: "pane list", role: "region", "aria-label": t("New group") }, form);
         void this.loadContacts();
         this.#name.focus();
     }
@@ -118,12 +121,14 @@ export class NewGroup extends People {
 
     async #create() {
         const { home } = this;
-        const members = [...new Set([...this.#chosen, ...namesIn(this.#others.value)])];
-        const group = await home.client.createGroup(this.#name.value.trim(), members);
+        const members = [...new Set([...readNames(this.#others.value), ...this.#chosen])];
+        const title = this.#name.value.trim();
+        const group = await naming(home.api, members, (names) => home.client.createGroup(title, names));
         home.learn(group.group, group);
         /** @type {string[]} */
         const invited = group.invited ?? [];
-        if (invited.length > 0) toast(`Invited: ${list(invited.map((name) => home.shortName(name)))}`);
+        const names = list(invited.map((name) => home.shortName(name)));
+        if (names) toast(t("Invited: {names}", { names }));
         go("chat", group.group);
     }
 }

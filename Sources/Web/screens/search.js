@@ -1,4 +1,5 @@
-import { foldCase } from "../history/database.js";
+import { t } from "../languages/text.js";
+import { fold, matcher, wordsOf } from "../typing/search.js";
 import { egg, fill, follow, icon, make, picture, tool } from "./make.js";
 import { Pane } from "./pane.js";
 import { pathTo } from "./route.js";
@@ -6,6 +7,8 @@ import { preview } from "./sentences.js";
 import { listTime } from "./words.js";
 
 const pauseMs = 150;
+/** More words and spaces than a row can show. */
+const partsMax = 80;
 
 /** Searches what is on this device. */
 export class Search extends Pane {
@@ -17,20 +20,20 @@ export class Search extends Pane {
     #field = make("input", { type: "search", autocomplete: "off" });
     #chats = make("ul");
     #messages = make("ul");
-    #results = make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Results" },
+    #results = make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": t("Results") },
         make("div", { class: "rows" },
-            make("h2", { class: "over" }, "People and groups"), this.#chats,
-            make("h2", { class: "over" }, "Messages"), this.#messages,
-            make("p", { class: "hint foot-note" }, "Searched on this device.")));
+            make("h2", { class: "over" }, t("People and groups")), this.#chats,
+            make("h2", { class: "over" }, t("Messages")), this.#messages,
+            make("p", { class: "hint foot-note" }, t("Searched on this device."))));
     #title = make("h2");
     #none = make("div", { class: "none", hidden: true }, picture("scene", "scene", "", "0 0 240 84"), this.#title,
-        make("p", {}, "Roost searches what is on this device. Older messages may be on your others."));
+        make("p", {}, t("Roost searches what is on this device. Older messages may be on your others.")));
 
     begin() {
-        fill(this, { class: "pane list", role: "search" }, make("h1", { class: "sr" }, "Search"),
-            make("div", { class: "bar" }, tool("back", "Back to chats", { href: "#/", flip: true }),
+        fill(this, { class: "pane list", role: "search" }, make("h1", { class: "sr" }, t("Search")),
+            make("div", { class: "bar" }, tool("back", t("Back to chats"), { href: "#/", flip: true }),
                 make("label", { class: "find grow" }, icon("search", "s"),
-                    make("span", { class: "sr" }, "Search chats and messages"), this.#field)),
+                    make("span", { class: "sr" }, t("Search chats and messages")), this.#field)),
             this.#results, this.#none);
         this.listen(this.#field, "input", () => {
             clearTimeout(this.#timer);
@@ -50,13 +53,14 @@ export class Search extends Pane {
 
     draw() {
         const { home } = this;
-        const wanted = foldCase(this.#text);
+        const [wanted, matches] = [this.#text, matcher(this.#text)];
         const chats = home.list.map(({ name }) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
-            .filter(({ name, title }) => wanted && foldCase(`${title} ${name}`).includes(wanted));
+            .filter(({ name, title }) => wanted && matches(`${title} ${name}`));
         const messages = this.#found.map((entry) => ({
             key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),
             time: listTime(entry.atMs, home.client.now()),
-            text: `${entry.author === home.user ? "You" : home.shortName(entry.author)}: ${preview(home, entry)}`,
+            text: entry.author === home.user ? t("You: {text}", { text: preview(home, entry) })
+                : t("{name}: {text}", { name: home.shortName(entry.author), text: preview(home, entry) }),
         }));
         follow(this.#chats, chats, (item) => this.#row(item));
         follow(this.#messages, messages, (item) => this.#row(item));
@@ -66,7 +70,7 @@ export class Search extends Pane {
         const isEmpty = Boolean(wanted) && chats.length + messages.length === 0;
         this.#none.hidden = !isEmpty;
         this.#results.hidden = isEmpty;
-        this.#title.textContent = `No “${this.#text}” here`;
+        this.#title.textContent = t("No “{text}” here", { text: this.#text });
     }
 
     /** @param {{ key: string, name: string, title: string, time: string, text: string }} item */
@@ -81,18 +85,20 @@ export class Search extends Pane {
 }
 
 /**
- * Marks the found text, where it is written in the same way.
+ * Marks the words in which the search has found something.
  *
  * @param {string} text
  * @param {string} wanted
  */
 function marked(text, wanted) {
-    const at = text.toLowerCase().indexOf(wanted.toLowerCase());
-    if (!wanted || at < 0) return [text];
-    const end = at + wanted.length;
+    const words = wordsOf(wanted);
+    const isFound = (/** @type {string} */ part) => words.some((word) => fold(part).includes(word));
+    const parts = text.split(/([\s。，、]+)/);
     // A long message begins shortly before the place.
-    const before = at > 30 ? `…${text.slice(at - 20, at).replace(/^\S* /, "")}` : text.slice(0, at);
-    return [before, make("mark", {}, text.slice(at, end)), text.slice(end)];
+    const first = Math.max(0, parts.findIndex(isFound));
+    const start = parts.slice(0, first).join("").length > 30 ? first - 2 : 0;
+    const shown = parts.slice(start, start + partsMax).map((part) => (isFound(part) ? make("mark", {}, part) : part));
+    return start > 0 ? ["…", ...shown] : shown;
 }
 
 customElements.define("roost-search", Search);

@@ -1,9 +1,10 @@
-import { clock, dayName, dayOf, linksIn, listTime } from "../../../Sources/Web/screens/words.js";
+import { clock, dayName, dayOf, listTime } from "../../../Sources/Web/screens/words.js";
+import { linksIn } from "../../../Sources/Web/typing/links.js";
 import { holds, same, test } from "../suite.js";
 
 test("a link ends before its sentence does", () => {
     const links = linksIn("(https://a.example/b.c). javascript:alert(1) http://d.example");
-    same(links.map(([address]) => address), ["https://a.example/b.c", "http://d.example"]);
+    same(links.map(({ href }) => href), ["https://a.example/b.c", "http://d.example"]);
 });
 
 // A browser does not tell a page its CPU time.
@@ -11,6 +12,7 @@ if (typeof process !== "undefined") {
     test("the work to find links is not quadratic in the length of the text", () => {
         const before = process.cpuUsage();
         for (const end of ["a", ""]) linksIn(`http://${".".repeat(120_000)}${end}`);
+        for (const part of ["www.a)", "www.(", "http://-"]) linksIn(part.repeat(10_000));
         holds(process.cpuUsage(before).user < 1_500_000, "less than 1.5 s of CPU time");
     });
 }

@@ -1,5 +1,6 @@
 import Foundation
 import RoostCore
+import RoostTyping
 
 /// A checked row of a list of users, in the form that `POST /admin/v1/import` takes.
 public struct UserRow: Encodable, Equatable, Sendable {
@@ -22,7 +23,7 @@ public struct UserRow: Encodable, Equatable, Sendable {
         guard row.dropFirst(columns.headings.count).allSatisfy(\.isEmpty) else {
             throw .init("it has more cells than the header: put a text with a separator into quotation marks")
         }
-        name = cell(.user).lowercased()
+        name = Typed.nameOrText(cell(.user))
         guard UserName(name) != nil else {
             throw .init(name.isEmpty ? "the user name is empty" : "a user name is 1 to 64 of a-z 0-9 . _ -")
         }
@@ -37,13 +38,12 @@ public struct UserRow: Encodable, Equatable, Sendable {
         guard DisplayName(displayName) != nil else {
             throw .init("a display name has at most \(Limits.displayNameBytesMax) bytes, and no invisible characters")
         }
-        email = Handle(email: cell(.email))?.text
+        email = Typed.email(cell(.email))?.text
         guard email != nil || cell(.email).isEmpty else {
             throw .init("an e-mail address has one @, only ASCII characters and no spaces")
         }
-        let number: String = cell(.mobile).replacing("(0)", with: "")
-        mobile = Handle(mobile: number.filter { !$0.isWhitespace && !"-./()".contains($0) })?.text
-        guard mobile != nil || number.isEmpty else {
+        mobile = Typed.mobile(cell(.mobile))?.text
+        guard mobile != nil || cell(.mobile).isEmpty else {
             throw .init("a mobile number is +, the country's code and digits: format the column as text to keep the +")
         }
         switch cell(.state).lowercased() {

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostTyping
 
 /// A list of users from a CSV file. Rows are counted from 1, with titles and empty rows.
 public struct UserSheet: Sendable {
@@ -44,7 +45,7 @@ public struct UserSheet: Sendable {
                 for key in keys { firstRows[key] = number }
                 rows.append((number, user))
             } catch {
-                let name: UserName? = UserName(columns.cell(.user, of: row).lowercased())
+                let name: UserName? = Typed.name(columns.cell(.user, of: row))
                 mistakes.append("row \(number)\(name.map { " (\($0))" } ?? ""): \(error)")
             }
         }

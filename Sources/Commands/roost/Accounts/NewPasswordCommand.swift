@@ -1,5 +1,6 @@
 import ArgumentParser
 import RoostClient
+import RoostTyping
 
 /// `roost new-password`
 struct NewPasswordCommand: AsyncParsableCommand {
@@ -7,7 +8,7 @@ struct NewPasswordCommand: AsyncParsableCommand {
         commandName: "new-password", abstract: "Set your password with a link from an operator.",
         discussion: "The password comes from ROOST_PASSWORD, standard input or a prompt.")
 
-    @Argument(help: "The link, or its code.")
+    @Argument(help: "The link, or its code.", transform: Typed.linkOrText)
     var link: String
     @Option(help: "URL of a node. (default: that of the link)")
     var node: String?

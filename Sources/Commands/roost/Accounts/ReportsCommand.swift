@@ -65,7 +65,7 @@ struct ReportsCommand: AsyncParsableCommand {
 
         func run() async throws {
             let request = Request(
-                ids: ids.isEmpty ? nil : ids, from: from?.lowercased(), about: about?.lowercased(),
+                ids: ids.isEmpty ? nil : ids, from: from.map(UserOptions.folded), about: about.map(UserOptions.folded),
                 all: all ? true : nil)
             let closed = try await node.post("/admin/v1/reports/close", request, as: ReportsAnswer.self).reports
             print("Closed \(closed.count) report\(closed.count == 1 ? "" : "s").")

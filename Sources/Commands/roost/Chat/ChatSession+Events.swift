@@ -11,6 +11,9 @@ extension ChatSession {
             note("Welcome! Your messages are end-to-end encrypted.")
             note("/to NAME chooses whom to write to, and /help lists the other commands.")
         }
+        if recent.count >= 10, await !client.hasRecoveryCode {
+            note("to keep your chats if this device is lost: roost recovery new")
+        }
         if !unread.isEmpty {
             note("unread: " + unread.map { "\($0.title) \($0.unreadCount)" }.joined(separator: ", "))
         }
@@ -143,6 +146,7 @@ extension ChatSession {
         let code = try await client.startLinking()
         note("This device is new. Add it on one of your other devices:")
         note("    /add-device \(code)")
+        note("with a recovery code instead: /quit, then roost recovery use")
         note("In a browser, enter the code in the settings, under Devices.")
         note("It is valid for 10 minutes; /code makes a new one.")
         note("If you have lost all other devices: /new-identity")

@@ -151,27 +151,6 @@ final class ChatSession {
         if peer == self.peer { (status.peer, status.isVerified) = (title, isVerified) }
     }
 
-    /// The conversation with a user, or that of a group with this name or id.
-    ///
-    /// Anybody can call a group "bob", or register as "hens". So a name that could mean several means none.
-    func conversation(named name: String, invitations: [String] = []) async throws -> String {
-        if name.hasPrefix("@") { return try await client.conversation(String(name.dropFirst())).id }
-        if name.hasPrefix("~") { return try await client.conversation(name).id }
-        let known = try await client.conversations().filter { $0.title == name }.map(\.id)
-        var matches = Set(known + invitations)
-        guard let match = matches.first else { return try await client.conversation(name).id }
-        do {
-            if !matches.contains(name), try await client.findUser(.name(name)) != nil { matches.insert(name) }
-        } catch {
-            // No user can have this name, or the device is offline and has only its history.
-        }
-        guard matches.count == 1 else {
-            let choices = matches.sorted().map { $0 == name ? "@\($0) for the person" : "\($0) for a group" }
-            throw ChatFailure("\(name) is ambiguous: write \(choices.joined(separator: ", or "))")
-        }
-        return match
-    }
-
     func currentConversation() throws -> String {
         guard let peer else { throw ChatFailure("choose a recipient first: /to NAME") }
         return peer

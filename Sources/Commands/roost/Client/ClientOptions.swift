@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RoostClient
+import RoostTyping
 
 /// The options that `roost chat`, `roost send` and `roost listen` share.
 struct ClientOptions: ParsableArguments {
@@ -18,7 +19,8 @@ struct ClientOptions: ParsableArguments {
     var register = false
 
     @Option(
-        help: ArgumentHelp("Create the account with this invitation, at the node that it names.", valueName: "link"))
+        help: ArgumentHelp("Create the account with this invitation, at the node that it names.", valueName: "link"),
+        transform: Typed.linkOrText)
     var invitation: String?
 
     @Option(help: "Number of a device to log out, if you have too many.")
@@ -31,7 +33,8 @@ struct ClientOptions: ParsableArguments {
         let node: String? = self.node ?? invitation.flatMap(RoostClient.node(ofLink:))
         let name = (user ?? ProcessInfo.processInfo.environment["ROOST_USER"])?.trimmingCharacters(in: .whitespaces)
         return try await DeviceDirectory.find(
-            user: name?.lowercased(), nodes: node?.split { $0 == "," || $0 == ";" || $0.isWhitespace }.map(String.init))
+            user: name.map(Typed.nameOrText),
+            nodes: node?.split { $0 == "," || $0 == ";" || $0.isWhitespace }.map(String.init))
     }
 
     /// Opens the client, and logs in if necessary. Returns `nil` if another process has opened it.
@@ -76,6 +79,7 @@ struct ClientOptions: ParsableArguments {
                 working.cancel()
                 _ = await working.result
                 try await client.settleTransfers()
+                await client.backUpBeforeExit()
                 return try await KeptWork(client: client, worker: worker).isLeftOver()
             }
             resident.release()

@@ -15,7 +15,7 @@ struct QueueCommand: AsyncParsableCommand {
             commandName: "show", abstract: "Show the number, size and age of a user's pending messages, but no text.",
             discussion: "A node shows its own copy. A node without a copy names the nodes that have one.")
 
-        @Argument(help: "The user's name.")
+        @Argument(help: "The user's name.", transform: UserOptions.folded)
         var name: String
         @OptionGroup var node: NodeOption
         @Flag(help: "Print JSON.")

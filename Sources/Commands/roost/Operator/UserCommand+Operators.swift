@@ -4,6 +4,7 @@ import RoostConnection
 import RoostCore
 import RoostOperator
 import RoostServer
+import RoostTyping
 
 /// Which user an operator's command is about, and the output format.
 struct UserOptions: ParsableArguments {
@@ -21,7 +22,7 @@ struct UserOptions: ParsableArguments {
 
     /// A name as people type it, in the form that nodes store.
     @Sendable static func folded(_ text: String) -> String {
-        text.trimmingCharacters(in: .whitespacesAndNewlines).lowercased()
+        Typed.nameOrText(text.trimmingCharacters(in: .whitespacesAndNewlines).lowercased())
     }
 
     /// Ends the command unless the operator types the user's name.
@@ -41,7 +42,7 @@ struct UserOptions: ParsableArguments {
     func show(_ user: UserAnswer) throws {
         if json { return try printJSON(user) }
         print("\(user.user)  \(user.state)\(user.displayName.isEmpty ? "" : "  \(user.displayName)")")
-        for (what, handle) in [("e-mail", user.email), ("mobile", user.mobile)] {
+        for (what, handle) in [("e-mail", user.email), ("mobile", user.mobile), ("region", user.region)] {
             if let handle { print("  \(what)    \(handle)") }
         }
         print("  contacts  \(user.contacts), and \(user.blocked) blocked")

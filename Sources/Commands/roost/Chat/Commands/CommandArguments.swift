@@ -1,4 +1,5 @@
 import Foundation
+import RoostTyping
 
 /// Reads the arguments of a chat command from left to right.
 struct CommandArguments {
@@ -7,14 +8,18 @@ struct CommandArguments {
     let misuse: ChatFailure
 
     init(_ text: Substring, usage: String) {
-        remaining = text.trimmingCharacters(in: .whitespaces)[...]
+        remaining = text.trimmingCharacters(in: .whitespacesAndNewlines)[...]
         misuse = ChatFailure("usage: \(usage)")
     }
 
     var isEmpty: Bool { remaining.isEmpty }
     /// All that is left; `nil` if it is empty.
     var rest: String? { isEmpty ? nil : String(remaining) }
-    var words: [String] { remaining.split(separator: " ").map(String.init) }
+    var words: [String] { remaining.split(whereSeparator: \.isWhitespace).map(String.init) }
+    /// All that is left, as user names.
+    var names: [String] { Typed.names(String(remaining)) }
+    /// All that is left, to compare with a word such as `off`.
+    var keyword: String? { rest?.lowercased() }
 
     /// All that is left, which must be something.
     func text() throws -> String {
@@ -22,9 +27,21 @@ struct CommandArguments {
         return rest
     }
 
+    /// All that is left, as a user name.
+    func name() throws -> String { Typed.nameOrText(try text()) }
+
+    /// A group and its secret: two words, or the link that a browser shows.
+    func groupLink() throws -> (group: String, secret: String) {
+        let path: Substring? = Typed.links(in: try text()).first?.removingPercentEncoding?
+            .split(separator: "#/join/").dropFirst().first
+        let parts: [String] = path?.split(separator: "/", maxSplits: 1).map(String.init) ?? words
+        guard parts.count == 2 else { throw misuse }
+        return (parts[0], parts[1])
+    }
+
     mutating func word() throws -> String {
         guard let word = words.first else { throw misuse }
-        remaining = remaining.dropFirst(word.count).drop { $0 == " " }
+        remaining = remaining.dropFirst(word.count).drop(while: \.isWhitespace)
         return word
     }
 

@@ -3,7 +3,7 @@ import RoostClient
 extension SlashCommand {
     static var basics: [SlashCommand] {
         [
-            SlashCommand("/to NAME", "talk to a user or a group") { chat, arguments in
+            SlashCommand("/to NAME", "talk to a group, or a user by name, number or e-mail") { chat, arguments in
                 chat.leaveConversation()
                 let id = try await chat.conversation(named: arguments.text())
                 try await chat.talk(to: id)
@@ -33,7 +33,7 @@ extension SlashCommand {
             },
             SlashCommand("/quit", "quit; unsent messages are kept") { chat, _ in chat.isQuitting = true },
             SlashCommand("/help [TOPIC]", "list commands. Page Up and Page Down scroll") { chat, arguments in
-                help(on: arguments.rest).forEach(chat.note)
+                help(on: arguments.keyword).forEach(chat.note)
             },
         ]
     }

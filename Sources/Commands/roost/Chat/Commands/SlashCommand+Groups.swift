@@ -6,7 +6,10 @@ extension SlashCommand {
             SlashCommand("/group NAME [PEOPLE]", "create a group with these people") { chat, arguments in
                 let name = try arguments.word()
                 chat.leaveConversation()
-                try await chat.talk(in: chat.client.createGroup(name: name, members: arguments.words))
+                let group = try await chat.naming(arguments.names) {
+                    try await chat.client.createGroup(name: name, members: $0)
+                }
+                try await chat.talk(in: group)
             },
             SlashCommand("/groups", "list your groups") { chat, _ in
                 let groups = try await chat.client.groups()
@@ -18,14 +21,29 @@ extension SlashCommand {
             },
             SlashCommand("/add PEOPLE", "add people to this group") { chat, arguments in
                 guard !arguments.isEmpty else { throw arguments.misuse }
-                chat.note(try await chat.client.add(arguments.words, to: chat.currentGroup()).words)
+                let group = try chat.currentGroup()
+                chat.note(try await chat.naming(arguments.names) { try await chat.client.add($0, to: group) }.words)
             },
             SlashCommand("/remove NAME", "remove a member") { chat, arguments in
-                try await chat.client.remove(arguments.text(), from: chat.currentGroup())
-                chat.note("\(try arguments.text()) was removed")
+                try await chat.client.remove(arguments.name(), from: chat.currentGroup())
+                chat.note("\(try arguments.name()) was removed")
             },
             SlashCommand("/admin NAME", "make a member an admin") { chat, arguments in
-                try await chat.client.setAdmin(arguments.text(), in: chat.currentGroup())
+                try await chat.client.setAdmin(arguments.name(), in: chat.currentGroup())
+            },
+            SlashCommand("/describe [TEXT|off]", "show or set the description; not encrypted") { chat, arguments in
+                let group = try chat.currentGroup()
+                if let text = arguments.rest {
+                    return try await chat.client.describe(group, as: arguments.keyword == "off" ? "" : text)
+                }
+                let lines = try await chat.client.group(group).about.split(separator: "\n").map(String.init)
+                (lines.isEmpty ? ["this group has no description"] : lines).forEach(chat.note)
+            },
+            SlashCommand("/admins-only on|off", "let only admins write in this group") { chat, arguments in
+                guard let word = arguments.rest?.lowercased(), word == "on" || word == "off" else {
+                    throw arguments.misuse
+                }
+                try await chat.client.setAdminsOnly(word == "on", in: chat.currentGroup())
             },
             SlashCommand("/leave", "leave this group") { chat, _ in
                 try await chat.client.leave(chat.currentGroup())
@@ -42,15 +60,15 @@ extension SlashCommand {
             },
             SlashCommand("/link [off]", "create an invite link, or revoke it") { chat, arguments in
                 let group = try chat.currentGroup()
-                if arguments.rest == "off" { return try await chat.client.revokeLink(to: group) }
+                if arguments.keyword == "off" { return try await chat.client.revokeLink(to: group) }
                 guard arguments.isEmpty else { throw arguments.misuse }
                 chat.note("anybody can join with: /join \(group) \(try await chat.client.makeLink(to: group))")
                 chat.note("while the link is open, the server could add readers too: /link off revokes it")
             },
-            SlashCommand("/join GROUP SECRET", "join a group with its invite link") { chat, arguments in
-                let group = try arguments.word()
+            SlashCommand("/join GROUP SECRET", "join a group; also takes a browser's invite link") { chat, arguments in
+                let (group, secret) = try arguments.groupLink()
                 chat.leaveConversation()
-                try await chat.talk(in: chat.client.join(group, secret: arguments.text()))
+                try await chat.talk(in: chat.client.join(group, secret: secret))
             },
             SlashCommand("/group-picture FILE", "set the picture of this group; not encrypted") { chat, arguments in
                 let (file, group) = (try arguments.path(), try chat.currentGroup())

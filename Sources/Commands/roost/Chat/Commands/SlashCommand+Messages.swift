@@ -9,7 +9,7 @@ extension SlashCommand {
             },
             SlashCommand("/react [#N] EMOJI|off", "react to message N, or the last that you got") { chat, arguments in
                 let message = try await chat.message(arguments.messageNumber(), isOwn: false)
-                try await chat.client.react(to: message.id, with: arguments.rest == "off" ? "" : arguments.text())
+                try await chat.client.react(to: message.id, with: arguments.keyword == "off" ? "" : arguments.text())
             },
             SlashCommand("/edit [#N] TEXT", "change message N or your last, within 15 minutes") { chat, arguments in
                 let message = try await chat.message(arguments.messageNumber(), isOwn: true)
@@ -41,7 +41,7 @@ extension SlashCommand {
                 }
             },
             SlashCommand("/disappear TIME|off", "delete new messages after 30s, 10m, 8h, 7d …") { chat, arguments in
-                guard let seconds = Lifetime.seconds(try arguments.text()) else {
+                guard let seconds = Lifetime.seconds(try arguments.keyword == "off" ? "off" : arguments.text()) else {
                     throw ChatFailure("usage: /disappear 30s, 10m, 8h, 7d or off; at most a year")
                 }
                 try await chat.client.setLifetime(seconds: seconds, in: chat.currentConversation())

@@ -8,16 +8,16 @@ extension SlashCommand {
                 chat.note(contacts.isEmpty ? "no contacts yet: /contact NAME" : contacts.joined(separator: ", "))
             },
             SlashCommand("/contact NAME", "add a contact") { chat, arguments in
-                try await chat.client.addContact(arguments.text())
-                chat.note("\(try arguments.text()) is now a contact")
+                try await chat.client.addContact(arguments.name())
+                chat.note("\(try arguments.name()) is now a contact")
             },
             SlashCommand("/block NAME", "block a person, without telling them") { chat, arguments in
-                try await chat.client.block(arguments.text())
-                chat.note("\(try arguments.text()) is blocked")
+                try await chat.client.block(arguments.name())
+                chat.note("\(try arguments.name()) is blocked")
             },
             SlashCommand("/unblock NAME", "end a block") { chat, arguments in
-                try await chat.client.unblock(arguments.text())
-                chat.note("\(try arguments.text()) is no longer blocked")
+                try await chat.client.unblock(arguments.name())
+                chat.note("\(try arguments.name()) is no longer blocked")
             },
             SlashCommand("/requests", "list message requests and invitations") { chat, _ in
                 let requests = try await chat.client.requests()
@@ -45,7 +45,7 @@ extension SlashCommand {
             },
             SlashCommand("/privacy [WHAT WHO]", "messages or groups: everyone, contacts or nobody") { chat, arguments in
                 var change = RoostClient.PrivacyChange()
-                let words = arguments.words
+                let words = arguments.words.map { $0.lowercased() }
                 switch (words.count, words.first, words.last.flatMap(RoostClient.Audience.init(rawValue:))) {
                 case (0, _, _): break
                 case (2, "messages", let audience?): change.firstMessages = audience

@@ -1,13 +1,14 @@
 import RoostClient
+import RoostTyping
 
 extension SlashCommand {
     static var security: [SlashCommand] {
         [
             SlashCommand("/safety [NAME]", "show the number that proves whom you talk to") { chat, arguments in
-                try await chat.showSafetyNumber(with: arguments.rest ?? chat.currentPerson())
+                try await chat.showSafetyNumber(with: arguments.rest.map(Typed.nameOrText) ?? chat.currentPerson())
             },
             SlashCommand("/verify [NAME]", "record that you both see the same number") { chat, arguments in
-                let user = try arguments.rest ?? chat.currentPerson()
+                let user = try arguments.rest.map(Typed.nameOrText) ?? chat.currentPerson()
                 // The identity may have changed since the user saw the number.
                 guard try await chat.client.safetyNumber(with: user) == chat.comparedNumber else {
                     return try await chat.showSafetyNumber(with: user)
@@ -61,7 +62,7 @@ extension SlashCommand {
                 chat.note("messages to \(try await chat.client.conversation(other).title) no longer wait for you")
             },
             SlashCommand("/unverify [NAME]", "take /verify back") { chat, arguments in
-                let user = try arguments.rest ?? chat.currentPerson()
+                let user = try arguments.rest.map(Typed.nameOrText) ?? chat.currentPerson()
                 try await chat.client.setVerified(user, false)
                 try await chat.refreshStatus()
                 chat.note("\(user) is no longer verified")

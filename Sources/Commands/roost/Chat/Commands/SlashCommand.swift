@@ -7,7 +7,7 @@ struct SlashCommand {
     private let action: @MainActor (ChatSession, inout CommandArguments) async throws -> Void
 
     private static let topics: KeyValuePairs = [
-        "basics": basics, "messages": messages, "files": files, "groups": groups, "people": people,
+        "basics": basics, "messages": messages + polls, "files": files, "groups": groups, "people": people,
         "security": security,
     ]
 
@@ -24,7 +24,7 @@ struct SlashCommand {
 
     /// Runs a line that starts with a slash.
     static func run(_ line: String, in chat: ChatSession) async throws {
-        let name = String(line.prefix { $0 != " " })
+        let name = line.prefix { !$0.isWhitespace }.lowercased()
         guard let command = topics.flatMap(\.value).first(where: { $0.name == (name == "/q" ? "/quit" : name) }) else {
             throw ChatFailure("unknown command \(name): /help lists all commands, // sends a line with a slash")
         }

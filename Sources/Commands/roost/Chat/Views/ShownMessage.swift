@@ -63,6 +63,7 @@ struct ShownMessage {
             parts.append("(re \(quoted.author): “\(quoted.text.prefix(Self.quoteLengthMax))\(more)”)")
         }
         if message.isEdited { parts.append("(edited)") }
+        if message.note == .notFromAdmin { parts.append("(not an admin, though only admins may write here)") }
         parts.append(body)
         if !message.isEncrypted { parts.append("(not encrypted)") }
         parts += message.reactions.sorted { $0.key < $1.key }.map { "[\($0.value) \($0.key)]" }
@@ -73,7 +74,7 @@ struct ShownMessage {
 
     private var body: String {
         switch message.body {
-        case .text, .groupChanged: message.text
+        case .text, .groupChanged: message.poll?.words ?? message.text
         case .file(let file): "[\(message.id)] \(Self.text(of: file))"
         case .lifetimeChanged(let seconds) where seconds > 0: "(new messages disappear after \(Lifetime.text(seconds)))"
         case .unknown where message.note == nil:

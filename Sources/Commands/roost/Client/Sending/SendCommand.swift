@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import RoostClient
 import RoostConnection
+import RoostTyping
 
 struct SendCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -55,7 +56,7 @@ struct SendCommand: AsyncParsableCommand {
         let text = try message()
         try await ChatFailure.escaping {
             let batch = try RoostClient.Batch(
-                to: recipient, text: text, files: paths.map(\.shown), removesMetadata: stripMetadata)
+                to: Typed.nameOrText(recipient), text: text, files: paths.map(\.shown), removesMetadata: stripMetadata)
             let directory = try await options.directory(of: user)
             let (entry, lock) = try keep(batch, files: paths.map(\.bytes), in: directory)
             defer { lock.release() }

@@ -3,6 +3,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostRegisters
+import RoostTyping
 
 /// `/v1/users` and `/v1/sessions`: accounts and their logged-in devices.
 struct AccountResources: Sendable {
@@ -113,7 +114,7 @@ struct AccountResources: Sendable {
         }
         let deviceName = try AccountResources.deviceName(body.deviceName)
         // No account can have such a name, and that is no secret.
-        guard let name = UserName(body.name) else { throw ResourceError.wrongCredentials }
+        guard let name = Typed.name(body.name) else { throw ResourceError.wrongCredentials }
 
         let found = try await access.account(named: name)
         let tries = AccountResources.tries(of: request, for: name, found, known, from: context.clientAddress.limitKey)
@@ -191,7 +192,8 @@ struct AccountResources: Sendable {
         for user: UserName, device: DeviceID?, called name: DeviceName
     ) -> (token: AccessToken, device: Account.Device) {
         let random = passwords.passwords
-        let id = device ?? DeviceID(max(1, random.randomNumber()))
+        var id = device ?? DeviceID(max(1, random.randomNumber()))
+        if device == nil, id.isRecoveryCode { id = DeviceID(~id.rawValue) }
         let token = AccessToken(user: user, device: id, secret: random.randomBytes(AccessToken.secretBytes))
         let now = WallClock.now
         return (token, Account.Device(id: id, secretHash: token.secretHash, addedAt: now, name: name))

@@ -135,6 +135,8 @@ public struct ErrorAnswer: Codable, Equatable, Sendable {
         case tooManyInvitations = "TOO_MANY_INVITATIONS"
         /// 403: the link for a new password is unknown, used or expired.
         case badResetLink = "BAD_RESET_LINK"
+        /// A device has set the password lately, so the recovery code cannot be ended yet.
+        case codeProtected = "CODE_PROTECTED"
         /// 403: the server takes only single sign-on.
         case passwordsOff = "PASSWORDS_OFF"
         /// 401: the provider's login is refused or too old.

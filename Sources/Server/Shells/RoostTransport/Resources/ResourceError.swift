@@ -43,7 +43,7 @@ public struct ResourceError: Error, Equatable {
     static let badEmail = ResourceError(
         .badRequest, .badEmail, "an e-mail address has at most \(Limits.emailBytesMax) ASCII characters, with one @")
     static let badMobile = ResourceError(
-        .badRequest, .badMobile, "a telephone number is + and 7 to 15 digits, the first not 0")
+        .badRequest, .badMobile, "a telephone number begins with its country, such as +49, and has 7 to 15 digits")
     static let badDisplayName = ResourceError(
         .badRequest, .badDisplayName, "a display name has at most \(Limits.displayNameBytesMax) bytes on one line")
     static let badDeviceName = ResourceError(

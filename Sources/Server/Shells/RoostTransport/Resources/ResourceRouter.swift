@@ -71,6 +71,10 @@ public enum ResourceRouter {
         add("/v1/unread", [(.get, own.unread)], to: router)
         add("/v1/messages/:id", [(.get, own.message)], to: router)
         add("/v1/conversations/:name", [(.delete, own.erase)], to: router)
+        add("/v1/recovery", [(.post, SignedPasswords(access: access, keys: keys, passwords: check).set)], to: router)
+        if let backups = media.map({ ChatBackupResources(access: access, keys: keys, media: $0) }) {
+            add("/v1/me/backup", [(.get, backups.read), (.patch, backups.change)], to: router)
+        }
         if let media { addMedia(access, media, to: router) }
         if let push = push.map({ PushResources(access: access, linked: linked, provider: $0) }) {
             add("/v1/push/key", [(.get, push.key)], to: router)
@@ -154,6 +158,7 @@ public enum ResourceRouter {
         add("/v1/groups/:group/invitations/:name", [(.delete, members.withdraw)], to: router)
         add("/v1/groups/:group/admins/:name", [(.put, members.promote), (.delete, members.demote)], to: router)
         add("/v1/groups/:group/link", [(.post, members.makeLink), (.delete, members.revokeLink)], to: router)
+        add("/v1/groups/:group/preview", [(.post, groups.preview)], to: router)
         add("/v1/groups/:group/join", [(.post, members.join)], to: router)
     }
 

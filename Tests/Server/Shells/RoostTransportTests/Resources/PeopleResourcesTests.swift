@@ -143,7 +143,7 @@ import Testing
     @Test(arguments: [
         ("/v1/users", "BAD_REQUEST"), ("/v1/users?email=", "BAD_EMAIL"), ("/v1/users?email=a%25", "BAD_EMAIL"),
         ("/v1/users?email=a@b&mobile=%2B4930123456", "BAD_REQUEST"), ("/v1/users?name=ada", "BAD_REQUEST"),
-        ("/v1/users/Ada", "BAD_USER_NAME"), ("/v1/users/ad%C3%A1", "BAD_USER_NAME"),
+        ("/v1/users/ad*", "BAD_USER_NAME"), ("/v1/users/ad%C3%A1", "BAD_USER_NAME"),
         ("/v1/users/\(String(repeating: "a", count: 65))", "BAD_USER_NAME"),
     ])
     func `users cannot be listed, or found by a part of the name`(path: String, code: String) async throws {

@@ -3,6 +3,7 @@ import Hummingbird
 import RoostCore
 import RoostNode
 import RoostServerCore
+import RoostTyping
 
 /// `GET /v1/users…`: finds one person by the full name, e-mail address or telephone number. There is no listing.
 struct LookupResources: Sendable {
@@ -26,7 +27,8 @@ struct LookupResources: Sendable {
     /// `GET /v1/users/{name}`
     func byName(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
+        let typed: [UInt8] = context.parameters.get("name").flatMap { RequestTarget.decoded($0.utf8) } ?? []
+        guard let name = Typed.name(String(decoding: typed, as: UTF8.self)) else { throw ResourceError.badUserName }
         guard let account = try await access.person(named: name, for: caller.name, counting: .all) else {
             throw ResourceError.unknownUser
         }
@@ -42,10 +44,10 @@ struct LookupResources: Sendable {
         let handle: Handle
         switch (request.uri.queryParameters["email"], request.uri.queryParameters["mobile"]) {
         case (let text?, nil):
-            guard let email = Handle(email: String(text)) else { throw ResourceError.badEmail }
+            guard let email = Typed.email(String(text)) else { throw ResourceError.badEmail }
             handle = email
         case (nil, let text?):
-            guard let mobile = Handle(mobile: String(text)) else { throw ResourceError.badMobile }
+            guard let mobile = Typed.mobile(String(text)) else { throw ResourceError.badMobile }
             handle = mobile
         default:
             throw ResourceError.badRequest("give exactly one email or one mobile")

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostRegisters
+import RoostTyping
 
 /// `/v1/me`: the caller's own profile, and the deletion of its account.
 struct ProfileResources: Sendable {
@@ -117,7 +118,7 @@ struct ProfileResources: Sendable {
         let caller = try await access.caller(of: request)
         let body = try await RequestBody.decode(NewHandle.self, request, context)
         guard let text = body.email else { throw ResourceError.badRequest("email is missing") }
-        guard let handle = Handle(email: text) else { throw ResourceError.badEmail }
+        guard let handle = Typed.email(text) else { throw ResourceError.badEmail }
         return try await put(handle, caller, request, context)
     }
 
@@ -126,7 +127,7 @@ struct ProfileResources: Sendable {
         let caller = try await access.caller(of: request)
         let body = try await RequestBody.decode(NewHandle.self, request, context)
         guard let text = body.mobile else { throw ResourceError.badRequest("mobile is missing") }
-        guard let handle = Handle(mobile: text) else { throw ResourceError.badMobile }
+        guard let handle = Typed.mobile(text) else { throw ResourceError.badMobile }
         return try await put(handle, caller, request, context)
     }
 
@@ -186,6 +187,7 @@ struct ProfileResources: Sendable {
         guard caller.account.state != .disabled else { throw ResourceError.accountDisabled }
         let body = try await RequestBody.decode(Confirmation.self, request, context)
         try await passwords.confirm(body.password, of: caller)
+        try await access.registers.allowEndingRecoveryCode(of: caller.name)
         try await ending.end(caller.name)
         return Response(status: .noContent)
     }

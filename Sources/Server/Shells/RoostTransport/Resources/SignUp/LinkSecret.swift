@@ -1,5 +1,6 @@
 import Foundation
 import RoostCore
+import RoostTyping
 
 /// The secret of a link: 128 random bits as hexadecimal digits. The cluster stores only its hash.
 struct LinkSecret: Sendable {
@@ -27,7 +28,7 @@ struct LinkSecret: Sendable {
     /// The code in what a person has pasted: perhaps the whole link, in capitals, wrapped, or with a full stop.
     static func code(in pasted: String) -> [UInt8] {
         guard pasted.utf8.count <= linkBytesMax else { return [] }
-        let tail = Array(pasted.utf8).split(separator: UInt8(ascii: "=")).last ?? []
+        let tail = Array(Typed.linkOrText(pasted).utf8).split(separator: UInt8(ascii: "=")).last ?? []
         let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
         var code: [UInt8] = tail.filter { $0 > 0x20 && $0 < 0x80 && !"<>()\"',".utf8.contains($0) }
         while code.last == UInt8(ascii: ".") { code.removeLast() }

@@ -1,0 +1,26 @@
+/**
+ * Without case, accents, invisible characters and the Arabic stretching stroke. Capitals turn ß into SS, and both forms
+ * of a Greek sigma into one.
+ *
+ * @param {string} text
+ */
+export const fold = (text) =>
+    text.normalize("NFKD").replace(/[\p{M}\p{DI}\u0640]/gu, "").replace(/[‘’]/g, "'").toLowerCase().toUpperCase();
+
+/** @param {string} query */
+export const wordsOf = (query) =>
+    fold(query).split(/[\s"„“”]/).filter(Boolean).map((word) => word.replace(/^@(?=.)/, ""));
+
+/**
+ * Tests whether a text has all words of a query, in any order.
+ *
+ * @param {string} query
+ * @returns {(text: string) => boolean}
+ */
+export function matcher(query) {
+    const words = wordsOf(query);
+    return (text) => {
+        const folded = fold(text);
+        return words.every((word) => folded.includes(word));
+    };
+}
