@@ -98,6 +98,7 @@ export class Notifier {
             return { name, title: home.titleOf(name), isMuted, unread, entries };
         }));
         if (home.client.trust.standing !== "listed" || !await wantsNotifications()) return;
-        (await registration)?.active?.postMessage({ unread: { chats, known: home.known, isComplete: true } });
+        const nowMs = home.client.now();
+        (await registration)?.active?.postMessage({ unread: { chats, known: home.known, isComplete: true, nowMs } });
     }
 }

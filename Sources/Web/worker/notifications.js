@@ -1,4 +1,7 @@
+import { callLine } from "../calls/lines.js";
+import { isCall, isRinging } from "../history/calls.js";
 import { preferences } from "../history/local-store.js";
+import { t } from "../languages/text.js";
 import { Names } from "../screens/names.js";
 import { pathTo } from "../screens/route.js";
 import { fileName, newMessages } from "../screens/words.js";
@@ -11,16 +14,17 @@ import { fileName, newMessages } from "../screens/words.js";
  * @property {{ name: string, title: string, isMuted?: boolean, unread: number, entries: Entry[] }[]} chats Each with
  *     its latest unread entries, oldest first.
  * @property {Map<string, any>} known What the server has told about people.
+ * @property {number} [nowMs] The time of the nodes.
  */
 
 const lineLengthMax = 200;
 const icon = "/art/icon-192.png";
 /** The notifications that belong to no chat, by tag. */
-const notices = {
-    "ends soon": "You have been away for long. Open Roost to stay logged in.",
-    "not fetched": "Messages may be waiting. Open Roost to get them.",
-    "nothing new": "Your chats were updated.",
-};
+const notices = () => ({
+    "ends soon": t("You have been away for long. Open Roost to stay logged in."),
+    "not fetched": t("Messages may be waiting. Open Roost to get them."),
+    "nothing new": t("Your chats were updated."),
+});
 
 /**
  * Makes the notifications follow what is unread: one for each chat, changed when its messages change, and closed when
@@ -31,22 +35,28 @@ const notices = {
  * @param {boolean} isWatched The person is looking at Roost, and needs no new notification.
  * @returns {Promise<boolean>} Whether it has shown one.
  */
-export async function showUnread(registration, { chats, known, isComplete }, isWatched) {
+export async function showUnread(registration, { chats, known, isComplete, nowMs = Date.now() }, isWatched) {
     const shows = await preferences.get("notification shows") ?? "text";
     const notifiedUpTo = await preferences.get("notified up to") ?? 0;
     const before = await registration.getNotifications();
     const open = new Map(before.map((shown) => [shown.tag, shown]));
     const names = new Names(known);
-    const loud = chats.filter(({ isMuted, entries }) => !isMuted && entries.length > 0);
+    const loud = chats.map((chat) => {
+        const mentions = chat.entries.filter(({ isMention }) => isMention);
+        return chat.isMuted ? { ...chat, entries: mentions, unread: mentions.length } : chat;
+    }).filter(({ entries }) => entries.length > 0);
     let latest = notifiedUpTo;
     let hasShown = false;
     for (const { name, title, unread, entries } of loud) {
         const key = Math.max(...entries.map(({ key }) => key));
         const isNew = key > notifiedUpTo && !isWatched;
-        const body = shows === "text" ? entries.map((entry) => lineOf(entry, names)).join("\n") : newMessages(unread);
+        const ring = entries.find((entry) => isRinging(entry, nowMs));
+        const lines = (ring ? [ring] : entries).map((entry) => lineOf(entry, names, nowMs));
+        const body = ring || shows === "text" ? lines.join("\n") : newMessages(unread);
         if (isNew || (open.has(name) && open.get(name)?.body !== body)) {
             await registration.showNotification(shows === "nothing" ? "Roost" : title, {
                 body, icon, tag: name, renotify: isNew, data: { path: pathTo("chat", name) },
+                ...(ring && { requireInteraction: true, vibrate: [600, 300, 600, 300, 600, 300, 600] }),
             });
             hasShown = true;
         }
@@ -65,15 +75,18 @@ export async function showUnread(registration, { chats, known, isComplete }, isW
     return hasShown;
 }
 
-/** @param {ServiceWorkerRegistration} registration @param {keyof notices} tag */
+/** @param {ServiceWorkerRegistration} registration @param {keyof ReturnType<typeof notices>} tag */
 export const showNotice = (registration, tag) => registration.showNotification("Roost", {
-    body: notices[tag], icon, tag, data: { path: pathTo() }, ...(tag === "nothing new" && { silent: true }),
+    body: notices()[tag], icon, tag, data: { path: pathTo() }, ...(tag === "nothing new" && { silent: true }),
 });
 
-/** @param {Entry} entry @param {Names} names */
-function lineOf({ chat, author, type, text, file, lifetimeS }, names) {
+/** @param {Entry} entry @param {Names} names @param {number} nowMs */
+function lineOf(entry, names, nowMs) {
+    if (isCall(entry)) return callLine(entry, nowMs);
+    const { chat, author, type, text, file, lifetimeS } = entry;
     // The system may keep a notification for longer than the message lives.
-    const content = lifetimeS ? "A disappearing message" : file ? fileName(file) : type === "text" ? text : "A message";
-    const speaker = chat === author ? "" : `${names.titleOf(author)}: `;
-    return (speaker + content).slice(0, lineLengthMax);
+    const content = lifetimeS ? t("A disappearing message")
+        : file ? fileName(file) : type === "text" ? text : t("A message");
+    const line = chat === author ? content : t("{name}: {text}", { name: names.titleOf(author), text: content });
+    return line.slice(0, lineLengthMax);
 }
