@@ -4,8 +4,9 @@
 import { loadAccount } from "./account/account.js";
 import { fetchUnread } from "./session/background.js";
 import { showUnread } from "./worker/notifications.js";
-import { answer, deleteOtherReleases, keepRelease } from "./worker/page-cache.js";
+import { answer, deleteOtherReleases, keepRelease, loadKeptLanguage } from "./worker/page-cache.js";
 import { answerPush } from "./worker/push.js";
+import { answerPlayer } from "./worker/streams.js";
 import { renewSubscription } from "./worker/subscription.js";
 
 const worker = /** @type {any} */ (self);
@@ -29,7 +30,7 @@ on("install", () => keepRelease(release));
 on("activate", () => Promise.all([deleteOtherReleases(release), worker.clients.claim()]));
 
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
-    const response = answer(event.request, release);
+    const response = answerPlayer(event.request) ?? answer(event.request, release);
     if (response) event.respondWith(response);
 });
 
@@ -38,7 +39,10 @@ const fetchAndNotify = () => navigator.locks.request("roost: push", async () => 
     const unread = await fetchUnread();
     return unread !== undefined && notify(unread);
 });
-on("push", ({ data }) => answerPush(worker.registration, data?.text() ?? "", fetchAndNotify));
+on("push", async ({ data }) => {
+    await loadKeptLanguage(release);
+    await answerPush(worker.registration, data?.text() ?? "", fetchAndNotify);
+});
 
 on("pushsubscriptionchange", async () => {
     const account = await loadAccount();
@@ -47,7 +51,7 @@ on("pushsubscriptionchange", async () => {
 
 on("message", async ({ data }) => {
     // The nodes send no push while a tab is connected.
-    if (data.unread) await notify(data.unread);
+    if (data.unread) await loadKeptLanguage(release).then(() => notify(data.unread));
     if (data.takeOver) await worker.skipWaiting();
 });
 

@@ -10,8 +10,8 @@ import { Refused } from "./refused.js";
  * @typedef {{ size: number, read: (start: number, end: number) => Promise<Uint8Array> }} Source
  */
 
-const chunkBytes = 64 * 1024;
-const tagBytes = 16;
+export const chunkBytes = 64 * 1024;
+export const tagBytes = 16;
 const partBytes = 1024 * 1024;
 
 /** @param {Blob} blob @returns {Source} */
@@ -100,6 +100,16 @@ async function* parts({ size, read }) {
 }
 
 /**
+ * Decrypts one chunk. Its tag shows that it is in its place, and from somebody who has the key.
+ *
+ * @param {{ key: Uint8Array, size: number }} file
+ * @param {number} index
+ * @param {Uint8Array} sealed
+ */
+export const openChunk = ({ key, size }, index, sealed) =>
+    unseal(key, sealed, new Uint8Array(), nonce(index, chunkCount(size)));
+
+/**
  * Checks a stored file as a whole, then decrypts it chunk by chunk.
  *
  * @param {{ id: Uint8Array, key: Uint8Array, size: number }} file From the message that names the file.
@@ -115,7 +125,7 @@ export async function* openFile({ id, key, size }, stored) {
     for (let index = 0; index < count; index++) {
         const start = index * (chunkBytes + tagBytes);
         const sealed = await stored.read(start, Math.min(start + chunkBytes + tagBytes, stored.size));
-        const plaintext = await unseal(key, sealed, new Uint8Array(), nonce(index, count));
+        const plaintext = await openChunk({ key, size }, index, sealed);
         yield plaintext.subarray(0, Math.max(0, size - index * chunkBytes));
     }
 }

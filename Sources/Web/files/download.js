@@ -3,12 +3,7 @@ import { toBase64Url } from "../encryption/bytes.js";
 import { blobSource, openFile, storedLength } from "../encryption/file.js";
 import { Refused } from "../encryption/refused.js";
 import { keepFile, keptFile } from "./file-cache.js";
-
-/** Types that a browser may show. Others are only saved: a file of somebody else never runs on this page's origin. */
-const shownTypes = ["image/jpeg", "image/png", "image/gif", "image/webp", "image/avif"];
-
-/** @param {string} [mediaType] */
-export const isPicture = (mediaType = "") => shownTypes.includes(mediaType);
+import { safeType } from "./kinds.js";
 
 /**
  * Loads a file, checks it and opens it.
@@ -23,12 +18,17 @@ export async function downloadFile(api, file) {
     const opened = [];
     for await (const chunk of openFile(file, blobSource(stored))) opened.push(chunk);
     if (!kept) await keepFile(file.id, stored);
-    return new Blob(opened, { type: isPicture(file.mediaType) ? file.mediaType : "application/octet-stream" });
+    return new Blob(opened, { type: safeType(file) });
 }
 
-/** @param {import("../account/api.js").Api} api @param {Uint8Array} id @param {number} length */
-async function fetchStored(api, id, length) {
-    const response = await api.send("GET", `media/${toBase64Url(id)}`);
+/**
+ * @param {import("../account/api.js").Api} api
+ * @param {Uint8Array} id
+ * @param {number} length A longer answer is refused.
+ * @param {{ headers?: Record<string, string>, signal?: AbortSignal }} [options]
+ */
+export async function fetchStored(api, id, length, options) {
+    const response = await api.send("GET", `media/${toBase64Url(id)}`, options);
     if (response.ok) return readUpTo(response, length);
     const { error } = await response.json().catch(() => ({}));
     throw new Refusal(error?.code ?? "UNAVAILABLE", error?.text ?? "no answer");
@@ -44,7 +44,9 @@ async function readUpTo({ body }, length) {
     const reader = /** @type {ReadableStream<Uint8Array>} */ (body).getReader();
     const parts = [];
     for (let room = length; room >= 0;) {
-        const { done, value } = await reader.read();
+        const { done, value } = await reader.read().catch(() => {
+            throw new Refusal("OFFLINE", "the connection broke");
+        });
         if (done) return new Blob(parts);
         parts.push(value);
         room -= value.length;

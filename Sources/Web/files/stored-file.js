@@ -27,3 +27,15 @@ export async function storeFiles(files, put) {
 /** @param {StoredFile} stored */
 export const fileOf = (stored) =>
     (stored instanceof File ? stored : new File([stored.bytes], stored.name, { type: stored.type }));
+
+/**
+ * A file that outlasts its record. Firefox cannot read a stored file once its record is replaced or deleted.
+ *
+ * @param {StoredFile} stored
+ */
+export async function copyOf(stored) {
+    if (!(stored instanceof File)) return fileOf(stored);
+    // Without room for a copy, the file itself may still do.
+    const content = await new Response(stored.stream()).blob().catch(() => stored);
+    return new File([content], stored.name, { type: stored.type });
+}

@@ -65,6 +65,18 @@ export async function uploadFile(api, file, { progress, signal, key: oldKey, lif
 }
 
 /**
+ * Uploads a few bytes without encryption, for one day.
+ *
+ * @param {import("../account/api.js").Api} api
+ * @param {Uint8Array} id
+ * @param {Uint8Array} bytes
+ */
+export const uploadPlain = (api, id, bytes) => send(api, "POST", "media", new AbortController().signal, {
+    "Upload-Length": `${bytes.length}`, "Upload-Metadata": `id ${btoa(toBase64Url(id))},days ${btoa("1")}`,
+    "Content-Type": "application/offset+octet-stream",
+}, bytes);
+
+/**
  * Ends this account's hold on a file. The nodes delete it, unless another account has uploaded it too.
  *
  * @param {import("../account/api.js").Api} api

@@ -1,96 +1,90 @@
-import { Refused } from "../encryption/refused.js";
-import { isPicture } from "../files/download.js";
-import { safeName } from "../files/file-name.js";
-import { open } from "./dialogs.js";
-import { icon, make, showBlob, tool } from "./make.js";
+import { isRarePicture, isVisual, kindOf } from "../files/kinds.js";
+import { t } from "../languages/text.js";
+import { joinAlbums } from "./albums.js";
+import { explainFile, keyOf, loadPicture, nameOf, previewBlob, save, Unreadable } from "./file-loading.js";
+import { icon, make, showBlob } from "./make.js";
 import { fileLabel } from "./parts.js";
-import { explain, fileName, size } from "./words.js";
+import { drawSentSound } from "./sound.js";
+import { size } from "./words.js";
 
 /** @typedef {import("./home.js").Home} Home */
+/** @typedef {import("./message.js").Item} Item */
 /** @typedef {import("../history/body.js").NamedFile} NamedFile */
+/** @typedef {(act: () => Promise<unknown>) => Promise<unknown>} Attempt Shows a failure in the message. */
 
 /** Larger pictures are loaded when somebody opens them. */
 const loadedBytesMax = 8_000_000;
-/** A browser needs some time to begin with saving. */
-const savingMs = 60_000;
 
-const loadedMax = 60;
+/** Pictures that this browser has failed to read. */
+const unreadable = /** @type {Set<string>} */ (new Set());
+
+/** @param {NamedFile} [file] */
+export const isTile = (file) => !!file && isVisual(file) && !unreadable.has(keyOf(file));
+
+/** @param {Item[]} items */
+export const withAlbums = (items) => joinAlbums(items, isTile);
 
 /**
- * The latest pictures, so that a message that is drawn again does not decrypt its own again.
+ * Each part stays a message, with its own menu, reactions and tick.
  *
- * @type {Map<string, Promise<Blob>>}
+ * @param {Item} album
+ * @param {(part: Item) => HTMLElement} draw
  */
-const loaded = new Map();
-
-/** @param {NamedFile} file */
-const nameOf = (file) => safeName(file.name || fileName(file));
-
-/** @param {Home} home @param {NamedFile} file */
-function loadPicture(home, file) {
-    const id = `${file.id} ${file.key}`;
-    const picture = loaded.get(id) ?? home.client.loadFile(file);
-    loaded.set(id, picture);
-    if (loaded.size > loadedMax) loaded.delete(loaded.keys().next().value);
-    // A later attempt may succeed.
-    picture.catch(() => loaded.delete(id));
-    return picture;
-}
-
-/** @param {Home} home @param {NamedFile} file */
-async function save(home, file) {
-    const address = URL.createObjectURL(await home.client.loadFile(file));
-    make("a", { href: address, download: nameOf(file) }).click();
-    setTimeout(() => URL.revokeObjectURL(address), savingMs);
+export function drawAlbum(album, draw) {
+    const parts = /** @type {Item[]} */ (album.parts);
+    const [{ isMine, isFirst }] = parts;
+    const isOdd = parts.filter(({ file }) => file).length % 2 === 1;
+    const list = make("ol", { class: isOdd && "odd" }, parts.map(draw));
+    const above = list.querySelectorAll(":scope > :first-child > .bubble > :is(.who, .forwarded, .quote)");
+    return make("li", { class: `album ${isMine ? "mine" : ""} ${isFirst ? "first" : ""}` },
+        [...above], list, list.querySelector(".face"));
 }
 
 /**
  * A file in a message.
  *
  * @param {Home} home
- * @param {import("./message.js").Item} item
+ * @param {Item} item
  */
 export function drawFile(home, item) {
     const file = /** @type {NamedFile} */ (item.file);
     const name = nameOf(file);
     const problem = make("span", { class: "small problem", role: "alert" });
-    const attempt = async (/** @type {() => Promise<void>} */ act) => {
-        problem.textContent = "";
-        await act().catch((error) => {
-            problem.textContent = error instanceof Refused ? "This is not the file that its message describes."
-                : explain(error);
-        });
+    /** @type {Attempt} */
+    const attempt = (act) => {
+        problem.replaceChildren();
+        return act().catch((error) => problem.replaceChildren(explainFile(error)));
     };
-    if (!isPicture(file.mediaType)) {
-        const click = () => attempt(() => save(home, file));
-        return make("div", { class: "file" },
-            make("button", { class: "dot", type: "button", "aria-label": `Save ${name}`, click }, icon("download")),
-            make("div", { class: "grow" }, fileLabel(name),
-                make("span", { class: "small soft num" }, size(file.size)), problem));
-    }
-    const image = make("img", { alt: `Photo: ${name}`, width: 800, height: 600 });
-    if (file.preview) showBlob(image, new Blob([file.preview], { type: "image/jpeg" }));
-    const load = async () => void showBlob(image, await loadPicture(home, file));
-    if (file.size <= loadedBytesMax) void attempt(load);
-    const click = () => attempt(async () => {
-        const blob = await loadPicture(home, file);
-        const title = item.isMine ? "Your photo" : `Photo from ${item.speaker}`;
-        view({ blob, name, title, time: item.time, save: () => attempt(() => save(home, file)) });
-    });
-    const button = make("button", { type: "button", "aria-label": `Open the photo ${name}`, click }, image);
-    return make("div", {}, button, problem);
+    if (isTile(file)) return make("div", {}, drawTile(home, item, attempt), problem);
+    const click = () => attempt(() => save(home, file));
+    const kind = kindOf(file);
+    if (kind === "voice" || kind === "sound") return drawSentSound(home, item);
+    return make("div", { class: "file" },
+        make("button", { class: "dot", type: "button", "aria-label": t("Save {name}", { name }), click },
+            icon("download")),
+        make("div", { class: "grow" }, fileLabel(name),
+            (kind === "photo" || isRarePicture(file))
+                && make("span", { class: "small soft note" }, t("This picture cannot be shown here.")),
+            make("span", { class: "small soft num" }, size(file.size)), problem));
 }
 
-/**
- * Fills the window with a picture.
- *
- * @param {{ blob: Blob, name: string, title: string, time: string, save: () => void }} picture
- */
-function view({ blob, name, title, time, save }) {
-    const dialog = open({ class: "viewer", "aria-labelledby": "photo-title" },
-        make("div", { class: "bar" },
-            make("h2", { id: "photo-title", tabindex: -1, autofocus: true }, title,
-                make("span", { class: "soft small" }, time)),
-            tool("download", "Save", { click: save }), tool("close", "Close", { click: () => dialog.close() })),
-        showBlob(make("img", { alt: title }), blob), make("p", { dir: "auto" }, name));
+/** @param {Home} home @param {Item} item @param {Attempt} attempt */
+function drawTile(home, item, attempt) {
+    const file = /** @type {NamedFile} */ (item.file);
+    const name = nameOf(file);
+    const isVideo = kindOf(file) === "video";
+    const image = make("img", { alt: "", width: 800, height: 600, error: () => image.removeAttribute("src") });
+    if (file.preview) showBlob(image, previewBlob(file.preview));
+    const load = () => loadPicture(home, file).then((blob) => showBlob(image, blob), (error) => {
+        if (!(error instanceof Unreadable)) throw error;
+        unreadable.add(keyOf(file));
+        home.note();
+    });
+    const isLoaded = !isVideo && file.size <= loadedBytesMax;
+    if (isLoaded) void attempt(load);
+    const click = () => attempt(async () => (await import("./gallery.js")).openGallery(home, item.chat, +item.key));
+    const label = isVideo ? t("Play the video {name}", { name }) : t("Open the photo {name}", { name });
+    return make("button", { class: "tile", type: "button", "aria-label": label, click }, image,
+        !isLoaded && !file.preview && fileLabel(name),
+        !isLoaded && make("span", { class: "cue num" }, icon(isVideo ? "play" : "image"), size(file.size)));
 }

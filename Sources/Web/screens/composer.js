@@ -1,7 +1,11 @@
 import { utf8 } from "../encryption/bytes.js";
+import { describe, isVisual } from "../files/kinds.js";
+import { trimmed } from "../history/markup.js";
+import { t } from "../languages/text.js";
 import { ticks } from "../session/outbound-stream.js";
 import { emojiPicker } from "./emoji.js";
-import { icon, make, tool } from "./make.js";
+import { fill, icon, make, tool } from "./make.js";
+import { mentionPicker } from "./mentions.js";
 import { preview } from "./sentences.js";
 import { Tray } from "./tray.js";
 import { explain, reasonOf } from "./words.js";
@@ -37,10 +41,16 @@ export class Composer {
     #interrupted = "";
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #draftTimer;
-    #field = make("textarea", { id: "write", rows: 1, placeholder: "Message", dir: "auto" });
+    #field = make("textarea", { id: "write", rows: 1, dir: "auto" });
     #problem = make("p", { class: "hint no set", role: "alert", hidden: true });
     #bar = make("div", { class: "above", hidden: true });
-    #send = tool("send", "Send", { class: "main", type: "submit" });
+    #send = tool("send", t("Send"), { class: "main", type: "submit" });
+    #microphone = tool("mic", t("Record a voice message"), {
+        // It takes the place of "Send", so it gets the second half of a double click.
+        click: (/** @type {MouseEvent} */ { detail }) => detail > 1 || this.#record(),
+    });
+    #line = make("div", { class: "write" });
+    #isRecording = false;
     #tray = new Tray(() => this.#filesChanged());
     /** The files of the draft are in the tray. */
     #restored;
@@ -71,7 +81,8 @@ export class Composer {
             const text = event.clipboardData?.getData("text/plain") ?? "";
             if (files.length === 0 && !isLong(text)) return;
             event.preventDefault();
-            this.attach(files.length > 0 ? files : [new File([text], "Pasted text.txt", { type: "text/plain" })]);
+            const name = `${t("Pasted text")}.txt`;
+            this.attach(files.length > 0 ? files : [new File([text], name, { type: "text/plain" })]);
         });
         const choose = () => {
             this.attach([...(picker.files ?? [])]);
@@ -82,11 +93,12 @@ export class Composer {
             event.preventDefault();
             void this.#submit();
         };
-        this.element = make("form", { class: "composer", "aria-label": `Write to ${home.titleOf(chat)}`, submit },
-            this.#bar, this.#tray.element, this.#emoji.element, this.#problem,
-            make("div", { class: "write" }, picker,
-                tool("plus", "Attach a photo or file", { click: () => picker.click() }),
-                make("label", { class: "sr", for: "write" }, "Message"), this.#field, this.#emoji.button, this.#send));
+        const label = t("Write to {name}", { name: home.titleOf(chat) });
+        this.element = make("form", { class: "composer", "aria-label": label, submit },
+            this.#bar, this.#tray.element, this.#emoji.element, mentionPicker(home, chat, this.#field), this.#problem,
+            fill(this.#line, {}, picker, tool("plus", t("Attach a photo or file"), { click: () => picker.click() }),
+                make("label", { class: "sr", for: "write" }, t("Message")), this.#field, this.#emoji.button,
+                this.#microphone, this.#send));
         // The field keeps the focus, so the keyboard of a phone stays open.
         this.#send.addEventListener("mousedown", (event) => event.preventDefault());
         this.#draw();
@@ -121,6 +133,29 @@ export class Composer {
         this.#filesChanged();
     }
 
+    async #record() {
+        if (this.#isRecording) return;
+        const { client, draftFiles } = this.#home;
+        this.#isRecording = true;
+        this.#problem.hidden = true;
+        try {
+            const { record } = await import("./recorder.js");
+            const { file, isToSend, problem } =
+                await record(this.#line, () => this.#home.isClosed || client.type(this.#chat, true));
+            if (problem) this.#refuse(problem);
+            if (!hasFinger()) this.focus();
+            if (!file) return;
+            this.#tray.add([file]);
+            draftFiles.keep(this.#chat, this.#tray.files);
+            this.#draw();
+            if (isToSend) await this.#submit();
+        } catch (error) {
+            this.#refuse(explain(error));
+        } finally {
+            this.#isRecording = false;
+        }
+    }
+
     #filesChanged() {
         this.#set(this.#above?.kind === "reply" ? this.#above : null);
         void this.#restored.then(() => this.#home.draftFiles.keep(this.#chat, this.#tray.files));
@@ -146,14 +181,22 @@ export class Composer {
         this.#bar.hidden = !entry;
         if (entry) {
             const isReply = kind === "reply";
-            const who = entry.author === this.#home.user ? "You" : this.#home.shortName(entry.author);
+            const who = entry.author === this.#home.user ? t("You") : this.#home.shortName(entry.author);
             this.#bar.replaceChildren(icon(isReply ? "reply" : "edit", isReply ? "flip" : ""),
-                make("div", { class: "grow" }, make("b", {}, isReply ? who : "Edit message"),
+                make("div", { class: "grow" }, make("b", {}, isReply ? who : t("Edit message")),
                     make("span", { class: "soft cut", dir: "auto" }, preview(this.#home, entry))),
-                tool("close", isReply ? "Do not reply" : "Do not edit", { click: () => this.#set(null) }));
+                tool("close", isReply ? t("Do not reply") : t("Do not edit"), { click: () => this.#set(null) }));
         }
-        this.#send.setAttribute("aria-label", kind === "edit" ? "Save the change" : "Send");
+        this.#send.setAttribute("aria-label", kind === "edit" ? t("Save the change") : t("Send"));
+        this.#drawLine();
+    }
+
+    #drawLine() {
+        const mayRecord = this.#isEmpty && this.#above?.kind !== "edit";
+        this.#microphone.hidden = !mayRecord;
+        this.#send.hidden = mayRecord;
         this.#send.toggleAttribute("disabled", this.#isEmpty);
+        this.#field.placeholder = this.#tray.files.map(describe).some(isVisual) ? t("Add a caption") : t("Message");
         this.#fit();
     }
 
@@ -170,8 +213,7 @@ export class Composer {
 
     #changed() {
         this.#problem.hidden = true;
-        this.#send.toggleAttribute("disabled", this.#isEmpty);
-        this.#fit();
+        this.#drawLine();
         if (this.#above?.kind === "edit") return;
         if (this.#field.value) this.#home.client.type(this.#chat);
         clearTimeout(this.#draftTimer);
@@ -210,7 +252,7 @@ export class Composer {
     }
 
     async #submit() {
-        const text = this.#field.value.trim();
+        const text = trimmed(this.#field.value);
         const isEdit = this.#above?.kind === "edit";
         if (isEdit ? !text : this.#isEmpty) return;
         if (isLong(text)) return this.#refuse(reasonOf("BODY_TOO_LARGE"));

@@ -1,4 +1,4 @@
-import { fileOf, storeFiles } from "../files/stored-file.js";
+import { copyOf, storeFiles } from "../files/stored-file.js";
 import { preferences } from "../history/local-store.js";
 
 /** The files that are attached in each chat and not sent yet. Like a draft's text, they outlast the page. */
@@ -16,7 +16,7 @@ export class DraftFiles {
     /** @param {string} chat @returns {Promise<File[]>} */
     async of(chat) {
         if (!this.#unsaved.has(chat) && !this.#home.chats.get(chat)?.draftFiles) return [];
-        return this.#unsaved.get(chat) ?? (await preferences.get(keyOf(chat)) ?? []).map(fileOf);
+        return this.#unsaved.get(chat) ?? Promise.all((await preferences.get(keyOf(chat)) ?? []).map(copyOf));
     }
 
     /** @param {string} chat @param {File[]} files */

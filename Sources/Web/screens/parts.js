@@ -1,4 +1,5 @@
 import { cleanName } from "../files/file-name.js";
+import { t } from "../languages/text.js";
 import { egg, icon, make, tool } from "./make.js";
 
 // Pieces that several panes have.
@@ -103,7 +104,7 @@ export function selection({ text, value, options, change, symbol }) {
 export const person = (home, name, second) => [
     egg(name, home.titleOf(name), "s"),
     make("span", { class: "grow" },
-        make("span", { class: "name", dir: "auto" }, name === home.user ? "You" : home.titleOf(name)),
+        make("span", { class: "name", dir: "auto" }, name === home.user ? t("You") : home.titleOf(name)),
         second && [make("br"), make("span", { class: "last" }, second)]),
 ];
 

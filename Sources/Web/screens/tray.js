@@ -1,23 +1,21 @@
-import { isPicture } from "../files/download.js";
 import { safeName } from "../files/file-name.js";
-import { mayHaveMetadata, withoutMetadata } from "../files/metadata.js";
+import { describe, kindOf } from "../files/kinds.js";
+import { t } from "../languages/text.js";
+import { previewBlob } from "./file-loading.js";
 import { icon, make, showBlob, tool } from "./make.js";
+import { drawRecording } from "./sound.js";
 import { list, size } from "./words.js";
 
-/**
- * @typedef {object} Attached
- * @property {File} file
- * @property {Promise<File | undefined>} cleaned
- * @property {"cleaned" | "exposed"} [metadata] Missing for a file that no camera writes, and until it is known.
- */
+/** @typedef {import("../files/prepare.js").Prepared} Prepared */
+/** @typedef {{ file: File, ready?: Promise<Prepared>, prepared?: Prepared }} Attached */
 
 /** The files that go with the next message. The person sees them first: a paste can be a mistake. */
 export class Tray {
-    #items = make("ul", { class: "tray", "aria-label": "Attached" });
+    #items = make("ul", { class: "tray", "aria-label": t("Attached") });
     #originals = make("input", { type: "checkbox", change: () => this.#drawNotes() });
     #promise = make("p", { class: "hint" });
     #choice = make("div", { class: "originals", hidden: true },
-        this.#promise, make("label", {}, this.#originals, "Send the original"));
+        this.#promise, make("label", {}, this.#originals, t("Send the original")));
     #warning = make("p", { class: "hint no set", role: "status", hidden: true });
     element = make("div", {}, this.#items, this.#choice, this.#warning);
     /** @type {Map<Element, Attached>} */
@@ -48,19 +46,28 @@ export class Tray {
                 this.#onChange();
             };
             const name = safeName(file.name);
-            const face = isPicture(file.type) ? showBlob(make("img", { alt: name }), file)
-                : make("div", { class: "doc" }, icon("file", "s"), make("span", { class: "cut" }, name, make("br"),
-                    make("span", { class: "soft" }, size(file.size))));
-            const item = make("li", {}, face, tool("close", `Remove ${name}`, { click }));
+            const isVoice = kindOf(describe(file)) === "voice";
+            const face = isVoice ? drawRecording(file) : make("div", { class: "doc" }, icon("file", "s"),
+                make("span", { class: "cut" }, name, make("br"), make("span", { class: "soft" }, size(file.size))));
+            const item = make("li", { class: isVoice && "recorded" }, face, isVoice
+                ? tool("trash", t("Throw the recording away"), { click })
+                : tool("close", t("Remove {name}", { name }), { click }));
             /** @type {Attached} */
-            const attached = { file, cleaned: withoutMetadata(file) };
-            void attached.cleaned.then((cleaned) => {
-                attached.metadata = cleaned ? "cleaned" : mayHaveMetadata(file) ? "exposed" : undefined;
-                this.#drawNotes();
-            });
+            const attached = { file };
+            // Sending reports a failure.
+            if (!isVoice) this.#prepare(attached).then((picture) => picture && face.replaceWith(picture), () => {});
             this.#attached.set(item, attached);
             this.#items.append(item);
         }
+    }
+
+    /** @param {Attached} attached @returns {Promise<Element | undefined>} Its picture. */
+    async #prepare(attached) {
+        attached.ready = import("../files/prepare.js").then(({ prepare }) => prepare(attached.file));
+        attached.prepared = await attached.ready;
+        this.#drawNotes();
+        const { preview } = attached.prepared;
+        return preview && showBlob(make("img", { alt: safeName(attached.file.name) }), previewBlob(preview));
     }
 
     /** Empties the tray, and resolves with the files as they are to be sent. */
@@ -70,18 +77,26 @@ export class Tray {
         this.#attached.clear();
         this.#items.replaceChildren();
         this.#drawNotes();
-        return Promise.all(attached.map(async ({ file, cleaned }) => (isOriginal ? file : (await cleaned) ?? file)));
+        return Promise.all(attached.map(async ({ file, ready }) => (isOriginal || !ready ? file : (await ready).file)));
     }
 
     #drawNotes() {
-        const all = [...this.#attached.values()];
+        const all = [...this.#attached.values()].flatMap(({ prepared }) => prepared ?? []);
+        const namesOf = (/** @type {(prepared: Prepared) => unknown} */ holds) =>
+            list(all.filter(holds).map(({ file }) => safeName(file.name)));
         this.#choice.hidden = !all.some(({ metadata }) => metadata === "cleaned");
         // The choice is never carried over to the next photo.
         if (this.#choice.hidden) this.#originals.checked = false;
-        this.#promise.textContent = `${this.#originals.checked ? "With" : "Without"} location and camera data`;
-        const exposed = all.filter(({ metadata }) => metadata === "exposed").map(({ file }) => safeName(file.name));
-        this.#warning.hidden = exposed.length === 0;
-        this.#warning.textContent = exposed.length === 0 ? ""
-            : `Roost cannot remove location and camera data from ${list(exposed)}. Readers get what is in there.`;
+        this.#promise.textContent = this.#originals.checked ? t("With location and camera data")
+            : all.some(({ isScaled }) => isScaled) ? t("Smaller, and without location and camera data")
+            : t("Without location and camera data");
+        const unreadable = namesOf(({ isUnreadable }) => isUnreadable);
+        const exposed = namesOf(({ metadata }) => metadata === "exposed");
+        this.#warning.hidden = !unreadable && !exposed;
+        this.#warning.textContent = [
+            unreadable && t("This browser cannot show {names}. Readers get a file to save.", { names: unreadable }),
+            exposed && t("Roost cannot remove location and camera data from {names}. Readers get what is in there.",
+                { names: exposed }),
+        ].join(" ").trim();
     }
 }

@@ -1,0 +1,72 @@
+import { redraw, withPixels } from "./canvas.js";
+import { describe, isRarePicture, kindOf, unknownType } from "./kinds.js";
+import { mayHaveMetadata, withoutMetadata } from "./metadata.js";
+import { makePreview } from "./preview.js";
+
+/**
+ * An attached file, as it is sent unless the person wants the original.
+ *
+ * @typedef {object} Prepared
+ * @property {File} file
+ * @property {Uint8Array} [preview]
+ * @property {"cleaned" | "exposed"} [metadata] Missing for a file that no camera writes.
+ * @property {boolean} [isScaled]
+ * @property {boolean} [isUnreadable] It claims to be a picture, but this browser cannot show it.
+ */
+
+/** A limit for the area, not for a side, keeps panoramas and long screenshots legible. */
+const pixelsMax = 2048 * 1536;
+const quality = 0.82;
+/** Each format announces an animation before its pixels. */
+const headBytes = 64 * 1024;
+
+/** One file at a time: the pixels of a single photo can take 200 MB. */
+let queue = /** @type {Promise<unknown>} */ (Promise.resolve());
+
+/** @param {File} file @returns {Promise<Prepared>} */
+export function prepare(file) {
+    const prepared = queue.then(() => convert(file));
+    queue = prepared.catch(() => {});
+    return prepared;
+}
+
+/** @param {File} original @returns {Promise<Prepared>} */
+async function convert(original) {
+    const described = describe(original);
+    const kind = kindOf(described);
+    const cleaned = await withoutMetadata(original);
+    const file = cleaned ?? original;
+    const metadata = cleaned ? "cleaned" : kind !== "sound" && mayHaveMetadata(file) ? "exposed" : undefined;
+    if (kind === "video") return { file, metadata, preview: await makePreview(file) };
+    if (kind !== "photo" && !isRarePicture(described)) return { file, metadata };
+    const photo = await withPixels(file, (picture) => scaled({ file, metadata }, picture));
+    if (photo) return { ...photo, preview: await makePreview(photo.file) };
+    const type = kind === "photo" ? unknownType : file.type;
+    return { file: new File([file], file.name, { type }), metadata, isUnreadable: true };
+}
+
+/** @param {Prepared} whole @param {ImageBitmap} picture @returns {Promise<Prepared>} */
+async function scaled(whole, picture) {
+    const { file, metadata } = whole;
+    const scale = Math.min(1, Math.sqrt(pixelsMax / (picture.width * picture.height)));
+    const isFit = metadata === "cleaned" && kindOf(describe(file)) === "photo";
+    if ((isFit && scale === 1) || await mayHaveFrames(file)) return whole;
+    const drawn = await redraw(picture, {
+        width: picture.width * scale, height: picture.height * scale, quality, keepsAlpha: file.type !== "image/jpeg",
+    });
+    if (!drawn || (isFit && drawn.size >= file.size)) return whole;
+    const { type } = drawn;
+    const ending = type === "image/png" ? ".png" : ".jpg";
+    const name = type === file.type ? file.name : file.name.replace(/(\.\w+)?$/, ending);
+    return { file: new File([drawn], name, { type }), metadata: "cleaned", isScaled: scale < 1 };
+}
+
+/**
+ * Drawing keeps only the first frame of an animation, and the first page of a TIFF.
+ *
+ * @param {File} file
+ */
+async function mayHaveFrames(file) {
+    const head = new TextDecoder("latin1").decode(await file.slice(0, headBytes).arrayBuffer());
+    return /^(GIF8|II\*|MM.\*|.PNG.*acTL|RIFF.*ANIM|.{4}ftypavis)/s.test(head);
+}

@@ -1,0 +1,66 @@
+import { chunkBytes } from "../encryption/file.js";
+import { streamPrefix } from "../worker/streams.js";
+import { safeType } from "./kinds.js";
+import { rangeOf, readRange } from "./ranges.js";
+import { isPassing } from "./upload.js";
+
+/** An answer is short after a jump, so that playing begins soon. It grows while the player reads on. */
+const chunksMin = 4;
+const chunksMax = 16;
+const attemptsMax = 4;
+/** WebKit takes a shorter answer for the end of the file. Others ask again, so their worker may rest in between. */
+const needsWholeRange = navigator.vendor.startsWith("Apple");
+
+/**
+ * Gives a file an address from which a player can read any part. The service worker passes the player's requests to
+ * this page, so the key is in no address.
+ *
+ * @param {import("../account/api.js").Api} api
+ * @param {import("../history/body.js").NamedFile} file
+ * @param {AbortSignal} signal Ends the address.
+ * @param {(error: unknown) => void} fail A player does not tell why it got no bytes.
+ */
+export function openStream(api, file, signal, fail) {
+    const address = streamPrefix + crypto.randomUUID();
+    const channel = new BroadcastChannel(address);
+    const answer = (/** @type {import("../worker/streams.js").Part} */ part) =>
+        signal.aborted || channel.postMessage(part);
+    let [next, chunks] = [-1, chunksMin];
+    channel.onmessage = async ({ data: { question, header } }) => {
+        const { size } = file;
+        const range = rangeOf(header, size);
+        if (!range) return answer({ to: question, status: 416, headers: { "Content-Range": `bytes */${size}` } });
+        const { start } = range;
+        chunks = start === next ? Math.min(chunksMax, 2 * chunks) : chunksMin;
+        const end = Math.min(range.end, (Math.floor(start / chunkBytes) + chunks) * chunkBytes);
+        next = end;
+        try {
+            const bytes = await patiently(() => readRange(api, file, { start, end }, signal));
+            const last = (needsWholeRange ? range.end : end) - 1;
+            const rest = end <= last ? `bytes=${end}-${last}` : undefined;
+            return answer({ to: question, status: 206, bytes, rest, headers: {
+                "Content-Type": safeType(file), "Content-Length": `${last + 1 - start}`, "Accept-Ranges": "bytes",
+                "Content-Range": `bytes ${start}-${last}/${size}`,
+            } });
+        } catch (error) {
+            return signal.aborted || fail(error);
+        }
+    };
+    signal.addEventListener("abort", () => {
+        channel.postMessage({ to: "all", status: 410 });
+        channel.close();
+    });
+    return address;
+}
+
+/** @param {() => Promise<Uint8Array>} read */
+async function patiently(read) {
+    for (let attempt = 1; ; attempt++) {
+        try {
+            return await read();
+        } catch (error) {
+            if (!isPassing(error) || attempt === attemptsMax) throw error;
+            await new Promise((resolve) => setTimeout(resolve, 250 * 2 ** attempt));
+        }
+    }
+}
