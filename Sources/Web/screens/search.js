@@ -59,8 +59,7 @@ export class Search extends Pane {
         const messages = this.#found.map((entry) => ({
             key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),
             time: listTime(entry.atMs, home.client.now()),
-            text: entry.author === home.user ? t("You: {text}", { text: preview(home, entry) })
-                : t("{name}: {text}", { name: home.shortName(entry.author), text: preview(home, entry) }),
+            speaker: entry.author === home.user ? t("You") : home.shortName(entry.author), text: preview(home, entry),
         }));
         follow(this.#chats, chats, (item) => this.#row(item));
         follow(this.#messages, messages, (item) => this.#row(item));
@@ -73,11 +72,12 @@ export class Search extends Pane {
         this.#title.textContent = t("No “{text}” here", { text: this.#text });
     }
 
-    /** @param {{ key: string, name: string, title: string, time: string, text: string }} item */
-    #row({ key, name, title, time, text }) {
+    /** @param {{ key: string, name: string, title: string, time: string, text: string, speaker?: string }} item */
+    #row({ key, name, title, time, text, speaker }) {
         /** @param {string} classes @param {string} text @param {HTMLElement} [time] */
         const line = (classes, text, time) => make("span", { class: "line" },
-            make("span", { class: `${classes} cut`, dir: "auto" }, marked(text, this.#text)), time);
+            make("span", { class: `${classes} cut`, dir: "auto" },
+                time ? [] : [make("bdi", {}, speaker), ": "], marked(text, this.#text)), time);
         const href = text ? pathTo("chat", name, key) : pathTo("chat", name);
         return make("li", {}, make("a", { class: "row", href }, egg(name, title),
             make("span", { class: "grow" }, line("name", title, make("time", {}, time)), text && line("last", text))));
@@ -97,8 +97,16 @@ function marked(text, wanted) {
     // A long message begins shortly before the place.
     const first = Math.max(0, parts.findIndex(isFound));
     const start = parts.slice(0, first).join("").length > 30 ? first - 2 : 0;
-    const shown = parts.slice(start, start + partsMax).map((part) => (isFound(part) ? make("mark", {}, part) : part));
-    return start > 0 ? ["…", ...shown] : shown;
+    /** @type {(string | HTMLElement)[]} */
+    const shown = start > 0 ? ["…"] : [];
+    for (const part of parts.slice(start, start + partsMax)) {
+        // Found words with only a space between them share a mark.
+        const before = shown.at(-2);
+        if (!isFound(part)) shown.push(part);
+        else if (before instanceof HTMLElement) before.append(...shown.splice(-1), part);
+        else shown.push(make("mark", {}, part));
+    }
+    return shown;
 }
 
 customElements.define("roost-search", Search);
