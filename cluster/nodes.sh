@@ -4,6 +4,8 @@
 # Set both variables to run a second cluster beside the first.
 run_dir=$(realpath -m "${ROOST_CLUSTER_DIR:-$root/cluster/.run}")
 first_port=${ROOST_CLUSTER_PORT:-7400}
+# A further region of ./cluster/up --regions has its ports noted.
+if [[ -s $run_dir/port ]]; then read -r first_port <"$run_dir/port"; fi
 nodes_max=50
 # More options for the nodes that `launch` starts.
 node_options=()
@@ -61,6 +63,17 @@ seeds() {
     local number text=""
     for number in "$@"; do text+=",$(client_host "$number"):$(($(client_port "$number") + 1))"; done
     say "${text#,}"
+}
+
+# in_other_regions COMMAND…: runs a script for each further region.
+in_other_regions() {
+    local directory
+    for directory in "$run_dir"/regions/*; do
+        [[ -s $directory/nodes ]] || continue
+        say ""
+        say "Region ${directory##*/}:"
+        ROOST_CLUSTER_DIR=$directory "$@"
+    done
 }
 
 require_count() {

@@ -1,3 +1,4 @@
+import Foundation
 import RoostBackup
 import RoostConnection
 import RoostCore
@@ -10,6 +11,8 @@ struct ClusterRestoration: BackupCluster {
     var expect: Int?
     /// Their number of slots; `nil` for that of the backup.
     var slots: Int?
+    /// Whether a region serves without the others.
+    var isAlone: Bool = false
 
     func facts() async throws -> ClusterFacts {
         let answer: ClusterFactsAnswer = try await Self.supported {
@@ -31,8 +34,13 @@ struct ClusterRestoration: BackupCluster {
         try await post("begin", facts, backupAt)
     }
 
-    func finishRestore() async throws {
-        _ = try await admin.post("/admin/v1/restoration/finish", json: [String: String]())
+    func finishRestore() async throws { _ = try await finish() }
+
+    /// Returns the name of the region if the cluster stays closed until it is linked. It may be repeated.
+    func finish() async throws -> String? {
+        let answer = try await admin.post(
+            "/admin/v1/restoration/finish\(isAlone ? "?alone=true" : "")", json: [String: String]())
+        return try JSONDecoder().decode(ClusterFactsAnswer.self, from: Data(answer)).awaitsLinkAs
     }
 
     private func post(_ step: String, _ facts: ClusterFacts, _ time: WallTime) async throws {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import RoostBackup
 import RoostCore
+import RoostRing
 
 /// `roost restore`
 struct RestoreCommand: AsyncParsableCommand {
@@ -24,6 +25,8 @@ struct RestoreCommand: AsyncParsableCommand {
     var expect: Int?
     @Option(help: "With --expect: the number of slots. (default: as in the backup)")
     var slots: Int?
+    @Flag(help: "Let a region serve without the others: in a drill, or if all regions are lost.")
+    var alone: Bool = false
     @OptionGroup var node: NodeOption
 
     func validate() throws {
@@ -41,18 +44,29 @@ struct RestoreCommand: AsyncParsableCommand {
             let index: BackupIndex = try await archive.chosen(number)
             let report = BackupReport(index)
             opened.display.say("Backup \(report.number) of \(report.shownTime) has \(report.contents).")
+            var region: String?
             try await node.find(toChange: true).withAdmin(opened.patience) { admin in
                 let interruption = Interruption(
                     saying: "\nThe restore is not complete. Run the command again, with --number \(index.number).")
                 defer { interruption.end() }
+                let cluster = ClusterRestoration(admin: admin, expect: expect, slots: slots, isAlone: alone)
                 try await RestoreRun(
-                    from: archive, cluster: ClusterRestoration(admin: admin, expect: expect, slots: slots),
+                    from: archive, cluster: cluster,
                     accounts: ClusterAccounts(admin: admin), files: ClusterFiles(admin: admin), observer: opened.display
                 ).run(index)
+                if index.facts.clusterVersion >= EpochRecord.regionsVersion { region = try await cluster.finish() }
             }
             try opened.display.result(report, text: "The cluster is restored. Devices go on without a new login.")
+            if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
             opened.display.say(RestoreCommand.losses(since: report.shownTime))
         }
+    }
+
+    private static func linkAdvice(for region: String) -> String {
+        """
+        It serves nobody until it is linked again. Run in another region: roost region link HOST:PORT --name \(region). \
+        To serve without the other regions, repeat the restore with --alone.
+        """
     }
 
     private static func losses(since time: String) -> String {

@@ -38,7 +38,7 @@ struct TargetOptions: ParsableArguments {
     }
 
     func validate() throws {
-        _ = try waitLimit()
+        _ = try Self.limit(ofWait: wait)
         guard try place() == nil else { return }
         guard !target.hasPrefix("~") else { throw ValidationError("Write the folder's whole path, without ~.") }
         // Other URLs, and HOST:/PATH as for scp.
@@ -54,7 +54,9 @@ struct TargetOptions: ParsableArguments {
     func open(_ work: (Opened) async throws -> Void) async throws {
         let display = BackupDisplay(isJSON: json)
         let keys: Keyring? = try key.map { try KeyFile($0).keyring() }
-        let patience = Patience(limit: try waitLimit()) { [wait] in display.warn("\($0). Trying again for \(wait).") }
+        let patience = Patience(limit: try Self.limit(ofWait: wait)) { [wait] in
+            display.warn("\($0). Trying again for \(wait).")
+        }
         let (target, exchange) = try connect(patience)
         do {
             try await work(Opened(target: target, keys: keys, patience: patience, display: display))
@@ -65,7 +67,7 @@ struct TargetOptions: ParsableArguments {
         try await exchange?.close()
     }
 
-    private func waitLimit() throws -> Duration {
+    static func limit(ofWait wait: String) throws -> Duration {
         guard let time = Quantity(wait), let milliseconds = time.unit.isEmpty ? time.amount * 1000 : time.milliseconds,
             milliseconds <= 86_400_000
         else { throw ValidationError("--wait must be a time of at most a day, such as 30s or 10m.") }

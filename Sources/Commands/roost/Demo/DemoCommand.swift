@@ -6,7 +6,7 @@ import RoostClient
 struct DemoCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo", abstract: "Demonstrate a cluster.", shouldDisplay: false,
-        subcommands: [Talk.self, Host.self], defaultSubcommand: Talk.self)
+        subcommands: [Talk.self, Travel.self, Host.self], defaultSubcommand: Talk.self)
 
     struct Nodes: ParsableArguments {
         @Option(help: "Client URLs of the nodes, separated by commas.")
@@ -16,19 +16,22 @@ struct DemoCommand: AsyncParsableCommand {
         var urls: [String] { nodes.components(separatedBy: ",") }
     }
 
+    /// Runs a scene with a suffix for new names, and a temporary folder for the devices.
+    static func play(_ scene: @escaping @Sendable (String, URL) async throws -> Void) async throws {
+        let suffix = String(UInt32.random(in: 0...UInt32.max), radix: 36)
+        let folder = FileManager.default.temporaryDirectory.appending(path: "roost-demo-\(UUID().uuidString)")
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
+        let result = await Task { try await ChatFailure.escaping { try await scene(suffix, folder) } }.result
+        try FileManager.default.removeItem(at: folder)
+        try result.get()
+    }
+
     struct Talk: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Run a short conversation between two new users.")
 
         @OptionGroup var nodes: Nodes
 
-        func run() async throws {
-            let suffix = String(UInt32.random(in: 0...UInt32.max), radix: 36)
-            let folder = FileManager.default.temporaryDirectory.appending(path: "roost-demo-\(UUID().uuidString)")
-            try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: false)
-            let result = await Task { try await ChatFailure.escaping { try await talk(suffix, in: folder) } }.result
-            try FileManager.default.removeItem(at: folder)
-            try result.get()
-        }
+        func run() async throws { try await DemoCommand.play(talk) }
 
         private func talk(_ suffix: String, in folder: URL) async throws {
             let urls = nodes.urls

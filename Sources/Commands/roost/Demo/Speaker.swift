@@ -1,7 +1,7 @@
 import Foundation
 import RoostClient
 
-/// One of the two users of `roost demo talk`.
+/// One of the two users of a demonstration.
 struct Speaker {
     let name: String
     let node: String
@@ -31,7 +31,7 @@ struct Speaker {
             if let failure = message.failure { throw ChatFailure("a node refused a message of \(name): \(failure)") }
             return message.status == status
         }
-        print("  alice: \(own.text)  \(status == .sent ? "✓" : "✓✓") \(status)")
+        print("  \(name.prefix { $0 != "-" }): \(own.text)  \(status == .sent ? "✓" : "✓✓") \(status)")
     }
 
     private func wait(

@@ -70,11 +70,14 @@ struct KeyCommand: ParsableCommand {
     struct Add: ParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Add a random key, which is not active yet.")
         @OptionGroup var options: Options
+        @Option(help: ArgumentHelp("Add the active key of this file instead, as regions need.", valueName: "file"))
+        var from: String?
 
         func run() throws {
-            let key = randomKey()
+            let key: MasterKey = try from.map { try KeyFile($0).keyring().active } ?? randomKey()
+            let keys: [MasterKey] = try KeyFile(options.file).keyring().keys
             try options.save(
-                KeyFile(options.file).keyring().keys + [key],
+                keys.contains(key) ? keys : keys + [key],
                 advice: "Copy the file to every node that uses it, then run: roost key use \(options.file) \(key.id)")
         }
     }

@@ -7,10 +7,10 @@ import RoostOperator
 /// `roost user`
 struct UserCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "user", abstract: "List, create, import, disable and delete accounts, and reset passwords.",
+        commandName: "user", abstract: "List, create, import, move, disable and delete accounts, and reset passwords.",
         subcommands: [
             List.self, Add.self, Show.self, ResetPassword.self, Disable.self, Enable.self, Delete.self, Release.self,
-            Import.self, Export.self,
+            Import.self, Export.self, Move.self,
         ])
 
     /// `roost user add`

@@ -123,6 +123,16 @@ public struct StoredFile: Equatable, Sendable {
         return true
     }
 
+    /// The record with holds that end by this time. A merge with the original brings the longer ones back.
+    func ending(by end: WallTime) -> StoredFile {
+        var record: StoredFile = self
+        record.othersUntil = min(othersUntil, end)
+        record.holds = holds.map {
+            Hold(address: $0.account, since: $0.since, until: min($0.until, end), isDeleted: $0.isDeleted)
+        }
+        return record
+    }
+
     /// The digest of each part, in order.
     public func digest(ofPart index: Int) -> ArraySlice<UInt8> {
         digests[index * SHA256.digestBytes..<(index + 1) * SHA256.digestBytes]

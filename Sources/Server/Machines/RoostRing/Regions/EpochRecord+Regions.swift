@@ -16,8 +16,7 @@ extension EpochRecord {
         guard region?.isRetired == false, region?.slotCount == slotCount else {
             throw .invalid("the regions do not include this cluster")
         }
-        let slots: Int = regions.reduce(0) { $0 + $1.slotCount.value }
-        guard regions.count <= Region.countMax, slots <= SlotCount.most.value else {
+        guard regions.isWithinLimits else {
             throw .invalid("at most \(Region.countMax) regions have at most \(SlotCount.most) slots together")
         }
         let names: [String] = regions.active.map(\.name)

@@ -53,6 +53,11 @@ extension [Region] {
     /// The regions that are not retired.
     public var active: [Region] { filter { !$0.isRetired } }
 
+    /// Whether the entries and their slots are few enough. A node numbers the slots of all regions in one range.
+    var isWithinLimits: Bool {
+        count <= Region.countMax && reduce(0) { $0 + $1.slotCount.value } <= SlotCount.most.value
+    }
+
     /// Whether this list can follow an earlier one.
     public func continues(_ earlier: [Region]) -> Bool {
         count >= earlier.count && zip(self, earlier).allSatisfy { $0.continues($1) }

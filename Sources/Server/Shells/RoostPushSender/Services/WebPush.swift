@@ -10,23 +10,39 @@ struct WebPush: Sendable {
     let values: any ClusterValues
     let pool: HTTPPool
     private let cache = Expiring<P256.Signing.PrivateKey>()
+    private let otherKeys = Expiring<[P256.Signing.PrivateKey]>()
     private let tokens = VAPIDTokens()
 
-    /// The cluster's key. The first node that needs it makes it. It changes only if all its owners lose their disks.
+    /// The cluster's key.
     func key(wallTime: WallTime) async throws -> P256.Signing.PrivateKey {
         let now = wallTime.seconds
         return try await cache.value(atSeconds: now) {
-            let bytes = try await values.update("vapid") {
-                $0.isEmpty ? Array(P256.Signing.PrivateKey().rawRepresentation) : $0
-            }
+            let bytes: [UInt8] = try await VAPIDKeys(values).own()
             return (try P256.Signing.PrivateKey(rawRepresentation: bytes), now + 3600)
         }
     }
 
+    /// Tries the keys of other regions if the service refuses the cluster's. Services differ in the status for that.
     func send(
         _ push: Push, to endpoint: Endpoint, cipher: WebPushCipher, wallTime: WallTime
     ) async throws -> HTTPAnswer {
-        let key = try await key(wallTime: wallTime)
+        let refusals: [Int] = [400, 401, 403]
+        let own: P256.Signing.PrivateKey = try await key(wallTime: wallTime)
+        let first: HTTPAnswer = try await send(push, to: endpoint, cipher: cipher, key: own, wallTime: wallTime)
+        guard refusals.contains(first.status) else { return first }
+        let others: [P256.Signing.PrivateKey] = try await otherKeys.value(atSeconds: wallTime.seconds) {
+            (try await VAPIDKeys(values).others().map { try .init(rawRepresentation: $0) }, wallTime.seconds + 10)
+        }
+        for key in others {
+            let answer: HTTPAnswer = try await send(push, to: endpoint, cipher: cipher, key: key, wallTime: wallTime)
+            if !refusals.contains(answer.status) { return answer }
+        }
+        return first
+    }
+
+    private func send(
+        _ push: Push, to endpoint: Endpoint, cipher: WebPushCipher, key: P256.Signing.PrivateKey, wallTime: WallTime
+    ) async throws -> HTTPAnswer {
         let authorization = try tokens.authorization(
             at: endpoint.origin, contact: contact, key: key, now: wallTime.seconds)
         var headers: HTTPHeaders = [

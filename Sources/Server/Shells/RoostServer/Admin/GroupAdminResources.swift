@@ -7,8 +7,7 @@ import RoostTransport
 
 /// The admin resources for groups. Only the admin port serves them.
 struct GroupAdminResources: Sendable {
-    let registers: any RegisterService
-    let control: ControlShell
+    let registers: ShardRegisters
 
     func add(to router: Router<ResourceContext>) {
         router.get("/admin/v1/group") { request, _ in
@@ -42,7 +41,7 @@ struct GroupAdminResources: Sendable {
                 .serviceUnavailable, "UNAVAILABLE",
                 "the sequence of \(address) cannot be read: check the nodes with roost status, then retry")
         }
-        return GroupAnswer(group, order: order, at: address, owners: await control.owners(of: address))
+        return GroupAnswer(group, order: order, at: address, owners: try await registers.place(of: address))
     }
 }
 

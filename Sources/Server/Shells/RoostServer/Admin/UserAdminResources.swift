@@ -6,12 +6,13 @@ import RoostCore
 import RoostMembership
 import RoostNode
 import RoostRegisters
+import RoostRing
 import RoostServerCore
 import RoostTransport
 
 /// The admin resources for users. Only the admin port serves them.
 struct UserAdminResources: Sendable {
-    let registers: any RegisterService
+    let registers: ShardRegisters
     let ending: AccountDeletion
     let control: ControlShell
     let shards: [ShardShell]
@@ -37,14 +38,14 @@ struct UserAdminResources: Sendable {
         }
     }
 
-    private static let badName = AdminRefusal(
+    static let badName = AdminRefusal(
         .badRequest, "BAD_USER_NAME", "a user name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -")
-    private static let unknownUser = AdminRefusal(.notFound, "UNKNOWN_USER", "user not found: check the spelling")
+    static let unknownUser = AdminRefusal(.notFound, "UNKNOWN_USER", "user not found: check the spelling")
     private static let unavailable = AdminRefusal(
         .serviceUnavailable, "UNAVAILABLE",
         "this node cannot reach the account: retry, or check the nodes with roost status")
 
-    private static func name(in request: Request) throws(AdminRefusal) -> UserName {
+    static func name(in request: Request) throws(AdminRefusal) -> UserName {
         guard let text = request.uri.queryParameters["user"], let name = UserName(String(text)) else { throw badName }
         return name
     }
@@ -67,7 +68,10 @@ struct UserAdminResources: Sendable {
         } catch {
             throw AdminRefusal(.internalServerError, "UNREADABLE", "the contacts of \(name) are damaged: \(error)")
         }
-        return UserAnswer(account, people, owners: await control.owners(of: Address(name)))
+        var answer = UserAnswer(account, people, owners: try await registers.place(of: Address(name)))
+        let own: Region? = await control.record()?.region
+        answer.region = (try await registers.foreignHome(of: Address(name)) ?? own)?.name
+        return answer
     }
 
     private func act(_ action: UserActionRequest.Action, on name: UserName) async throws(AdminRefusal) {
@@ -107,6 +111,7 @@ struct UserAdminResources: Sendable {
 
     private func queue(of name: UserName) async throws(AdminRefusal) -> QueueAnswer {
         let user = Address(name)
+        if let home = try await registers.foreignHome(of: user) { throw .elsewhere(name, in: home) }
         for shard in shards {
             guard let facts = try await queue(of: user, in: shard) else { continue }
             return QueueAnswer(facts, user: user, node: await control.read { $0.local.name })

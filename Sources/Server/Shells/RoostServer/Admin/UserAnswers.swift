@@ -32,6 +32,8 @@ public struct UserAnswer: Codable, Equatable, Sendable {
     public var blocked: Int
     /// The nodes that hold the user's queue.
     public var owners: [String]
+    /// The name of the home region, if there are regions.
+    public var region: String?
 
     init(_ account: Account, _ people: People, owners: [String]) {
         user = account.name.text

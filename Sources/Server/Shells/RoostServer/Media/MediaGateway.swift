@@ -30,6 +30,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
 
     let limits: MediaLimits
     let tls: PeerTLS?
+    let regionCalls: RegionCalls
     /// Receives the files of the cluster; `nil` to keep them on the nodes.
     let bucket: MediaBucket?
     /// Only nodes of the same cluster may connect. Read on any thread.
@@ -70,6 +71,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         self.limits = limits
         self.loop = loop
         self.tls = tls
+        regionCalls = RegionCalls(tls: tls, loop: loop)
         self.counters = counters
         self.logger = logger
         (missingFiles, newMissingFiles) = AsyncStream.makeStream()
@@ -81,6 +83,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     func adopt(_ ring: RingTable, of cluster: ClusterID) {
         self.cluster.withLock { $0 = cluster }
         bucket?.use(cluster)
+        regionCalls.adopt(ring.regions, of: cluster)
         loop.execute { [self] in
             if let previous = self.ring { former.adopt(ring, after: previous) }
             if ring.epoch != self.ring?.epoch { comparisons.withLock { $0.adopt(ring.members.map(\.id) + [node]) } }
@@ -343,6 +346,8 @@ extension MediaGateway: MediaPortDelegate {
             reply(answer, bytes)
         }
     }
+
+    func answerRegion(_ question: [UInt8]) async -> [UInt8] { await regionCalls.reply(to: question) }
 
     func mediaPeerMisbehaved(_ address: String, _ text: String) {
         counters.peerRefused()

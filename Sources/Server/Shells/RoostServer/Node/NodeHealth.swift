@@ -27,6 +27,7 @@ final class NodeHealth: HealthService {
         var lines: [String?] = Array(repeating: nil, count: Part.allCases.count)
         var pulses: [LoopLiveness] = []
         var cluster: ClusterID?
+        var regions: [ClusterID] = []
         var arrears: [String] = []
         var isDrained: Bool = false
         var observer: (@Sendable () -> Void)?
@@ -74,7 +75,7 @@ final class NodeHealth: HealthService {
     /// Follows a new ring. Call it before the shards get the ring.
     func adopt(_ record: EpochRecord) {
         gate.follow(record.restoration)
-        state.withLock { $0.cluster = record.origin }
+        state.withLock { ($0.cluster, $0.regions) = (record.origin, record.otherRegions.map(\.origin)) }
         set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
 
@@ -88,6 +89,8 @@ final class NodeHealth: HealthService {
     }
 
     var cluster: ClusterID? { state.withLock { $0.cluster } }
+
+    var regions: [ClusterID] { state.withLock { $0.regions } }
 
     var arrears: [String] { state.withLock { $0.arrears } }
 

@@ -10,6 +10,7 @@ import RoostTransport
 struct ShardRegisters: RegisterService {
     let shards: [ShardShell]
     let control: ControlShell
+    var isGated: Bool = true
 
     var storesGroupSignatures: Bool {
         get async { await control.read { $0.record?.clusterVersion ?? 0 } >= EpochRecord.groupSignaturesVersion }
@@ -20,7 +21,8 @@ struct ShardRegisters: RegisterService {
     }
 
     func perform(_ request: RegisterRequest) async -> RegisterAnswer {
-        await control.health.gate.pass(request) { await forward(request) }
+        guard isGated else { return await forward(request) }
+        return await control.health.gate.pass(request) { await forward(request) }
     }
 
     private func forward(_ request: RegisterRequest) async -> RegisterAnswer {

@@ -42,6 +42,8 @@ public struct ClusterFactsAnswer: Codable, Sendable {
     public let slots: Int
     /// The version of the formats.
     public let clusterVersion: Int
+    /// At the end of a restore: the name of the region, if the cluster stays closed until it is linked.
+    public var awaitsLinkAs: String?
 
     init(_ record: EpochRecord) {
         cluster = record.clusterID.description

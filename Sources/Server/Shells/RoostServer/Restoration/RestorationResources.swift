@@ -41,15 +41,14 @@ struct RestorationResources: Sendable {
                 return AdminResources.json(ClusterFactsAnswer(try await adopted()))
             }
         }
-        router.post("/admin/v1/restoration/finish") { _, _ in
+        router.post("/admin/v1/restoration/finish") { request, _ in
             try await AdminResources.refusing {
-                try await finish()
-                return AdminResources.json(ClusterFactsAnswer(try await adopted()))
+                AdminResources.json(try await finish(alone: request.uri.queryParameters["alone"] == "true"))
             }
         }
     }
 
-    private func ring() async throws -> EpochRecord {
+    func ring() async throws -> EpochRecord {
         guard let record = await control.record() else { throw AdminRefusal.noRing }
         return record
     }
@@ -77,7 +76,7 @@ struct RestorationResources: Sendable {
             return
         }
         guard let current = record.restoration else {
-            guard try await isEmpty() else { throw AdminRefusal.hasAccounts }
+            guard record.regions.isEmpty, try await isEmpty() else { throw AdminRefusal.hasAccounts }
             guard record.clusterVersion >= EpochRecord.restorationVersion else { throw AdminRefusal.notFinalized }
             return
         }
@@ -109,11 +108,22 @@ struct RestorationResources: Sendable {
         throw AdminRefusal.hasAccounts
     }
 
-    private func finish() async throws {
+    func finish(alone: Bool) async throws -> ClusterFactsAnswer {
         guard let current = try await ring().restoration, current.stage != .closing else {
             throw AdminRefusal.noRestoreBegun
         }
+        if current.isUnderWay, try await ring().regions.isEmpty, let note = try await registers.record(RegionNote.self)
+        {
+            guard alone else {
+                try await registers.update(FilledMark.self) { $0 = FilledMark() }
+                var answer = ClusterFactsAnswer(try await ring())
+                answer.awaitsLinkAs = note.name
+                return answer
+            }
+            try await registers.ungated.update(RegionNote.self) { $0 = nil }
+        }
         if current.isUnderWay { _ = try await admin.change(.restore(from: current, to: current.at(.finished))) }
+        return ClusterFactsAnswer(try await adopted())
     }
 
     private func isEmpty() async throws -> Bool {
@@ -129,7 +139,7 @@ struct RestorationResources: Sendable {
     // MARK: Members
 
     /// The ring, once all members use it. A dead one is not awaited: it starts with a ring that turns clients away.
-    private func adopted() async throws -> EpochRecord {
+    func adopted() async throws -> EpochRecord {
         let record: EpochRecord = try await ring()
         try await awaitMembers {
             let current: [NodeID] = await control.statuses()
@@ -154,7 +164,7 @@ struct RestorationResources: Sendable {
             guard .now < end else {
                 throw AdminRefusal(
                     .serviceUnavailable, "UNAVAILABLE",
-                    "the restore waits for \(late.joined(separator: ", ")): see roost status, then run it again")
+                    "the change waits for \(late.joined(separator: ", ")): see roost status, then run it again")
             }
             try await Task.sleep(for: .milliseconds(50))
         }

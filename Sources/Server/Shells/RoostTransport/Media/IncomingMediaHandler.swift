@@ -7,6 +7,7 @@ import RoostMedia
 /// sends their answers.
 final class IncomingMediaHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
+    typealias Setup = @Sendable (any Channel, any MediaPortDelegate) throws -> Void
 
     /// The requests of one connection that are carried out at once. The peer's further ones wait in its socket.
     private static let requestsMax = 64
@@ -33,7 +34,10 @@ final class IncomingMediaHandler: ChannelInboundHandler {
     }
 
     /// Takes a connected socket and serves it on the event loop for media.
-    static func serve(_ socket: NIOBSDSocket.Handle, after start: ByteBuffer, delegate: any MediaPortDelegate) {
+    static func serve(
+        _ socket: NIOBSDSocket.Handle, after start: ByteBuffer, delegate: any MediaPortDelegate,
+        with add: @escaping Setup
+    ) {
         ClientBootstrap(group: delegate.mediaLoop)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(
@@ -44,7 +48,7 @@ final class IncomingMediaHandler: ChannelInboundHandler {
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(received: start))
-                    try add(to: channel, delegate: delegate)
+                    try add(channel, delegate)
                 }
             }
             .withConnectedSocket(socket)

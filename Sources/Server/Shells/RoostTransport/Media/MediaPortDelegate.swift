@@ -16,4 +16,11 @@ public protocol MediaPortDelegate: AnyObject, Sendable {
         reply: @escaping @Sendable (MediaAnswer, ByteBuffer) -> Void)
     /// A peer broke the protocol: for the log and a counter.
     func mediaPeerMisbehaved(_ address: String, _ text: String)
+    /// Answers a call from another region. Such calls share the event loop for media.
+    func answerRegion(_ question: [UInt8]) async -> [UInt8]
+}
+
+extension MediaPortDelegate {
+    /// No answer by default.
+    public func answerRegion(_ question: [UInt8]) async -> [UInt8] { [] }
 }

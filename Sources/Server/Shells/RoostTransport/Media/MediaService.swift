@@ -54,6 +54,19 @@ public protocol MediaService: Sendable {
 }
 
 extension MediaService {
+    /// Whether an owner has a file.
+    public func has(_ file: FileID) async -> Bool { await ask(.find(file), goal: .one).end == .reached }
+
+    /// Reads a range that exists, from the owners or from the object store.
+    public func bytes(_ range: Range<Int>, of file: FileID) async throws -> [UInt8] {
+        var (pieces, all) = (FilePieces(file, range, media: self), ByteBuffer())
+        while let (bytes, rest) = try await pieces.next() {
+            all.writeImmutableBuffer(bytes)
+            pieces = rest
+        }
+        return Array(buffer: all)
+    }
+
     /// Asks the owners of a file with a request that has no body.
     func ask(
         _ request: MediaRequest, goal: CallGoal, timeout: TimeSpan = .seconds(5)
@@ -105,6 +118,9 @@ extension CallResult where Answer == MediaReply {
         }
         return owners.canReachQuorum(without: lacking) ? error : .mediaGone
     }
+
+    /// Whether no quorum can have the file.
+    public var isGone: Bool { fileError == .mediaGone }
 
     /// The error for a client whose request did not reach its goal.
     var error: ResourceError {

@@ -10,6 +10,7 @@ public struct AdmissionAdminResources: Sendable {
     private let admission: Admission
     private let members: any MemberReleases
     private let directory: AccountDirectory
+    private let forgetAbroad: @Sendable (UserName) async throws -> Int
 
     private struct Change: Decodable {
         var mode: String?
@@ -21,8 +22,12 @@ public struct AdmissionAdminResources: Sendable {
         let formerContacts: Int
     }
 
-    /// Creates the resources.
-    public init(admission: Admission, members: any MemberReleases, directory: AccountDirectory) {
+    /// Creates the resources. `forgetAbroad` takes a name out of the contacts in other regions, and counts them.
+    public init(
+        admission: Admission, members: any MemberReleases, directory: AccountDirectory,
+        forgetAbroad: @escaping @Sendable (UserName) async throws -> Int = { _ in 0 }
+    ) {
+        self.forgetAbroad = forgetAbroad
         self.admission = admission
         self.members = members
         self.directory = directory
@@ -75,7 +80,7 @@ public struct AdmissionAdminResources: Sendable {
                 "\(silent) does not answer, and may still have messages for \(name): start it or forget it first")
         }
         try await refuseOlderMembers(which: "could give old messages to the next holder of the name")
-        let count: Int = try await release.run(among: try await directory.names())
+        let count: Int = try await forgetAbroad(name) + release.run(among: try await directory.names())
         return try .uncached(Released(user: name.text, formerContacts: count), request, context)
     }
 

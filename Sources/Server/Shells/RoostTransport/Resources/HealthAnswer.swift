@@ -16,7 +16,9 @@ struct HealthAnswer {
         case "/livez": self.init(faults: health.faults)
         case "/readyz":
             let isStrict: Bool = query.split(separator: "&").contains { $0.prefix { $0 != "=" } == "caught-up" }
-            self.init(obstacles: health.obstacles + (isStrict ? health.arrears : []), cluster: health.cluster)
+            self.init(
+                obstacles: health.obstacles + (isStrict ? health.arrears : []), cluster: health.cluster,
+                regions: health.regions)
         default: return nil
         }
     }
@@ -27,18 +29,21 @@ struct HealthAnswer {
         body = ByteBuffer(string: (isGood ? ["ok"] : faults).joined(separator: "\n") + "\n")
     }
 
-    private init(obstacles: [String], cluster: ClusterID?) {
+    private init(obstacles: [String], cluster: ClusterID?, regions: [ClusterID]) {
         struct Readiness: Encodable {
             let cluster: String?
             let ready: Bool
             let reasons: [String]
+            let regions: [String]?
         }
         isGood = obstacles.isEmpty
         contentType = "application/json; charset=utf-8"
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         do {
-            let readiness = Readiness(cluster: cluster?.description, ready: isGood, reasons: obstacles)
+            let readiness = Readiness(
+                cluster: cluster?.description, ready: isGood, reasons: obstacles,
+                regions: regions.isEmpty ? nil : regions.map(\.description))
             body = ByteBuffer(bytes: try encoder.encode(readiness))
         } catch {
             preconditionFailure("texts were not encodable as JSON: \(error)")

@@ -12,6 +12,9 @@ public protocol HealthService: Sendable {
     /// The id by which clients know the node's cluster; `nil` before it has a ring.
     var cluster: ClusterID? { get }
 
+    /// The same ids of the other regions.
+    var regions: [ClusterID] { get }
+
     /// What a restarted node has yet to fetch from the others; empty once it has caught up.
     var arrears: [String] { get }
 
@@ -23,6 +26,9 @@ public protocol HealthService: Sendable {
 }
 
 extension HealthService {
+    /// None by default.
+    public var regions: [ClusterID] { [] }
+
     /// None by default.
     public var arrears: [String] { [] }
 

@@ -11,9 +11,27 @@ public protocol RegisterService: Sendable {
 
     /// When the cluster was restored from a backup; `nil` if it was not.
     var restoredAt: WallTime? { get async }
+
+    /// When a user's home region was restored from a backup; `nil` if it was not.
+    func restoreTime(of user: UserName) async -> WallTime?
+
+    /// This cluster, if it has other regions.
+    var ownRegion: ClusterID? { get }
+
+    /// The other regions of the service.
+    var otherRegions: [ClusterID] { get }
 }
 
 extension RegisterService {
     /// Registers without a ring are never restored.
     public var restoredAt: WallTime? { nil }
+
+    /// Without regions, this cluster is everybody's home.
+    public func restoreTime(of user: UserName) async -> WallTime? { await restoredAt }
+
+    /// None by default.
+    public var ownRegion: ClusterID? { nil }
+
+    /// None by default.
+    public var otherRegions: [ClusterID] { [] }
 }

@@ -7,7 +7,7 @@ import RoostRing
 import RoostStorage
 import RoostTransport
 
-/// Writes the files of a backup, part by part. An owner that misses one gets it by the comparison after the restore.
+/// Writes the files of a backup or of another region, part by part. An owner that misses one gets it by a comparison.
 struct FileRestorer: Sendable {
     private static let goal = CallGoal.answers(grace: .seconds(2))
 
@@ -21,6 +21,11 @@ struct FileRestorer: Sendable {
             record = await registers.prolonged(
                 record, of: part.file, lifetime: .days(media.limits.days), at: Clock.wallTime)
         }
+        return try await store(part, as: record)
+    }
+
+    /// Like ``write(_:)``, with exactly this record.
+    func store(_ part: RestoredPart, as record: StoredFile) async throws -> Int {
         guard record.isKept(at: Clock.wallTime) else { return record.partCount }
         if let bucket = media.bucket { return try await write(part, record, to: bucket) }
         let result = await ask(.restore(part.file, record, part: part.index), ByteBuffer(bytes: part.bytes))

@@ -11,6 +11,9 @@ public struct AccountDirectory: Sendable {
         public var users: [ListedAccount] = []
         /// The cursor of the next page; `nil` after the last one.
         public var next: Int?
+
+        /// The names of the accounts that are not deleted.
+        public var names: [UserName] { users.compactMap { $0.state == "deleted" ? nil : UserName($0.user) } }
     }
 
     private let registers: any RegisterService
@@ -39,7 +42,7 @@ public struct AccountDirectory: Sendable {
         var next: Int? = 0
         while let cursor = next {
             let page: Page = try await page(at: cursor)
-            names += page.users.compactMap { $0.state == "deleted" ? nil : UserName($0.user) }
+            names += page.names
             next = page.next
         }
         return names

@@ -61,7 +61,7 @@ struct RequestResources: Sendable {
         var invitations: [Invitation] = []
         for invitation in try await access.joined(by: user).invitations {
             let address = Address(group: invitation.group)
-            guard let group = try await groups.group(address), !group.isDissolved,
+            guard let group = try await reachableGroup(address), !group.isDissolved,
                 group.member(Address(invitation.author))?.isAdmin == true
             else { continue }
             invitations.append(
@@ -70,6 +70,16 @@ struct RequestResources: Sendable {
                     sentAtMs: String(invitation.sentAt)))
         }
         return invitations
+    }
+
+    /// One invitation from a region that is cut off must not hide the other requests.
+    private func reachableGroup(_ address: Address) async throws(ResourceError) -> Group? {
+        do {
+            return try await groups.group(address)
+        } catch {
+            guard error == .unavailable, !access.registers.otherRegions.isEmpty else { throw error }
+            return nil
+        }
     }
 
     /// `GET /v1/requests/{from}`

@@ -5,6 +5,8 @@ import RoostRegisters
 
 /// A small value that belongs to the cluster, not to a user or a group: an invitation, say. It is stored as JSON in a
 /// register of its own. A later release must decode it, so fields are only added, as optionals.
+///
+/// Each region has its own records. One about a user or a group belongs into `registers.home(of:)`.
 public protocol ClusterRecord: Codable, Equatable, Sendable {
     /// 1 to 16 characters of `a-z`. It differs from every other kind, and from the parts of users and groups.
     static var kind: String { get }

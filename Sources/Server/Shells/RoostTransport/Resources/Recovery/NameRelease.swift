@@ -24,9 +24,7 @@ struct NameRelease: Sendable {
         let user = Address(name)
         // As early as possible: a node whose clock is behind must not date the next holder's messages before it.
         try await write(ReleaseMark(time: WallClock.now).encode(), to: user.part(ReleaseMark.part))
-        let knew: [Bool] = try await everybody.mapSideBySide { try await makeStranger(to: $0) }
-        let invitations = InvitationStore(registers: access.registers)
-        try await invitations.remove(try await invitations.all(of: name.text).map { $0.id }, of: name.text)
+        let knew: Int = try await forget(among: everybody)
         // A page is stored before the keys count it.
         let pages: Int = try await KeyAccess(registers: access.registers).keys(of: name)?.pagesMax ?? 0
         for page in 0..<min(pages + 1, Limits.chainEntriesMax / ChainPage.entryCount) {
@@ -36,6 +34,13 @@ struct NameRelease: Sendable {
         for part in parts { try await write([], to: user.part(part)) }
         try await write([], to: SubscriptionList.address(of: user))
         try await write([], to: user)
+        return knew
+    }
+
+    fileprivate func forget(among everybody: [UserName]) async throws -> Int {
+        let knew: [Bool] = try await everybody.mapSideBySide { try await makeStranger(to: $0) }
+        let invitations = InvitationStore(registers: access.registers)
+        try await invitations.remove(try await invitations.all(of: name.text).map { $0.id }, of: name.text)
         return knew.count { $0 }
     }
 
@@ -58,9 +63,32 @@ struct NameRelease: Sendable {
     }
 }
 
+extension RegisterService {
+    /// Removes a name that another region releases from these people's contacts, and ends its invitations here.
+    public func forget(_ name: UserName, among people: [UserName]) async throws -> Int {
+        try await NameRelease(name: name, access: AccountAccess(registers: self)).forget(among: people)
+    }
+}
+
 extension AccountAccess {
     /// When a name was last given out again; `nil` if never.
     func releaseTime(of name: UserName) async throws(ResourceError) -> WallTime? {
         ReleaseMark(stored: try await registers.perform(.read(Address(name).part(ReleaseMark.part))).value())?.time
+    }
+
+    /// The same for a name without an account. It needs all regions, as a sign-up does.
+    func releaseTime(ofFree name: UserName) async throws(ResourceError) -> WallTime? {
+        guard !registers.otherRegions.isEmpty else { return try await releaseTime(of: name) }
+        do {
+            let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
+                // A region that the former holder has left refuses the second read.
+                let home = HomeMark(stored: try await region.perform(.read(Address(name).part(HomeMark.part))).value())
+                guard home?.stage ?? .here == .here else { return nil }
+                return try await AccountAccess(registers: region).releaseTime(of: name)
+            }
+            return times.compactMap { $0 }.max()
+        } catch {
+            throw error as? ResourceError ?? .internalError
+        }
     }
 }

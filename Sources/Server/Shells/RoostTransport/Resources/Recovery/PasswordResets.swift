@@ -63,14 +63,15 @@ struct PasswordResets: Sendable {
         let name: String = account.name.text
         let secret = LinkSecret(random: admission.random)
         let link = Link(secretHash: secret.hash, salt: Data(account.password.salt), expiresAtMs: end)
-        try await admission.registers.update(Link.self, key: name) { $0 = link }
+        try await admission.registers.home(of: account.name).update(Link.self, key: name) { $0 = link }
         let code = "\(name).\(secret.text)"
         return NewLink(user: name, code: code, link: "\(admission.publicURL)/#reset=\(code)", expiresAtMs: end)
     }
 
     /// Whether the account has a link that still works.
     static func hasLink(_ account: Account, _ admission: Admission) async throws -> Bool {
-        guard let link = try await admission.registers.record(Link.self, key: account.name.text) else { return false }
+        let home: any RegisterService = try await admission.registers.home(of: account.name)
+        guard let link = try await home.record(Link.self, key: account.name.text) else { return false }
         return WallClock.now.milliseconds < link.expiresAtMs && link.salt == Data(account.password.salt)
     }
 
@@ -107,7 +108,8 @@ struct PasswordResets: Sendable {
         let code: [UInt8] = LinkSecret.code(in: pasted)
         guard let dot = code.lastIndex(of: UInt8(ascii: ".")), let secret = LinkSecret(code[(dot + 1)...]),
             let name = UserName(String(decoding: code[..<dot], as: UTF8.self)),
-            let link = try await access.registers.record(Link.self, key: name.text), link.secretHash == secret.hash,
+            let link = try await access.registers.home(of: name).record(Link.self, key: name.text),
+            link.secretHash == secret.hash,
             WallClock.now.milliseconds < link.expiresAtMs, let account = try await access.account(named: name),
             account.isPerson, Data(account.password.salt) == link.salt
         else { throw PasswordResets.badLink }

@@ -1,5 +1,6 @@
 import Foundation
 import RoostCore
+import RoostRegisters
 
 /// Reads and changes the tickets of people at the provider, and their ties to accounts.
 struct SignOnAccess: Sendable {
@@ -8,9 +9,14 @@ struct SignOnAccess: Sendable {
 
     private var registers: any RegisterService { accounts.registers }
 
+    /// A person's record stays in the region of the first login.
+    private func holder(of person: String) async throws(ResourceError) -> any RegisterService {
+        try await registers.holder(of: SignOnIdentity.self, key: person)
+    }
+
     func store(_ ticket: SignOnTicket, isFresh: Bool) async throws {
         let now = WallClock.seconds
-        try await registers.update(SignOnIdentity.self, key: ticket.person) { identity in
+        try await holder(of: ticket.person).update(SignOnIdentity.self, key: ticket.person) { identity in
             identity = identity ?? SignOnIdentity()
             identity?.add(ticket, isFresh: isFresh, now: now)
         }
@@ -18,7 +24,7 @@ struct SignOnAccess: Sendable {
 
     /// Throws unless the ticket is valid. Returns the tie of its person, which may have ended.
     func tie(of ticket: SignOnTicket, mustBeFresh: Bool) async throws(ResourceError) -> SignOnIdentity.Tie? {
-        guard let identity = try await registers.record(SignOnIdentity.self, key: ticket.person),
+        guard let identity = try await holder(of: ticket.person).record(SignOnIdentity.self, key: ticket.person),
             identity.accepts(ticket, mustBeFresh: mustBeFresh, now: WallClock.seconds)
         else { throw .badTicket }
         return identity.tie
@@ -31,7 +37,7 @@ struct SignOnAccess: Sendable {
     }
 
     func account(of person: SignOnPerson) async throws(ResourceError) -> Account? {
-        try await account(of: registers.record(SignOnIdentity.self, key: person.key)?.tie)
+        try await account(of: holder(of: person.key).record(SignOnIdentity.self, key: person.key)?.tie)
     }
 
     func account(of tie: SignOnIdentity.Tie?) async throws(ResourceError) -> Account? {
@@ -43,7 +49,7 @@ struct SignOnAccess: Sendable {
 
     /// Of several requests that have read the same tie, only one can replace it.
     func replace(_ old: SignOnIdentity.Tie?, with new: SignOnIdentity.Tie?, of ticket: SignOnTicket) async throws {
-        try await registers.update(SignOnIdentity.self, key: ticket.person) { identity in
+        try await holder(of: ticket.person).update(SignOnIdentity.self, key: ticket.person) { identity in
             guard identity?.tie == old || identity?.tie == new else { throw ResourceError.changedMeanwhile }
             identity?.tie = new
         }
@@ -51,16 +57,27 @@ struct SignOnAccess: Sendable {
 
     /// The creation of the tie's account has ended, with or without success.
     func release(_ tie: SignOnIdentity.Tie, of ticket: SignOnTicket) async throws {
-        try await registers.update(SignOnIdentity.self, key: ticket.person) { identity in
+        try await holder(of: ticket.person).update(SignOnIdentity.self, key: ticket.person) { identity in
             if identity?.tie == tie { identity?.tie?.heldUntil = 0 }
         }
     }
 
     func noteConnection(of name: UserName, salt: [UInt8]) async throws {
-        try await registers.update(SignOnConnection.self, key: name.text) { $0 = SignOnConnection(salt: Data(salt)) }
+        try await registers.home(of: name).update(SignOnConnection.self, key: name.text) {
+            $0 = SignOnConnection(salt: Data(salt))
+        }
     }
 
     func isConnected(_ account: Account) async throws(ResourceError) -> Bool {
-        try await registers.record(SignOnConnection.self, key: account.name.text)?.salt == Data(account.password.salt)
+        let (name, salt): (String, Data) = (account.name.text, Data(account.password.salt))
+        let home: any RegisterService = try await registers.home(of: account.name)
+        if try await home.record(SignOnConnection.self, key: name)?.salt == salt { return true }
+        guard !registers.otherRegions.isEmpty,
+            try await !home.perform(.read(Address(account.name).part(HomeMark.part))).value().isEmpty
+        else { return false }
+        // The user has moved, and the record may be in a former home.
+        for region in registers.everywhere
+        where try await region.record(SignOnConnection.self, key: name)?.salt == salt { return true }
+        return false
     }
 }

@@ -63,7 +63,8 @@ public struct Admission: Sendable {
             return nil
         }
         guard let secret = LinkSecret(LinkSecret.code(in: code)),
-            let invitation = try await registers.record(Invitation.self, key: secret.id),
+            let invitation = try await registers.holder(of: Invitation.self, key: secret.id)
+                .record(Invitation.self, key: secret.id),
             invitation.secretHash == secret.hash
         else { throw .badInvitation }
         guard WallClock.now.milliseconds < invitation.expiresAtMs else { throw .invitationExpired }
@@ -84,7 +85,8 @@ public struct Admission: Sendable {
     }
 
     private func claim(for name: UserName, in invitation: Invitation) async throws(ResourceError) -> Invitation.Claim {
-        invitation.claim(for: name, releasedAt: try await access.releaseTime(of: name), attempt: random.randomBytes(8))
+        invitation.claim(
+            for: name, releasedAt: try await access.releaseTime(ofFree: name), attempt: random.randomBytes(8))
     }
 
     // MARK: Creating accounts
@@ -135,12 +137,19 @@ public struct Admission: Sendable {
     }
 
     private func store(_ account: Account) async throws(ResourceError) {
+        let released: WallTime? =
+            registers.otherRegions.isEmpty ? nil : try await access.releaseTime(ofFree: account.name)
         do throws(ResourceError) {
             try await access.change(account.name, .create(account))
         } catch {
             // A retried register round can meet its own first attempt. The salt tells whether the account is ours.
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
+        }
+        if let released {
+            // The former holder may have lived in another region.
+            let mark: Address = Address(account.name).part(ReleaseMark.part)
+            _ = await registers.carryOut(.change(mark, .replace([], with: ReleaseMark(time: released).encode())))
         }
         await onCreated(account.name)
     }

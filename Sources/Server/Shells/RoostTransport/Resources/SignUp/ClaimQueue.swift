@@ -42,7 +42,8 @@ actor ClaimQueue {
     ) async -> Result<Invitation?, ResourceError> {
         for _ in 0..<ClaimQueue.triesMax {
             do {
-                let changed = try await registers.update(Invitation.self, key: id) { invitation in
+                let holder: any RegisterService = try await registers.holder(of: Invitation.self, key: id)
+                let changed = try await holder.update(Invitation.self, key: id) { invitation in
                     invitation?.claims.removeAll { returned.contains($0) }
                     invitation?.grant(wanted)
                 }

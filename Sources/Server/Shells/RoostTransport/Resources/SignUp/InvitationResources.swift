@@ -78,7 +78,7 @@ struct InvitationResources: Sendable {
     func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let user: UserName? = try await caller(of: request)
         if let user { try admission.access.limits.take(.mailbox, .account(user)) }
-        let all = isForOperators ? try await store.all() : try await store.all(of: user?.text)
+        let all = isForOperators ? try await store.all() : try await store.allInRegions(of: user?.text)
         let now: UInt64 = WallClock.now.milliseconds
         let shown = all.filter { now < $0.invitation.expiresAtMs }.map { InvitationAnswer($0.invitation, id: $0.id) }
         return try .uncached(InvitationAnswer.List(invitations: shown), request, context)
@@ -88,7 +88,8 @@ struct InvitationResources: Sendable {
     func revoke(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let user: UserName? = try await caller(of: request)
         let id: String = context.pathPart("id")
-        guard let invitation = try await admission.registers.record(Invitation.self, key: id),
+        let store = InvitationStore(registers: try await admission.registers.holder(of: Invitation.self, key: id))
+        guard let invitation = try await store.registers.record(Invitation.self, key: id),
             isForOperators || invitation.inviter == user?.text
         else { throw ResourceError.unknownInvitation }
         try await store.remove([id], of: invitation.inviter)

@@ -71,6 +71,18 @@ struct InvitationStore: Sendable {
         try await read(try await entries(InvitationStore.listKey(of: inviter)).filter { $0.inviter == inviter })
     }
 
+    /// A user's invitations in all regions that answer. Each stays in the region where it was made.
+    func allInRegions(of inviter: String?) async throws -> [Listed] {
+        let abroad: [[Listed]] = try await registers.abroad.mapSideBySide { region in
+            do {
+                return try await InvitationStore(registers: region).all(of: inviter)
+            } catch {
+                return []
+            }
+        }
+        return try await all(of: inviter) + abroad.joined()
+    }
+
     /// The invitations of the operators and of all users.
     func all() async throws -> [Listed] {
         let keys: [String] = [""] + (0..<InvitationStore.userListCount).map { String($0) }

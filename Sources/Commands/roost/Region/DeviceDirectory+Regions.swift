@@ -1,0 +1,26 @@
+import Foundation
+import NIOHTTP1
+import RoostConnection
+
+extension DeviceDirectory {
+    private struct Readiness: Decodable {
+        let regions: [String]?
+    }
+
+    /// The known directory of another region of the same service, or else this one. So a traveller keeps the device.
+    func orOfOtherRegion(among known: [DeviceDirectory]) async -> DeviceDirectory {
+        guard !wasLoggedIn, !known.isEmpty else { return self }
+        for node in nodes {
+            do {
+                let answer = try await NodeResources(try NodeAddress(node)).request(.GET, "/readyz")
+                let regions: [String] = try JSONDecoder().decode(Readiness.self, from: Data(answer.body)).regions ?? []
+                let names: [String] = regions.map { "\(user)@\($0)" }
+                let found: DeviceDirectory? = known.first { names.contains($0.url.lastPathComponent) }
+                return DeviceDirectory(url: found?.url ?? url, user: user, nodes: nodes)
+            } catch {
+                continue
+            }
+        }
+        return self
+    }
+}

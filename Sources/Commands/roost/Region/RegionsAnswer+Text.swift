@@ -1,0 +1,52 @@
+import RoostOperator
+import RoostServer
+
+extension RegionsAnswer {
+    private static let conflictsShown: Int = 50
+
+    var isBlocked: Bool { conflicts?.contains { !$0.dropped } == true }
+
+    var table: String {
+        let isPlan: Bool = conflicts != nil
+        let rows: [[String]] = regions.map { region in
+            let seeds: String = region.seeds.prefix(3).joined(separator: " ") + (region.seeds.count > 3 ? " …" : "")
+            return [region.name, region.state, "\(isPlan ? region.accounts ?? 0 : region.slots)", seeds]
+        }
+        let lines: [String] = TextTable(["REGION", "STATE", isPlan ? "ACCOUNTS" : "SLOTS", "NODES"], rows).lines
+        return (lines + regions.compactMap(\.problem)).joined(separator: "\n")
+    }
+
+    /// What exists twice, and what the operator can do.
+    var conflictReport: String {
+        guard let conflicts, !conflicts.isEmpty else { return "No name, e-mail address or mobile number exists twice." }
+        let rows: [[String]] = conflicts.prefix(Self.conflictsShown).map {
+            [$0.kind, $0.value, $0.existing.text, $0.new.text + ($0.dropped ? ": will be removed there" : "")]
+        }
+        var lines: [String] = TextTable(["KIND", "EXISTS TWICE", "HOLDER", "OTHER HOLDER"], rows).lines
+        if conflicts.count > rows.count { lines.append("… and \(conflicts.count - rows.count) more: --json lists all") }
+        if let name = conflicts.first(where: { $0.kind == "name" && !$0.dropped })?.value {
+            lines.append(
+                """
+
+                An account cannot be renamed. Let one of the two people sign up under another name. Then free the name
+                in that person's region. A deleted account needs only the second command:
+                  roost user delete \(name)
+                  roost user release \(name)
+                """)
+        }
+        if conflicts.contains(where: { $0.kind != "name" && !$0.dropped }) {
+            lines.append("\nPeople can remove an address or a number from their profile. Or add --drop-handles.")
+        }
+        return lines.joined(separator: "\n")
+    }
+}
+
+extension RegionsAnswer.Entry {
+    fileprivate var state: String {
+        if retired { "unlinked" } else if own { "this one" } else if problem == nil { "linked" } else { "see below" }
+    }
+}
+
+extension RegionsAnswer.Holder {
+    fileprivate var text: String { "\(user) in \(region)" + (state == "active" ? "" : " (\(state))") }
+}

@@ -1,0 +1,87 @@
+import RoostCore
+import RoostRing
+
+/// The body of `POST /admin/v1/regions/plan` and of `POST /admin/v1/regions/link`.
+public struct RegionLinkRequest: Codable, Sendable {
+    let address: String
+    let name: String
+    let ownName: String?
+    let dropHandles: Bool?
+
+    /// Describes the link to the cluster that has a node at this peer address.
+    public init(address: String, name: String, ownName: String?, dropHandles: Bool) {
+        (self.address, self.name, self.ownName, self.dropHandles) = (address, name, ownName, dropHandles)
+    }
+}
+
+/// The answer of `/admin/v1/regions` and of the resources below it.
+public struct RegionsAnswer: Codable, Sendable {
+    /// One region.
+    public struct Entry: Codable, Sendable {
+        /// Its name.
+        public let name: String
+        /// The id of its cluster.
+        public let cluster: String
+        /// The number of its slots.
+        public let slots: Int
+        /// Peer addresses of its members.
+        public let seeds: [String]
+        /// Whether the answering node belongs to it.
+        public let own: Bool
+        /// Whether it is unlinked.
+        public let retired: Bool
+        /// In a plan: the number of its accounts, including deleted ones.
+        public var accounts: Int?
+        /// In a list: why it does not answer, or that it lists other regions.
+        public var problem: String?
+    }
+
+    /// A name, an e-mail address or a mobile number that two regions have.
+    public struct Conflict: Codable, Sendable {
+        /// `name`, `email` or `mobile`.
+        public let kind: String
+        /// The name, address or number.
+        public let value: String
+        /// Who has it among the other regions.
+        public let existing: Holder
+        /// Who has it in the region that is being linked.
+        public let new: Holder
+        /// Whether the link takes it from `new`. Otherwise it prevents the link.
+        public let dropped: Bool
+    }
+
+    /// An account in a conflict.
+    public struct Holder: Codable, Sendable {
+        /// The name of its region.
+        public let region: String
+        /// The id of that region.
+        public let cluster: String
+        /// Its name.
+        public let user: String
+        /// Its state, as in the list of users.
+        public let state: String
+    }
+
+    /// The regions, in the order of their links.
+    public var regions: [Entry]
+    /// In a plan, and after a link: what exists twice.
+    public var conflicts: [Conflict]?
+
+    init(_ list: [Region], own: ClusterID) {
+        regions = list.map {
+            Entry(
+                name: $0.name, cluster: "\($0.id)", slots: $0.slotCount.value, seeds: $0.seeds, own: $0.id == own,
+                retired: $0.isRetired)
+        }
+    }
+}
+
+/// The answer of `GET /admin/v1/user/home` and of `POST /admin/v1/user/move`.
+public struct HomeAnswer: Codable, Sendable {
+    /// The user's name.
+    public let user: String
+    /// The name of the home region.
+    public let home: String
+    /// During a move: the name of the next one.
+    public let movingTo: String?
+}

@@ -1,0 +1,182 @@
+import Foundation
+import HTTPTypes
+import NIOCore
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostPushSender
+import RoostRegisters
+import RoostRing
+import RoostTransport
+
+/// This cluster's part when regions are linked and unlinked. Each answer may be asked for again.
+struct RegionDesk: Sendable {
+    typealias Topic = RegionCalls.Topic
+
+    struct Adoption: Codable, Sendable {
+        let regions: RegionList
+        /// The VAPID keys of all regions.
+        let pushKeys: [[UInt8]]
+    }
+
+    struct Forgetting: Codable, Sendable {
+        let user: String
+        let cursor: Int
+    }
+
+    struct Forgotten: Codable, Sendable {
+        var count: Int = 0
+        var next: Int?
+    }
+
+    static let describe = Topic<RegionCalls.Empty, RegionFacts>(name: "describe", timeout: .seconds(3))
+    /// Throws unless the cluster may be linked now.
+    static let check = Topic<RegionCalls.Empty, RegionCalls.Empty>(name: "check", timeout: .seconds(10))
+    /// Why each of these regions cannot be reached, by its id.
+    static let reach = Topic<RegionList, [String: String]>(name: "reach", timeout: .seconds(10))
+    static let users = Topic<Int, AccountDirectory.Page>(name: "users", timeout: .seconds(60))
+    static let drop = Topic<RegionsAnswer.Conflict, RegionCalls.Empty>(name: "drop", timeout: .seconds(30))
+    static let pushKeys = Topic<RegionCalls.Empty, [[UInt8]]>(name: "push-keys", timeout: .seconds(15))
+    static let adopt = Topic<Adoption, RegionCalls.Empty>(name: "adopt", timeout: .seconds(90))
+    /// Two regions tell each other their own entries.
+    static let seeds = Topic<RegionList, RegionList>(name: "seeds")
+    static let forget = Topic<Forgetting, Forgotten>(name: "forget", timeout: .seconds(120))
+
+    private static let seedsInterval: Duration = .seconds(30)
+
+    let restoration: RestorationResources
+    let calls: RegionCalls
+
+    var control: ControlShell { restoration.admin.control }
+    /// A restored region is prepared for its link while it is still closed.
+    var registers: ShardRegisters { restoration.registers.ungated }
+
+    /// Begins to answer. Returns the task that keeps the seeds up to date.
+    func start() -> Task<Void, any Error> {
+        calls.answer(Self.describe) { _ in try await facts() }
+        calls.answer(Self.check) { _ in try await check() }
+        calls.answer(Self.reach) { await failures(among: $0.entries) }
+        calls.answer(Self.users) { try await restoration.accounts.page(at: $0) }
+        calls.answer(Self.drop) { try await drop($0) }
+        calls.answer(Self.pushKeys) { _ in try await VAPIDKeys(registers).all() }
+        calls.answer(Self.adopt) { try await adopt($0) }
+        calls.answer(Self.forget) { try await forget($0) }
+        calls.answer(Self.seeds) { theirs in
+            try await note(seedsOf: theirs.entries)
+            return try await facts().own
+        }
+        return Task {
+            while true {
+                try await Task.sleep(for: Self.seedsInterval)
+                await exchangeSeeds()
+            }
+        }
+    }
+
+    func facts() async throws -> RegionFacts {
+        let record: EpochRecord = try await restoration.ring()
+        let (nodes, offer) = await control.read { ($0.members.map(\.description), $0.versions.own) }
+        // The ring has the address with which a member joined.
+        let seeds: [String] = record.members.filter { $0.standing != .leaving }.prefix(Region.seedsMax).map { member in
+            nodes.first { $0.id == member.id }?.address ?? member.address
+        }
+        var own = Region(record, name: record.region?.name ?? "new")
+        own.seeds = seeds
+        return RegionFacts(
+            own: RegionList([own]), regions: RegionList(record.regions), clusterVersion: record.clusterVersion,
+            versions: offer.versions, restoredAt: record.restoration?.restoredAt,
+            isRestoring: record.restoration?.isUnderWay == true)
+    }
+
+    private func check() async throws -> RegionCalls.Empty {
+        if try await facts().isRestoring, try await registers.record(FilledMark.self) == nil {
+            throw AdminRefusal(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
+        }
+        return RegionCalls.Empty()
+    }
+
+    private func failures(among regions: [Region]) async -> [String: String] {
+        var failures: [String: String] = [:]
+        let results = RegionCalls.each(regions) { try await calls.ask($0, Self.describe, .init()) }
+        for await case (let region, .failure(let refusal)) in results { failures["\(region.id)"] = refusal.text }
+        return failures
+    }
+
+    private func adopt(_ adoption: Adoption) async throws -> RegionCalls.Empty {
+        _ = try await check()
+        try await change(to: adoption.regions.entries)
+        let record: EpochRecord = try await restoration.adopted()
+        try await VAPIDKeys(registers).accept(adoption.pushKeys)
+        let note: RegionNote? = record.otherRegions.isEmpty ? nil : record.region.map { RegionNote(name: $0.name) }
+        try await registers.update(RegionNote.self) { $0 = note }
+        if record.restoration?.isUnderWay == true { _ = try await restoration.finish(alone: false) }
+        return RegionCalls.Empty()
+    }
+
+    private func change(to list: [Region]) async throws(AdminRefusal) {
+        do throws(AdminRefusal) {
+            _ = try await restoration.admin.change(.regions(list))
+        } catch {
+            guard error.code == AdminRefusal(.nothingToChange).code else { throw error }
+        }
+    }
+
+    // MARK: Accounts
+
+    private func drop(_ conflict: RegionsAnswer.Conflict) async throws -> RegionCalls.Empty {
+        guard let name = UserName(conflict.new.user), let home = ClusterID(conflict.existing.cluster) else {
+            throw AdminRefusal.badRequest("the conflict names no user or no region")
+        }
+        let user = Address(name)
+        if conflict.kind == NameComparison.nameKind {
+            guard try await facts().isRestoring else { throw AdminRefusal.noRestoreBegun }
+            // As after a move. A deletion would take the user out of groups.
+            _ = try await registers.update(user.part(HomeMark.part)) {
+                HomeMark(version: HomeMark(stored: $0)?.version ?? 0, region: home, stage: .gone).encode()
+            }
+            return RegionCalls.Empty()
+        }
+        let failure = AdminRefusal.retry("the account \(name) cannot be changed now: see roost status")
+        guard case .account(let account) = AccountAnswer(await registers.perform(.read(user))) else { throw failure }
+        for claim in account?.taken ?? [] where claim.handle.text == conflict.value {
+            // The handle's register goes first, because a repeated link finds the conflict by the account.
+            for request in [HandleReservation.release(claim, of: name), .change(user, .account(.dropClaim(claim)))] {
+                let answer: RegisterAnswer = await registers.carryOut(request)
+                guard answer != .unavailable, answer != .outcomeUnknown else { throw failure }
+            }
+        }
+        return RegionCalls.Empty()
+    }
+
+    private func forget(_ request: Forgetting) async throws -> Forgotten {
+        // If this region has the name too, its people know their own holder.
+        guard let name = UserName(request.user), try await registers.foreignRegion(of: Address(name)) != nil else {
+            return Forgotten()
+        }
+        let page: AccountDirectory.Page = try await restoration.accounts.page(at: request.cursor)
+        return Forgotten(count: try await registers.forget(name, among: page.names), next: page.next)
+    }
+
+    // MARK: Seeds
+
+    private func note(seedsOf entries: [Region]) async throws {
+        let known: [Region] = try await restoration.ring().regions
+        var list: [Region] = known
+        for entry in entries {
+            if let place = list.firstIndex(where: { $0.id == entry.id }) { list[place].seeds = entry.seeds }
+        }
+        if list != known { try await change(to: list) }
+    }
+
+    /// One member does it for all. What fails is tried again next time.
+    private func exchangeSeeds() async {
+        guard !calls.others.isEmpty else { return }
+        let (members, dead): ([Member], [NodeID]) = await control.read { ($0.record?.members ?? [], $0.deadMembers) }
+        guard members.first(where: { !dead.contains($0.id) })?.id == control.local.id else { return }
+        let results = RegionCalls.each(calls.others) { region in
+            let own: RegionList = try await facts().own
+            try await note(seedsOf: own.entries + calls.ask(region, Self.seeds, own).entries)
+        }
+        for await _ in results {}
+    }
+}

@@ -1,0 +1,228 @@
+import Foundation
+import HTTPTypes
+import NIOCore
+import RoostControl
+import RoostCore
+import RoostRegisters
+import RoostRing
+import RoostTransport
+
+/// Links and unlinks regions. It stores nothing: after an interruption, the same request does the rest.
+struct RegionLinker: Sendable {
+    private struct Link {
+        let list: [Region]
+        let new: Region
+        let isRestored: Bool
+        /// Whether an earlier request has changed a region already.
+        let hasBegun: Bool
+    }
+
+    let desk: RegionDesk
+
+    private var calls: RegionCalls { desk.calls }
+
+    func list() async throws -> RegionsAnswer {
+        let list: [Region] = try await desk.restoration.ring().regions
+        var answer = RegionsAnswer(list, own: calls.own)
+        let results = RegionCalls.each(list.active) { region in
+            let theirs: [Region] = try await calls.ask(region, RegionDesk.describe, .init()).regions.entries
+            guard theirs.continues(list), list.continues(theirs) else {
+                throw AdminRefusal.retry("region \(region.name) lists other regions: repeat the last link or unlink")
+            }
+        }
+        for await case (let region, .failure(let refusal)) in results {
+            if let place = list.firstIndex(of: region) { answer.regions[place].problem = refusal.text }
+        }
+        return answer
+    }
+
+    func plan(_ request: RegionLinkRequest) async throws -> RegionsAnswer {
+        try await compare(try await prepare(request), dropsHandles: request.dropHandles == true)
+    }
+
+    /// The answer has the conflicts that sign-ups have caused during the link.
+    func link(_ request: RegionLinkRequest) async throws -> RegionsAnswer {
+        let link: Link = try await prepare(request)
+        let conflicts = try await compare(link, dropsHandles: request.dropHandles == true).conflicts ?? []
+        guard conflicts.allSatisfy(\.dropped) else {
+            throw AdminRefusal(
+                .conflict, "NAMES_IN_BOTH", "some names or addresses exist in two regions: the plan lists them")
+        }
+        for conflict in conflicts { _ = try await calls.ask(link.new, RegionDesk.drop, conflict) }
+        var keys: [[UInt8]] = []
+        for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, .init()) }
+        try await spread(link.list, pushKeys: keys)
+        return try await compare(
+            Link(list: link.list, new: link.new, isRestored: false, hasBegun: true), dropsHandles: false)
+    }
+
+    func unlink(_ names: [String]) async throws -> RegionsAnswer {
+        let record: EpochRecord = try await desk.restoration.ring()
+        var list: [Region] = record.regions
+        for name in names {
+            guard let place = list.lastIndex(where: { $0.name == name }) else {
+                throw AdminRefusal.noRegion(name, in: record)
+            }
+            list[place].isRetired = true
+        }
+        guard list.active.contains(where: { $0.id == calls.own }) else {
+            throw AdminRefusal.badRequest("a region cannot unlink itself: stop it, and run the command in another one")
+        }
+        list = try await merged(list)
+        try await checkReach(in: list, after: record.regions)
+        try await spread(list, pushKeys: [])
+        return RegionsAnswer(list, own: calls.own)
+    }
+
+    // MARK: Checks
+
+    private func prepare(_ request: RegionLinkRequest) async throws -> Link {
+        guard HostPort.split(request.address) != nil, request.address.utf8.count <= Member.textBytesMax else {
+            throw AdminRefusal.badRequest("the address must be a node's peer port, as \(HostPort.rule)")
+        }
+        guard UserName(request.name) != nil, UserName(request.ownName ?? request.name) != nil else {
+            throw AdminRefusal.badRequest("a region's name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -")
+        }
+        let (own, theirs): (RegionFacts, RegionFacts) = (try await desk.facts(), try await facts(at: request.address))
+        guard !own.isRestoring else {
+            throw AdminRefusal(.conflict, "RESTORING", "this cluster is being restored: link it from another region")
+        }
+        try Self.checkVersion(of: own, called: "this cluster", with: theirs)
+        try Self.checkVersion(of: theirs, called: "the cluster at \(request.address)", with: own)
+        guard let ownName = request.ownName ?? own.regions.entries.first(where: { $0.id == calls.own })?.name else {
+            throw AdminRefusal(.badRequest, "NAME_MISSING", "this cluster needs a name too: add --own-name NAME")
+        }
+        let (here, new): (Region, Region) = (try own.entry(named: ownName), try theirs.entry(named: request.name))
+        guard new.origin != here.origin else {
+            throw AdminRefusal.badRequest("\(request.address) belongs to this cluster, or to a restored copy of it")
+        }
+        let known: [Region] = try RegionPlan.merging(
+            try RegionPlan.adding(here, to: own.regions.entries), theirs.regions.entries)
+        let list: [Region] = try await merged(try RegionPlan.adding(new, to: known), fitting: theirs)
+        _ = try await calls.ask(new, RegionDesk.check, .init())
+        try await checkReach(in: list, after: known)
+        return Link(list: list, new: new, isRestored: theirs.isRestoring, hasBegun: known.count == list.count)
+    }
+
+    private func facts(at address: String) async throws -> RegionFacts {
+        do {
+            let body: [UInt8] = try await calls.ask(
+                node: address, of: RegionCalls.anyCluster, RegionDesk.describe.name, Array("{}".utf8),
+                by: .now() + .seconds(5))
+            return try JSONDecoder().decode(RegionFacts.self, from: Data(body))
+        } catch let refusal as AdminRefusal {
+            throw AdminRefusal(refusal.status, refusal.code, "\(address) says: \(refusal.text)")
+        } catch let failure as RegionCallFailure {
+            throw try await explain(failure, at: address)
+        }
+    }
+
+    private func explain(_ failure: RegionCallFailure, at address: String) async throws -> AdminRefusal {
+        let port: String = "it is the peer port of a running node, 7401 by default"
+        guard failure.kind == .closed || failure.kind == .distrusted else {
+            return .retry("\(address) \(failure.text): check that \(port), and that no firewall is in between")
+        }
+        // Every release answers a hello.
+        let control: ControlShell = desk.control
+        let hello: PeerHello = control.identityGuard.hello(to: NodeID(high: 0, low: 0), cluster: RegionCalls.anyCluster)
+        let answer = try await IdentityProbe.ask(address, hello: hello, tls: control.keys.peers, on: control.loop).get()
+        if let offer = answer?.offer, offer.versions.upperBound < EpochRecord.regionsVersion {
+            return AdminRefusal(
+                .conflict, "UNSUPPORTED_VERSION", "\(address) runs release \(offer.release): upgrade it to 0.7 or later"
+            )
+        }
+        return AdminRefusal(
+            .conflict, "WRONG_KEY",
+            "\(address) \(failure.text). Check that both clusters have the same cluster key, and that \(port)."
+                + " See roost region link --help")
+    }
+
+    private static func checkVersion(of facts: RegionFacts, called name: String, with other: RegionFacts) throws {
+        let text: String
+        if facts.clusterVersion < EpochRecord.regionsVersion {
+            text = "and regions need \(EpochRecord.regionsVersion): see roost upgrade status there"
+        } else if other.clusterVersion >= EpochRecord.regionsVersion,
+            facts.clusterVersion > other.versions.upperBound || facts.versions.lowerBound > other.versions.upperBound
+        {
+            text = "and a release that is too new for the other cluster: upgrade that one first"
+        } else {
+            return
+        }
+        throw AdminRefusal(.conflict, "UNSUPPORTED_VERSION", "\(name) has version \(facts.clusterVersion), \(text)")
+    }
+
+    /// Adds what the other regions list. All of them must answer.
+    private func merged(_ wanted: [Region], fitting new: RegionFacts? = nil) async throws -> [Region] {
+        var list: [Region] = wanted
+        for region in wanted.active {
+            let facts: RegionFacts = try await calls.ask(region, RegionDesk.describe, .init())
+            if let new {
+                try Self.checkVersion(of: facts, called: "region \(region.name)", with: new)
+                try Self.checkVersion(of: new, called: "the new region", with: facts)
+            }
+            do {
+                list = try RegionPlan.merging(list, facts.regions.entries)
+            } catch {
+                throw AdminRefusal(.regionsDiffer)
+            }
+        }
+        return list
+    }
+
+    /// Each region must reach all others, and none of those that retire.
+    private func checkReach(in list: [Region], after former: [Region]) async throws {
+        let retiring: [Region] = former.active.filter { old in !list.active.contains { $0.id == old.id } }
+        for region in list.active {
+            let failures = try await calls.ask(region, RegionDesk.reach, RegionList(list.active + retiring))
+            if let text = list.active.compactMap({ failures["\($0.id)"] }).first {
+                throw AdminRefusal.retry("region \(region.name) cannot reach \(text)")
+            }
+            if let alive = retiring.first(where: { failures["\($0.id)"] == nil }) {
+                throw AdminRefusal(
+                    .conflict, "REGION_ALIVE",
+                    "region \(alive.name) still answers, and would be unlinked for good: stop its nodes first")
+            }
+        }
+    }
+
+    private func compare(_ link: Link, dropsHandles: Bool) async throws -> RegionsAnswer {
+        var answer = RegionsAnswer(link.list, own: calls.own)
+        // The other regions have gone on since the backup, so their accounts count.
+        var comparison = NameComparison(dropsNames: link.isRestored, dropsHandles: dropsHandles || link.isRestored)
+        for region in [link.new] + link.list.active.filter({ $0.id != link.new.id }) {
+            var (next, count): (Int?, Int) = (0, 0)
+            while let cursor = next {
+                let page: AccountDirectory.Page = try await calls.ask(region, RegionDesk.users, cursor)
+                for account in page.users { comparison.add(account, of: region, isNew: region.id == link.new.id) }
+                (next, count) = (page.next, count + page.users.count)
+            }
+            if let place = link.list.firstIndex(where: { $0.id == region.id }) {
+                answer.regions[place].accounts = count
+            }
+        }
+        var conflicts: [RegionsAnswer.Conflict] = []
+        for conflict in comparison.conflicts where await !isMove(conflict, in: link) { conflicts.append(conflict) }
+        answer.conflicts = conflicts
+        return answer
+    }
+
+    /// A user who moves between linked regions can be in both lists. Both then have a mark.
+    private func isMove(_ conflict: RegionsAnswer.Conflict, in link: Link) async -> Bool {
+        guard link.hasBegun, !link.isRestored, conflict.kind == NameComparison.nameKind,
+            let mark = UserName(conflict.value).map({ Address($0).part(HomeMark.part) }),
+            case .value(let value) = await desk.registers.perform(.inRegion(link.new.id, mark, nil))
+        else { return false }
+        return !value.isEmpty
+    }
+
+    // MARK: Changes
+
+    private func spread(_ list: [Region], pushKeys: [[UInt8]]) async throws {
+        let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys)
+        do {
+            for region in RegionPlan.order(of: list) { _ = try await calls.ask(region, RegionDesk.adopt, adoption) }
+        } catch let refusal as AdminRefusal where refusal.isTemporary {
+            throw AdminRefusal.retry("\(refusal.text). Sign-ups may fail until the change is complete: run it again")
+        }
+    }
+}

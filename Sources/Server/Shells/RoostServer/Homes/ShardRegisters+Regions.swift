@@ -1,0 +1,38 @@
+import RoostCore
+import RoostRing
+import RoostTransport
+
+extension ShardRegisters {
+    var ownRegion: ClusterID? { otherRegions.isEmpty ? nil : control.regionCalls.own }
+
+    var otherRegions: [ClusterID] { control.regionCalls.others.map(\.id) }
+
+    /// The same registers, which also take changes during a restore.
+    var ungated: ShardRegisters { ShardRegisters(shards: shards, control: control, isGated: false) }
+
+    /// The home of a user or a group, if it is another region.
+    func foreignHome(of address: Address) async throws(AdminRefusal) -> Region? {
+        do {
+            let id: ClusterID? = try await foreignRegion(of: address)
+            return control.regionCalls.others.first { $0.id == id }
+        } catch {
+            throw AdminRefusal(any: error)
+        }
+    }
+
+    /// The names of the nodes that own an address, or else of its region.
+    func place(of address: Address) async throws(AdminRefusal) -> [String] {
+        if let home = try await foreignHome(of: address) { return ["the nodes of region \(home.name)"] }
+        return await control.owners(of: address)
+    }
+
+    func restoreTime(of user: UserName) async -> WallTime? {
+        do {
+            guard let home = try await foreignHome(of: Address(user)) else { return await restoredAt }
+            return try await control.regionCalls.ask(home, RegionDesk.describe, .init()).restoredAt
+        } catch {
+            // A restore only relaxes checks.
+            return nil
+        }
+    }
+}

@@ -1,0 +1,125 @@
+import Foundation
+import NIOCore
+import RoostControl
+import RoostCore
+import RoostFiles
+import RoostMedia
+import RoostMembership
+import RoostRing
+import RoostTransport
+import Synchronization
+
+/// The files of all regions. A file's id names no region, so one that is missing here is looked for in all others.
+///
+/// The file's first owner makes this region's copy, for the readers at all nodes. A reader who cannot wait for it gets
+/// the bytes from the other region.
+final class RegionalMedia: MediaService {
+    private struct Order: Codable, Sendable {
+        let region: String
+        let record: Data
+    }
+
+    private static let fetch = RegionCalls.Topic<Order, RegionCalls.Empty>(name: "fetch", timeout: .seconds(10))
+    /// A reader waits this long for the copy of a file up to this size.
+    private static let (patience, awaitedBytesMax): (Duration, Int) = (.seconds(8), 64 << 20)
+    private static let sourcesMax: Int = 4096
+
+    private let local: MediaGateway
+    private let control: ControlShell
+    private let abroad: ForeignFiles
+    private let fetcher: FileFetcher
+    /// The regions of the files that are read without a copy.
+    private let sources = Mutex<[FileID: Region]>([:])
+
+    init(_ local: MediaGateway, control: ControlShell) {
+        (self.local, self.control, abroad) = (local, control, ForeignFiles(local: local))
+        fetcher = FileFetcher(abroad: abroad)
+        local.regionCalls.answer(Self.fetch) { [self] order in
+            if let region = local.regionCalls.others.first(where: { $0.name == order.region }) {
+                try await copyHere(.init(region: region, record: try StoredFile(decoding: Array(order.record))))
+            }
+            return RegionCalls.Empty()
+        }
+    }
+
+    var limits: MediaLimits { local.limits }
+
+    var filesMove: Bool { local.filesMove }
+
+    func open(_ file: FileID) async -> FileOnDisk? { await local.open(file) }
+
+    func readMoved(_ file: FileID, _ range: Range<Int>) async throws -> ByteBuffer? {
+        try await local.readMoved(file, range)
+    }
+
+    func ask(
+        _ request: MediaRequest, body: ByteBuffer, goal: CallGoal, without excluded: [NodeID], timeout: TimeSpan
+    ) async -> CallResult<MediaReply> {
+        let here = await local.ask(request, body: body, goal: goal, without: excluded, timeout: timeout)
+        guard !local.regionCalls.others.isEmpty else { return here }
+        do {
+            switch request {
+            case .find(let file) where here.end == .reached:
+                sources.withLock { $0[file] = nil }
+            case .find(let file) where goal == .one:
+                if let record = try await find(file) { return reached(MediaReply(.file(record))) }
+            case .read(let file, let offset, let count) where here.end != .reached:
+                guard let region = sources.withLock({ $0[file] }) else { break }
+                let bytes: [UInt8] = try await abroad.read(offset..<offset + count, of: file, from: region)
+                return reached(MediaReply(.bytes, ByteBuffer(bytes: bytes)))
+            case .delete(let file, _, _) where here.end == .reached || here.isGone:
+                if try await delete(file, request, isHere: here.end == .reached) { return reached(MediaReply(.done)) }
+            default:
+                break
+            }
+            return here
+        } catch {
+            // Not "gone", because clients would give the file up.
+            return CallResult(.timedOut)
+        }
+    }
+
+    private func reached(_ reply: MediaReply) -> CallResult<MediaReply> {
+        CallResult(.reached, accepted: [(control.local.id, reply)])
+    }
+
+    private func find(_ file: FileID) async throws -> StoredFile? {
+        guard let source = try await abroad.find(file) else { return nil }
+        try await copy(file, from: source)
+        let isCopied: Bool = await local.has(file)
+        sources.withLock { sources in
+            if sources.count >= Self.sourcesMax { sources.remove(at: sources.startIndex) }
+            sources[file] = isCopied ? nil : source.region
+        }
+        return source.record.copy(at: Clock.wallTime)
+    }
+
+    private func copy(_ file: FileID, from source: ForeignFiles.Source) async throws {
+        let alive: [MemberDescription] = await control.read { $0.members.filter(\.status.isPresent).map(\.description) }
+        let owners = await local.owners(of: file)?.compactMap { owner in alive.first { $0.id == owner } }
+        guard let first = owners?.first, first.id != control.local.id else { return try await copyHere(source) }
+        let order = Order(region: source.region.name, record: Data(source.record.encode()))
+        do {
+            _ = try await local.regionCalls.ask(
+                node: first.address, of: local.regionCalls.own, Self.fetch.name, Array(try JSONEncoder().encode(order)),
+                by: .now() + Self.fetch.timeout)
+        } catch {
+            try await copyHere(source)
+        }
+    }
+
+    private func copyHere(_ source: ForeignFiles.Source) async throws {
+        let patience: Duration = source.record.length <= Self.awaitedBytesMax ? Self.patience : .zero
+        try await fetcher.fetch(FileID(ofParts: source.record.digests), from: source, patience: patience)
+    }
+
+    /// Returns whether another region had the file. Silent ones do not matter if the original was here: copies end.
+    private func delete(_ file: FileID, _ request: MediaRequest, isHere: Bool) async throws -> Bool {
+        let isOriginal: Bool = isHere ? await local.record(ofAny: file)?.isCopy == false : false
+        var isFound: Bool = false
+        for await (_, result) in abroad.askAll(request) where !isOriginal {
+            if try !result.get().isEmpty { isFound = true }
+        }
+        return isFound
+    }
+}

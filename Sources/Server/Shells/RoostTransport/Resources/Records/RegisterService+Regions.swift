@@ -1,0 +1,73 @@
+import RoostCore
+import RoostRegisters
+
+/// The registers of one region. Users and groups are found in any region, but each has its own cluster records.
+private struct RegionRegisters: RegisterService {
+    let all: any RegisterService
+    let region: ClusterID
+
+    var storesGroupSignatures: Bool { get async { await all.storesGroupSignatures } }
+
+    func perform(_ request: RegisterRequest) async -> RegisterAnswer {
+        switch request {
+        case .read(let address): await all.perform(.inRegion(region, address, nil))
+        case .change(let address, let change): await all.perform(.inRegion(region, address, change))
+        default: await all.perform(request)
+        }
+    }
+}
+
+extension RegisterService {
+    /// The registers of each other region.
+    var abroad: [any RegisterService] { otherRegions.map { RegionRegisters(all: self, region: $0) } }
+
+    /// The registers of each region. They also have what is left of a name without an account.
+    var everywhere: [any RegisterService] {
+        guard let ownRegion else { return [self] }
+        return [RegionRegisters(all: self, region: ownRegion)] + abroad
+    }
+
+    /// The region of a user or a group; `nil` if it exists nowhere. It needs a cluster with regions.
+    public func region(of address: Address) async throws(ResourceError) -> ClusterID? {
+        var reader = ByteReader(try await perform(.locate(address)).value())
+        do {
+            return reader.left == 0 ? nil : try reader.readUniqueID()
+        } catch {
+            throw .internalError
+        }
+    }
+
+    /// The region of a user or a group, if it is not this one.
+    public func foreignRegion(of address: Address) async throws(ResourceError) -> ClusterID? {
+        guard !otherRegions.isEmpty, let home = try await region(of: address) else { return nil }
+        return otherRegions.contains(home) ? home : nil
+    }
+
+    /// The registers of a user's home region, for records about that user. Such records do not follow a move.
+    func home(of user: UserName) async throws(ResourceError) -> any RegisterService {
+        try await home(of: Address(user))
+    }
+
+    /// The same for a user or a group.
+    func home(of address: Address) async throws(ResourceError) -> any RegisterService {
+        guard let region = try await foreignRegion(of: address) else { return self }
+        return RegionRegisters(all: self, region: region)
+    }
+
+    /// The registers of the region that has a record, or these if none has it. Throws if a silent region may have it.
+    func holder<Record: ClusterRecord>(
+        of type: Record.Type, key: String
+    ) async throws(ResourceError) -> any RegisterService {
+        guard !otherRegions.isEmpty, try await record(type, key: key) == nil else { return self }
+        var failure: ResourceError?
+        for region in abroad {
+            do throws(ResourceError) {
+                if try await region.record(type, key: key) != nil { return region }
+            } catch {
+                failure = error
+            }
+        }
+        if let failure { throw failure }
+        return self
+    }
+}
