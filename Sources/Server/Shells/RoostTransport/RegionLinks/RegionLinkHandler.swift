@@ -12,6 +12,8 @@ final class RegionLinkHandler: ChannelInboundHandler {
     private let window: ReadWindow
     private var decoder = PeerFrameDecoder()
     private var isOver: Bool = false
+    /// `nil` after the handshake.
+    private var handshakeDeadline: NIODeadline? = .now() + Redialling.timeout
 
     init(_ connection: RegionConnection, tls: PeerTLS?, on loop: (any EventLoop)? = nil) {
         (self.connection, self.tls) = (connection, tls)
@@ -30,6 +32,7 @@ final class RegionLinkHandler: ChannelInboundHandler {
     }
 
     func channelActive(context: ChannelHandlerContext) {
+        handshakeDeadline = nil
         connection.began(context.channel)
     }
 
@@ -58,7 +61,7 @@ final class RegionLinkHandler: ChannelInboundHandler {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        connection.ended(.closed)
+        connection.ended(NIODeadline.now() >= handshakeDeadline ?? .distantFuture ? .silent : .closed)
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
