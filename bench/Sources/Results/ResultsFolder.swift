@@ -42,10 +42,10 @@ struct ResultsFolder {
     /// The path of the plots of a scenario's newest run.
     func image(_ scenario: String) -> String { "\(path)/\(scenario).svg" }
 
-    /// The newest saved comparison with other servers; `nil` if there is none.
+    /// The newest saved comparison with other servers; `nil` if there is none. One without a date is the oldest.
     func newestComparison() throws -> ComparisonReport? {
-        let names = try files().filter { $0.hasPrefix("compare-") && $0.hasSuffix(".json") }
-        guard let newest = names.max() else { return nil }
+        let names = try files().filter { $0.hasPrefix("compare") && $0.hasSuffix(".json") }
+        guard let newest = names.filter({ $0 != "compare.json" }).max() ?? names.first else { return nil }
         do {
             let data = try Data(contentsOf: URL(fileURLWithPath: "\(path)/\(newest)"))
             return try JSONDecoder().decode(ComparisonReport.self, from: data)
