@@ -192,6 +192,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/files/waveform.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/files/webm.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/history/body.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/calls.js"
