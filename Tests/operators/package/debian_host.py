@@ -28,6 +28,14 @@ def clean_root():
         "debian-bookworm", lambda folder: ["sh", "-ec", BOOTSTRAP, "sh", str(folder)], "It needs a mirror of Debian.")
 
 
+def download(package):
+    """Adds a package to apt's cache on all hosts."""
+    script = 'mkdir -p "$1"; chroot "$2" apt-get update; chroot "$2" apt-get install -y --download-only "$3"'
+    packages.install_once(
+        f"debian-bookworm-{package}", lambda mark: ["sh", "-ec", script, "sh", str(mark), str(clean_root()), package],
+        "It needs a mirror of Debian.")
+
+
 def answer(command, question, reply):
     """Runs a command on a terminal, and replies to the question that it must ask."""
     ours, theirs = pty.openpty()
