@@ -8,6 +8,8 @@ import { isPassing } from "./upload.js";
 const chunksMin = 4;
 const chunksMax = 16;
 const attemptsMax = 4;
+/** Less than the worker waits for an answer. */
+const heldSecondsMax = 30;
 /** WebKit takes a shorter answer for the end of the file. Others ask again, so their worker may rest in between. */
 const needsWholeRange = navigator.vendor.startsWith("Apple");
 
@@ -17,16 +19,21 @@ const needsWholeRange = navigator.vendor.startsWith("Apple");
  *
  * @param {import("../account/api.js").Api} api
  * @param {import("../history/body.js").NamedFile} file
- * @param {AbortSignal} signal Ends the address.
- * @param {(error: unknown) => void} fail A player does not tell why it got no bytes.
+ * @param {object} playback
+ * @param {HTMLMediaElement} playback.player
+ * @param {AbortSignal} playback.signal Ends the address.
+ * @param {(error: unknown) => void} playback.fail A player does not tell why it got no bytes.
  */
-export function openStream(api, file, signal, fail) {
+export function openStream(api, file, { player, signal, fail }) {
     const address = streamPrefix + crypto.randomUUID();
     const channel = new BroadcastChannel(address);
     const answer = (/** @type {import("../worker/streams.js").Part} */ part) =>
         signal.aborted || channel.postMessage(part);
-    let [next, chunks] = [-1, chunksMin];
-    channel.onmessage = async ({ data: { question, header } }) => {
+    let [next, chunks, latest] = [-1, chunksMin, ""];
+    channel.onmessage = async ({ data: { question, header, continues } }) => {
+        if (!continues) latest = question;
+        // WebKit goes on reading a response that its player has left by a jump.
+        else if (continues !== latest) await untilStarving(player);
         const { size } = file;
         const range = rangeOf(header, size);
         if (!range) return answer({ to: question, status: 416, headers: { "Content-Range": `bytes */${size}` } });
@@ -51,6 +58,14 @@ export function openStream(api, file, signal, fail) {
         channel.close();
     });
     return address;
+}
+
+/** @param {HTMLMediaElement} player */
+async function untilStarving(player) {
+    for (let seconds = 0; seconds < heldSecondsMax; seconds++) {
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+        if (player.readyState < player.HAVE_FUTURE_DATA) return;
+    }
 }
 
 /** @param {() => Promise<Uint8Array>} read */

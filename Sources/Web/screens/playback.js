@@ -40,7 +40,8 @@ export async function playFile(home, file, playback) {
         if (isGone || (error instanceof Unreadable && !hasBegun)) void playWhole();
         else fail(error);
     };
-    playAddress(openStream(home.api, file, stream.signal, giveUp), { player, signal: stream.signal, fail: giveUp });
+    const streamed = { player, signal: stream.signal, fail: giveUp };
+    playAddress(openStream(home.api, file, streamed), streamed);
 }
 
 /** @param {Blob} blob @param {Playback} playback */

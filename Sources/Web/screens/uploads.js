@@ -59,6 +59,7 @@ export class Uploads {
 
     /** Takes up what is stored, and what waits for the network. */
     async resume() {
+        if ((await store.all()).length === 0) return;
         const due = (await navigator.locks.request(addingLock, store.all)).filter((/** @type {Upload} */ { key }) =>
             !this.#attempts.has(key) || isPassing(this.#attempts.get(key)?.error));
         if (!this.#home.isClosed) for (const batch of batchesOf(due)) void this.#attempt(batch);

@@ -35,14 +35,19 @@ function bodyFrom(address, first) {
         start: (body) => body.enqueue(first.bytes),
         async pull(body) {
             if (!part.rest) return body.close();
-            part = await ask(address, part.rest);
+            part = await ask(address, part.rest, first.to);
             return part.bytes ? body.enqueue(part.bytes) : body.error(new Error("the page has ended the stream"));
         },
     });
 }
 
-/** @param {string} address @param {string} header @returns {Promise<Part>} */
-function ask(address, header) {
+/**
+ * @param {string} address
+ * @param {string} header
+ * @param {string} [continues] The first question of the same response.
+ * @returns {Promise<Part>}
+ */
+function ask(address, header, continues) {
     return new Promise((resolve) => {
         const channel = new BroadcastChannel(address);
         const question = crypto.randomUUID();
@@ -53,6 +58,6 @@ function ask(address, header) {
         };
         const timer = setTimeout(() => finish({ to: question, status: 504 }), answerWithinMs);
         channel.onmessage = ({ data }) => [question, "all"].includes(data.to) && finish(data);
-        channel.postMessage({ question, header });
+        channel.postMessage({ question, header, continues });
     });
 }
