@@ -24,13 +24,9 @@ export function watchCalls(home) {
     };
     home.addEventListener("entries", (/** @type {any} */ { detail }) => look(detail.entries));
     // After a push, the worker has stored the ring before this page was opened.
-    const lookBack = () => {
-        for (const { name, last } of home.chats.values()) {
-            if (last && home.client.now() - last.atMs < ringMs) void home.client.entries(name).then(look);
-        }
-    };
-    home.addEventListener("online", lookBack);
-    lookBack();
+    for (const { name, last } of home.chats.values()) {
+        if (last && home.client.now() - last.atMs < ringMs) void home.client.entries(name).then(look);
+    }
 }
 
 /** @param {Home} home @param {string} name */

@@ -265,3 +265,11 @@ def long_the_screens_have_no_barriers_without_a_relay(world, _):
         review(tab, "call-video")
         tab.click(".call-size")
         review(tab, "call-bar")
+
+
+def long_a_relay_behind_a_router_works_over_tcp(world, relay):
+    relay.start(lambda text: f"{text}external-ip=198.51.100.77/{ADDRESS}\nno-udp\n")
+    mira, jonas = people(world, "mira", "jonas")
+    dial(mira, jonas, "video")
+    answer_with_video(mira, jonas)
+    assert "198.51.100.77" in mira.page.evaluate("connections[0].remoteDescription.sdp")
