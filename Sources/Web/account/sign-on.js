@@ -16,7 +16,7 @@ async function begin(fresh) {
     const secret = toBase64Url(crypto.getRandomValues(new Uint8Array(32)));
     const url = new URL((await new Api().post("sso/start", { secret, fresh })).url);
     const { origin } = new URL(url.searchParams.get("redirect_uri") ?? "");
-    if (origin !== location.origin) throw new Refusal("", `this login works only at ${origin}`);
+    if (origin !== location.origin) throw new Refusal("", t("this login works only at {origin}", { origin }));
     return { url, secret, fresh, state: url.searchParams.get("state") };
 }
 

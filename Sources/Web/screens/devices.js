@@ -5,7 +5,7 @@ import { openForm, toast } from "./dialogs.js";
 import { icon, make } from "./make.js";
 import { button, choice, field, section } from "./parts.js";
 import { askPassword, codeInput } from "./proof.js";
-import { fullDate } from "./words.js";
+import { deviceTitle, fullDate } from "./words.js";
 
 /** @typedef {import("./home.js").Home} Home */
 /** @typedef {{ device: string, name?: string, addedAtMs?: string, current?: boolean }} Device */
@@ -36,7 +36,7 @@ export async function devicesPage(home, reload) {
 
 /** @param {Home} home @param {Device} device @param {() => void} reload */
 function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
-    const title = name || t("A device without a name");
+    const title = deviceTitle(name);
     const since = addedAtMs ? t("since {date}", { date: fullDate(Number(addedAtMs)) })
         : t("The server does not list it. Remove it.");
     const symbol = /phone|android|ipad/i.test(name) ? "phone" : /roost|terminal/i.test(name) ? "terminal" : "laptop";
@@ -47,7 +47,7 @@ function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
     });
     return make("div", { class: "row" }, icon(symbol),
         make("span", { class: "grow" }, current ? t("This browser") : title,
-            make("span", { class: "hint" }, current && name ? `${name}, ${since}` : since)),
+            make("span", { class: "hint" }, current && name ? `${title} · ${since}` : since)),
         home.client.trust.newDevices.includes(device) && make("span", { class: "count" }, t("New")),
         !current && make("button",
             { class: "text-btn small", "aria-label": t("Remove {name}", { name: title }), click },

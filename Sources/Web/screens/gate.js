@@ -10,7 +10,7 @@ import { button, field } from "./parts.js";
 import { howToInstall, isIosBrowser, isIosHomeScreen } from "./platform.js";
 import { longCodeInput } from "./proof.js";
 import { dropLink, linkValues } from "./route.js";
-import { explain, fullDate, list, reasonOf } from "./words.js";
+import { deviceTitle, explain, fullDate, list, reasonOf } from "./words.js";
 
 /** @typedef {import("../account/account.js").Account} Account */
 /** @typedef {{ name: string, password: string }} Credentials */
@@ -311,7 +311,7 @@ export class Gate extends HTMLElement {
         return new Promise((resolve) => {
             const rows = devices.map(({ device, name, addedAtMs }) =>
                 make("button", { class: "row", type: "button", click: () => resolve(device) }, icon("laptop"),
-                    make("span", { class: "grow" }, name || t("A device without a name"),
+                    make("span", { class: "grow" }, deviceTitle(name),
                         make("span", { class: "hint" }, t("since {date}", { date: fullDate(Number(addedAtMs)) }))),
                     make("span", { class: "val" }, t("Replace"))));
             const keep = () => (["name", "reset"].includes(this.#door) ? location.reload() : this.#show("login"));

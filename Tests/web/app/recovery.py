@@ -12,13 +12,14 @@ from world import PASSWORD, Terminal, nodes, same, until
 NEW_PASSWORD = "battery staple"
 OTHER_CODE = "async () => (await import('/recovery/code.js')).createCode()"
 # Sending so many messages would take minutes.
-FILL = """await home.client.share(home.client.database.change(async (changes) => {
-    for (let i = 0; i < value.count; i++) await changes.append({
+FILL = """await home.client.database.change(async (_, transaction) => {
+    for (let i = 0; i < value.count; i++) transaction.objectStore("entries").add({
         chat: value.chat, author: value.chat, type: "text", atMs: Date.now() - 1e9 + i,
         text: `Marmalade ${i}: ${"the hens are back. ".repeat(i % 7)}`,
         message: btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(16)))) });
-}))"""
-HISTORY = """return (await home.client.entries(value, 20000)).filter((entry) => entry.type === "text")
+})"""
+HISTORY = """const all = await Array.fromAsync(home.client.database.everyEntry());
+return all.filter(({ chat, type }) => chat === value && type === "text")
     .map(({ author, text, file, tick, reactions }) => [author, file?.name ?? text, tick, reactions])"""
 
 
@@ -81,14 +82,15 @@ def test_lose_the_phone_and_keep_everything(world):
     mira, jonas = world.pair()
     act(mira, FILL, {"chat": jonas.name, "count": count})
     mira.tell(jonas, "Marmalade for you")
+    mira.tick("Marmalade for you", "Read")
     for start in range(0, photos, 10):
         jonas.attach([world.photo()] * min(10, photos - start))
         jonas.click(".composer .main")
         jonas.see_no(".tray li")
-    until("the photos", lambda: len(act(mira, HISTORY, jonas.name)) == count + photos + 1)
+    files = "(await home.client.entries(value, 99)).flatMap(({ file }) => file ?? [])"
+    until("the photos", lambda: act(mira, f"return {files}.length", jonas.name) == photos)
     for tab, other in (mira, jonas), (jonas, mira):
         act(tab, "await home.client.safetyNumber(value); await home.client.verify(value)", other.name)
-    mira.tick("Marmalade for you", "Read")
     group = mira.make_group("Coop", jonas)
     act(mira, "await home.client.keep(value, { isMuted: true, isPinned: true }); await home.notifier.turnOff()", group)
     mira.see(".card", "Keep your chats if you lose this device")
@@ -108,7 +110,6 @@ def test_lose_the_phone_and_keep_everything(world):
     jonas.tick("Fleeting", "Read")
     save(mira)
     mira.page.close()
-    files = "(await home.client.entries(value, 99)).flatMap(({ file }) => file ?? [])"
     act(jonas, f"for (const {{ id }} of {files}) await (await import('/files/upload.js')).deleteFile(home.api, id)",
         mira.name)
     for chat in mira.name, group:
@@ -124,7 +125,7 @@ def test_lose_the_phone_and_keep_everything(world):
     begun = time.monotonic()
     type_code(new, code.lower())
     new.push("Bring them back")
-    new.see("dialog", f"{len(history):,} messages are back")
+    new.see("dialog", f"{count + photos + 1:,} messages are back")
     same(act(new, f"return (await Promise.all({files}.map(home.client.loadFile))).length", jonas.name), photos)
     print(f"  {count} messages and {photos} photos are back after {time.monotonic() - begun:.1f} s")
     new.push("Done")
@@ -196,6 +197,8 @@ def test_two_devices_a_replaced_code_and_a_forgotten_password(world):
     mira.see(".card", "Another device has made a recovery code")
     act(second, "await home.client.remove(home.chats.get(value).last)", jonas.name)
     save(second)
+    mira.page.reload()
+    mira.see(".app")
     until("a backup by itself", lambda: [backup["code"] for backup in mira.api("GET", "me/backup")["backups"]]
           == [act(mira, "return home.client.trust.code")] * 2)
 
