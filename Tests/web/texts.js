@@ -46,7 +46,7 @@ export function readTexts(path, source) {
     const report = (node, fault) =>
         found.faults.push(`${path}:${file.getLineAndCharacterOfPosition(node.getStart()).line + 1}: ${fault}`);
 
-    /** @param {any} call @param {boolean} isCounted */
+    /** @param {any} call @param {boolean} isCounted @returns {void} */
     function readCall(call, isCounted) {
         const forms = (isCounted ? call.arguments.slice(1, 3) : call.arguments.slice(0, 1)).map(literal);
         const values = call.arguments[isCounted ? 3 : 1];
@@ -58,7 +58,7 @@ export function readTexts(path, source) {
         if (`${given?.sort()}` !== `${needed}`) report(call, `the values must be { ${needed.join(", ")} }`);
     }
 
-    /** @param {any} node @param {boolean} isExempt */
+    /** @param {any} node @param {boolean} isExempt @returns {void} */
     function visit(node, isExempt) {
         const callee = node.arguments ? node.expression.getText() : "";
         if (["t", "tParts", "tCount"].includes(callee)) return readCall(node, callee === "tCount");

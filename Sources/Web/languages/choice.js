@@ -42,6 +42,7 @@ export const saveChoice = async (choice) => (await caches.open(cacheName)).put(k
  */
 export async function loadLanguage(load) {
     let language = pickLanguage(await savedChoice(), navigator.languages);
+    /** @type {import("./text.js").Catalog} */
     let catalog = {};
     try {
         if (language.code !== "en") catalog = await (await load(`/languages/${language.code}.json`)).json();
