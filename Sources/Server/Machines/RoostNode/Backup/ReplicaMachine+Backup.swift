@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostRegisters
 import RoostRing
 import RoostServerCore
 
@@ -41,6 +42,11 @@ extension ReplicaMachine {
         let call = RestoreCall(gateway: gateway, token: token, version: request.version)
         let open: [RestoreCall] = restoreCalls[slot] ?? []
         guard !open.contains(call), open.count < RestoreCall.countMax else { return }
+        var data: RestoredData = data
+        // The log may have refused the mark. After a restart, an earlier `gone` would then wipe the confirmed copy.
+        if isArriving(data), let key = data.merged.first?.whole.part(HomeMark.part), let mark = registers[key]?.state {
+            data.page.items.insert(.register(key, mark), at: 0)
+        }
         guard merge(data, of: slot, into: &actions) else {
             return reply(.behind, token: token, to: gateway, into: &actions)
         }

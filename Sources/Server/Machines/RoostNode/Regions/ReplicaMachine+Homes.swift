@@ -113,6 +113,7 @@ extension ReplicaMachine {
 
     /// The log may still have the data, so each replay wipes it again.
     private mutating func wipe(_ user: Address) {
+        presence.unlogged.removeValue(forKey: user)
         for index in indices(of: user) where !entries.keys[index].isRegional {
             let (address, entry): (Address, Entry) = (entries.keys[index], entries.values[index])
             release(entry, at: address)

@@ -164,8 +164,8 @@ extension ReplicaMachine {
         case .lost(let loss):
             entries.values[index].mailbox.setLossSegment(
                 location.segment, key: loss.key, LostNumbers(from: loss.from, upTo: loss.upTo), freed: &freed)
-        case .lastSeen(_, let time):
-            let isDeleted = entries.values[index].accountState.isDeleted
+        case .lastSeen(let user, let time):
+            let isDeleted = entries.values[index].accountState.isDeleted || hasLeft(user)
             let dead =
                 isDeleted
                 ? location.segment : entries.values[index].lastSeen.setLocation(time, in: location.segment)
