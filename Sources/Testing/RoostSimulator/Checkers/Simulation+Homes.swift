@@ -24,10 +24,12 @@ extension Simulation {
         }
     }
 
-    /// A register's record is on stable storage.
+    /// A register's record is on stable storage. The cleaner may have moved it behind the mark that wipes it.
     func homeSynced(_ key: Address, on index: Int) {
-        guard key.isHomeMark, let mark = HomeMark(stored: nodes[index].disk.index.register(key).value) else { return }
-        noteWipe(by: mark, at: key, on: index)
+        guard homes.movers.contains(key.whole), case let home = key.whole.part(HomeMark.part),
+            let mark = HomeMark(stored: nodes[index].disk.index.register(home).value)
+        else { return }
+        noteWipe(by: mark, at: home, on: index)
     }
 
     private func noteWipe(by mark: HomeMark, at key: Address, on index: Int) {

@@ -144,7 +144,7 @@ public enum Mutant: String, CaseIterable, Sendable {
     case bundleNotCopied = "bundle-not-copied"
     /// A node logs bundles while the cluster may still go back to the former release.
     case bundleBeforeUpgrade = "bundle-before-upgrade"
-    /// An owner takes messages for a user of another region.
+    /// An owner answers for a user of another region.
     case strangerServed = "stranger-served"
     /// A region creates a name that another one has claimed.
     case nameNotClaimed = "name-not-claimed"

@@ -11,7 +11,7 @@ extension Simulation {
     func tamperAbroad(with request: ReplicaRequest) -> ReplicaRequest {
         var request: ReplicaRequest = request
         switch (mutant, request.kind) {
-        case (.strangerServed, .replicate):
+        case (.strangerServed, .replicate), (.strangerServed, .readRegister):
             request.isPinned = true
         case (.moveWithoutMessages, .restore(let token, let data)):
             request.kind = .restore(token: token, RestoredData(page: data.page))
@@ -72,7 +72,7 @@ extension Mutant {
         (options.regions, options.nodes, options.slots, options.plainGossip) = (2, 2, 8, 1)
         (options.safetySeconds, options.livenessSeconds, options.homeMoves) = (10, 60, 3)
         switch self {
-        case .moveWithoutMessages: options.absences = 8
+        case .moveWithoutMessages, .moveWithoutMarks: options.absences = 8
         case .moveFromOneOwner, .moveToOneOwner:
             (options.nodes, options.absences, options.refusedAppendsPercent) = (6, 12, 20)
             (options.homeMoves, options.livenessSeconds) = (8, SimulationOptions().livenessSeconds)

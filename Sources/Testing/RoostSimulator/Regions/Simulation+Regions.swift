@@ -47,6 +47,14 @@ extension Simulation {
         if !wait(seconds: 60, until: \.areRegionsLinked) { violate(.liveness, "the regions did not link") }
     }
 
+    /// Lists new seeds for a region whose known ones have all left. A real node does it earlier, in its shell.
+    mutating func renewSeeds(in ring: EpochRecord, at index: Int) {
+        let list: [Region] = zip(ring.regions, epochs.compactMap(\.record)).map { entry, current in
+            current.members.contains { entry.seeds.contains($0.address) } ? entry : Region(current, name: entry.name)
+        }
+        if list != ring.regions { ask(.regions(list), at: index) }
+    }
+
     /// Whether each member reaches all members of the other regions.
     var areRegionsLinked: Bool {
         nodes.allSatisfy { node in

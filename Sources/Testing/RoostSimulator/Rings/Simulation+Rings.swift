@@ -88,6 +88,7 @@ extension Simulation {
     private mutating func look(at region: Int) {
         guard let ring = epochs[region].record, let index = operatorsNode(in: region) else { return }
         if !isFaulty, ring.handoff.isPaused { return ask(.resume, at: index) }
+        renewSeeds(in: ring, at: index)
         let dead = ring.members.map(\.id).filter(isLost)
         if isMajorityLost(in: ring, with: dead) { return ask(.acceptLoss(dead), at: index) }
         if ring.voters.allSatisfy(isGone) { return ask(.acceptLoss(ring.voters), at: index) }
