@@ -31,7 +31,7 @@ linters() {
 during_build() {
     ${quick:?} || check "Installing for real nodes" install_for_real_nodes
     check "Installing for the other checks" install_for_other_checks
-    check_with nodejs "Modules of the browser client" node Tests/web/run.js
+    check_with "nodejs node-typescript" "Modules of the browser client" node Tests/web/run.js
     check_with "nodejs chromium" "The same modules in Chromium" node Tests/web/browser.js chromium
 }
 
@@ -47,6 +47,7 @@ computing_checks() {
     check "Simulations and mutants" swift_tests release --filter "^${simulators}Tests\."
     check "A seed gives the same run in two processes" same_trace_twice
     check "One hundred simulated clusters" "${bin:?}/roost-sim" --seeds 1001..1100
+    check "Simulated regions" "$bin/roost-sim" --regions --short --seeds 1..50
     check "Encrypting clients that are killed" "$bin/roost-sim" devices --seeds 1..1000
     check "The same in simulated clusters" "$bin/roost-sim" devices --cluster --seeds 1..10
     check "A sender that leaves out a number" "$bin/roost-sim" devices --cluster --seeds 53..53
@@ -78,6 +79,9 @@ operators() {
     operator "prometheus iproute2 openssl strace libfaketime python3-pip" "Alerts and the game day" game-day
     operator python3 "The overview and its first sentence" overview
     operator python3 "Drains and rolling upgrades" drain
+    operator python3 "Links between regions" region-links
+    operator "python3-pip openssl" "Linking regions and moving users" regions
+    check_with "chromium python3-pip" "A traveller's browser" in_own_network Tests/web/app/travelling "$roost"
     operator python3-pip "Backups and their faults" backup
     operator "pebble python3-pip" "Restores, with files and secrets" restoring
     operator "chromium python3-pip" "Devices go on after a restore" restored
@@ -85,6 +89,16 @@ operators() {
         in_own_network Tests/web/app/dashboard "${size[@]}" "$roost"
     check_with "chromium python3-pip" "People join in the browser" \
         in_own_network Tests/web/app/joining "${size[@]}" "$roost"
+}
+
+# as_root "PACKAGE…" LABEL COMMAND…: a check that makes its own network.
+as_root() {
+    if ((EUID == 0)); then check_with "$@"; else skip "$2" "Network namespaces need root."; fi
+}
+
+# regions_under_faults LABEL [--long]
+regions_under_faults() {
+    as_root "iproute2 vde-switch vde-wirefilter" "$1" "$bin/roost-nemesis" --regions --roost "$roost" "${@:2}"
 }
 
 # Several lanes share these, so the longest come first.
@@ -100,6 +114,8 @@ waiting_checks() {
     check_with "python3-pip openssl" "Push notifications and webhooks" Tests/push/run "$roost"
     check_with "tcpdump openssl curl libfaketime" "TLS and the cluster key" env "ROOST_BIN=$roost" Tests/security/run
     operators
+    as_root "chromium coturn iproute2 python3-pip" "People call each other" Tests/web/app/calling "${size[@]}" "$roost"
+    $quick || regions_under_faults "Regions under faults"
     check "Tests with sockets and disks" swift_tests release --filter "^${shells}Tests\."
     check_with "chromium libfaketime python3-pip" "Data of earlier releases" in_own_network Tests/released/run "$roost"
     check "The sample app" env "ROOST_BIN=$roost" Tests/sample-app "${size[@]}"
@@ -129,6 +145,10 @@ last_checks() {
 
 # With --long, when all else is done. It prints the report as well, because its numbers are the purpose of the run.
 under_fire() {
+    check_with "chromium firefox-esr webkit2gtk-driver xvfb gstreamer1.0-libav pulseaudio python3-pip" \
+        "Voice and video in three engines" Tests/web/app/players "$roost"
     check "Real nodes under faults" "$bin/roost-nemesis" --long --roost "$roost" --json "${logs:?}/nemesis.json"
     sed -n '/^long form/,$p' "$logs/Real-nodes-under-faults.log"
+    regions_under_faults "Regions under long faults" --long
+    ((EUID != 0)) || sed -n '/^three regions/,$p' "$logs/Regions-under-long-faults.log"
 }

@@ -6,7 +6,9 @@ linter_packages=(shellcheck nodejs node-typescript python3-pip)
 node_packages=(haproxy nginx libfaketime strace iproute2 curl)
 packaging_packages=(iproute2 podman crun groff-base haproxy binutils ca-certificates dpkg-dev python3 xz-utils)
 other_packages=(chromium chromium-headless-shell firefox-esr webkit2gtk-driver xvfb valgrind tcpdump openssl libfaketime
-    strace curl iproute2 haproxy nginx pebble zbar-tools prometheus "${packaging_packages[@]}")
+    strace curl iproute2 haproxy nginx pebble zbar-tools prometheus coturn vde-switch vde-wirefilter
+    "${packaging_packages[@]}")
+long_packages=(debootstrap systemd-container libnss3-tools procps iptables gstreamer1.0-libav pulseaudio)
 
 missing_packages() {
     local name
@@ -48,11 +50,13 @@ install_for_real_nodes() {
 }
 
 install_for_other_checks() {
-    if ${long:?}; then install_missing debootstrap systemd-container libnss3-tools procps iptables || return; fi
-    if ((EUID == 0)) && ! is_installed prometheus; then
+    if ${long:?}; then install_missing "${long_packages[@]}" || return; fi
+    local name
+    for name in prometheus coturn; do
+        if ((EUID != 0)) || is_installed "$name"; then continue; fi
         # Its package also enables the service for the next boot.
-        install_missing prometheus && update-rc.d prometheus disable || return
-    fi
+        install_missing "$name" && update-rc.d "$name" disable || return
+    done
     install_missing "${other_packages[@]}" && { ! is_installed python3-pip || "$root/Tests/harness/install"; }
 }
 
