@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
-from . import archive, first_story, idling, inventory, records_story, restored
+from . import archive, first_story, idling, inventory, records_story, regions, restored
 from .browser import Browser
 from .expecting import expect
 from .first_opening import FirstCopy
@@ -70,10 +70,11 @@ def check(roost: pathlib.Path, sample: pathlib.Path, finalizes: bool = True) -> 
     if contents["release"] == records_story.RELEASE:
         with RecordsCopy(roost, sample, contents) as records:
             return take(records.steps)
-    if contents["release"] == restored.RELEASE:
+    copies = {restored.RELEASE: restored.RestoredCopy, regions.RELEASE: regions.RegionsCopy}
+    if contents["release"] in copies:
         later = datetime.datetime.fromisoformat(contents["time"]) + PAUSE
-        with restored.RestoredCopy(roost, sample, contents, later) as backups:
-            return take(backups.steps)
+        with copies[contents["release"]](roost, sample, contents, later) as opened:
+            return take(opened.steps)
     with Copy(roost, sample, contents) as copy:
         for part, found in copy.inventory():
             expect(found, contents[part], part)

@@ -9,6 +9,8 @@ extension RegisterService {
     /// so they read the register again.
     public func carryOut(_ request: RegisterRequest) async -> RegisterAnswer {
         guard case .change(let address, let change) = request else { return await perform(request) }
+        // A new group has a random address. The read would need all regions, only to find nothing.
+        if case .group(.create) = change, !otherRegions.isEmpty { return await perform(request) }
         let start = ContinuousClock.now
         var isInDoubt = false
         while true {

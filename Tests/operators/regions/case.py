@@ -1,0 +1,1 @@
+../restoring/case.py

@@ -1,0 +1,60 @@
+"""What the tests of regions share."""
+
+import json
+import pathlib
+import unittest
+from typing import Any
+
+import services  # noqa: F401  It installs the packages that `device` imports.
+from case import OPTIONS, ask
+from device import Device
+from harness import nodes
+from harness.operating import run
+from harness.regions import peer_address
+
+PASSWORD = "correct horse"
+
+
+def person(node: nodes.Node, name: str, email: str = "") -> Device:
+    nodes.register(node, name)
+    device = Device(node, name)
+    assert not email or device.request("PUT", "/v1/me/email", {"email": email})["user"] == name
+    return device
+
+
+def post(node: nodes.Node, path: str, **body: object) -> Any:
+    """The answer to a stranger, or the code of the error."""
+    answer = ask(node, f"POST /v1/{path}", body=body)
+    return answer.json if answer.status < 300 else answer.json["error"]["code"]
+
+
+def write(socket: Any, **frame: object) -> None:
+    socket.send(json.dumps(frame))
+
+
+class Globe(unittest.TestCase):
+    roost: pathlib.Path
+    client: pathlib.Path
+    folder: pathlib.Path
+    port: int
+
+    @classmethod
+    def key(cls, name: str) -> str:
+        if not (cls.folder / name).exists():
+            run(cls.roost, "key", "new", cls.folder / name)
+        return str(cls.folder / name)
+
+    @classmethod
+    def cluster(cls, place: int, *options: str, size: int = 1, key: str | None = "shared") -> nodes.Cluster:
+        """`place` is 0 to 2. The rings differ in size."""
+        keys = ["--cluster-key", cls.key(key)] if key else []
+        return nodes.Cluster(cls.roost, size, cls.port + 30 * place, [*OPTIONS, *keys, *options], slots=8 << place)
+
+    def operate(self, node: nodes.Node, *words: object, code: int = 0) -> str:
+        return run(self.roost, *words, "--data", node.folder / "data", code=code)
+
+    def link(self, own: nodes.Node, other: nodes.Node, name: str, *words: str, code: int = 0) -> str:
+        return self.operate(own, "region", "link", peer_address(other), "--name", name, "--yes", *words, code=code)
+
+    def home(self, node: nodes.Node, name: str) -> str:
+        return json.loads(self.operate(node, "user", "show", name, "--json"))["region"]

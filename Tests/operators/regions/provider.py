@@ -1,0 +1,1 @@
+../single-sign-on/provider.py
