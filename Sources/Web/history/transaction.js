@@ -77,22 +77,25 @@ export class Transactions {
      * @returns {Promise<T>}
      */
     async run(act, ...scope) {
-        while (this.#pause) await this.#pause;
-        const transaction = this.#begin(...scope);
-        const done = completed(transaction);
-        done.catch(() => {});
-        this.#open.add(transaction);
-        try {
-            const value = await act(transaction);
-            await done;
-            return value;
-        } catch (error) {
-            abort(transaction);
-            if (!this.#interrupted.has(transaction)) throw error;
-        } finally {
-            this.#open.delete(transaction);
+        for (let aborts = 0; ;) {
+            while (this.#pause) await this.#pause;
+            const transaction = this.#begin(...scope);
+            const done = completed(transaction);
+            done.catch(() => {});
+            this.#open.add(transaction);
+            try {
+                const value = await act(transaction);
+                await done;
+                return value;
+            } catch (/** @type {any} */ error) {
+                abort(transaction);
+                if (this.#interrupted.has(transaction)) continue;
+                // The browser may abort one by itself. That has changed nothing, so it gets one more try.
+                if (error?.name !== "AbortError" || ++aborts > 1) throw error;
+            } finally {
+                this.#open.delete(transaction);
+            }
         }
-        return this.run(act, ...scope);
     }
 
     /**

@@ -4,7 +4,9 @@ import RoostRegisters
 import Testing
 
 struct HomeSearchTests {
-    let (europe, asia, retired) = (ClusterID(high: 1, low: 1), ClusterID(high: 2, low: 2), ClusterID(high: 3, low: 3))
+    let europe = ClusterID(high: 1, low: 1)
+    let asia = ClusterID(high: 2, low: 2)
+    let retired = ClusterID(high: 3, low: 3)
     let bob = Address(group: GroupID(7))
     var searches = HomeSearches<Int>(searchesMax: 4)
     var actions: [HomeSearches<Int>.Action] = []
