@@ -85,7 +85,8 @@ def test_group(world):
     jonas.see("#write:focus")
 
     # A link does nothing by itself.
-    ada.go(f"join/{group}/secret")
+    secret = mira.api("POST", f"groups/{group}/link", {})["secret"]
+    ada.go(f"join/{group}/{secret}")
     ada.push("Stay out")
     ada.until("location.hash === '#/'")
     ada.go("chat/..%2Fme")

@@ -33,7 +33,7 @@ import Testing
             #expect(Address(group)?.kind == .group)
             let shown = try await server.ask("GET", "/v1/groups/\(group)", token: tokens["bob"])
             #expect(shown.status == 200)
-            #expect(shown.fields == made.fields)
+            #expect(shown.fields == (made.body + ",\"description\":\"\"").sorted())
             for (user, admin) in [("ada", true), ("bob", false)] {
                 let list = try await server.ask("GET", "/v1/groups", token: tokens[user])
                 #expect(list.body.contains(#""group":"\#(group)""#) && list.body.contains(#""admin":\#(admin)"#))
