@@ -138,7 +138,7 @@ waiting_checks() {
     check_with strace "No message is sent before its sync" env "ROOST_BIN=$roost" Tests/synced-before-sent
 }
 
-# When the lanes have ended, because it fills a processor with priority.
+# When the lanes have ended, because other work changes its counts.
 last_checks() {
     check "System calls for a message at full speed" bench/calls "$roost" --bench "$bin/roost-bench"
 }
