@@ -324,14 +324,14 @@ public struct ShardMachine: Sendable {
             presence.received(arrived, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
         case .request(let request):
             requested(request, from: peer, now: now, into: &actions)
-        case .reply(var reply):
+        case .reply(let reply):
             if let region = regions.slots(of: peer) {
                 guard reply.token.part.asksOtherRegions else { break }
-                reply.kind = reply.kind.arriving(from: region)
-            } else if !reply.kind.namesOnly({ ring?.contains($0) == true }) {
-                break
+                let arrived: GatewayReply = .init(token: reply.token, kind: reply.kind.arriving(from: region))
+                replied(arrived, from: peer, now: now, into: &actions)
+            } else if reply.kind.namesOnly({ ring?.contains($0) == true }) {
+                replied(reply, from: peer, now: now, into: &actions)
             }
-            replied(reply, from: peer, now: now, into: &actions)
         case .fanOut(let fanOut):
             store(fanOut, from: peer, into: &actions)
         case .identity(.begun(let user, let token)):

@@ -5,12 +5,14 @@ import RoostCore
 public struct ReplicaRequest: Equatable, Sendable {
     /// The slot that the request is about.
     public var slot: Slot
+    /// Whether an owner in a region carries it out although it has nothing of the address.
+    ///
+    /// It fills the padding behind `slot`. At the end it would enlarge every peer message and every action.
+    public var isPinned: Bool = false
     /// The sender's version of the slot: the fence. A replica with another version answers `stale`.
     public var version: SlotVersion
     /// The content.
     public var kind: Kind
-    /// Whether an owner in a region carries it out although it has nothing of the address.
-    public var isPinned: Bool = false
 
     /// Makes a request.
     public init(slot: Slot, version: SlotVersion, kind: Kind) {
