@@ -19,6 +19,7 @@ extension Simulation {
             trace.note(
                 now, .home, UInt64(index), mark.version,
                 saying: "n\(index) marks \(key.whole) as \(mark.stage), version \(mark.version)")
+            nodes[index].homeMarks[key] = nodes[index].homeMarks[key]?.merged(with: state) ?? state
             noteWipe(by: mark, at: key, on: index)
             if homes.marked(mark, of: key.whole, in: region) { arrived(key.whole, in: region) }
         }
@@ -26,10 +27,11 @@ extension Simulation {
 
     /// A register's record is on stable storage. The cleaner may have moved it behind the mark that wipes it.
     func homeSynced(_ key: Address, on index: Int) {
-        guard homes.movers.contains(key.whole), case let home = key.whole.part(HomeMark.part),
-            let mark = HomeMark(stored: nodes[index].disk.index.register(home).value)
-        else { return }
-        noteWipe(by: mark, at: home, on: index)
+        guard homes.movers.contains(key.whole) else { return }
+        let home: Address = key.whole.part(HomeMark.part)
+        for value in [nodes[index].disk.index.register(home).value, nodes[index].homeMarks[home]?.value ?? []] {
+            if let mark = HomeMark(stored: value) { noteWipe(by: mark, at: home, on: index) }
+        }
     }
 
     private func noteWipe(by mark: HomeMark, at key: Address, on index: Int) {

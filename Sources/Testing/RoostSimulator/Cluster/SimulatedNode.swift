@@ -32,6 +32,8 @@ final class SimulatedNode {
     var stalled: [Simulation.Event] = []
     var hasRing = false
     var shard: ShardMachine
+    /// The marks of users that this process has acted on. Its log may have refused them.
+    var homeMarks: [Address: RegisterState] = [:]
     var control: ControlMachine
     var regionLinks: RegionLinkMachine
     var outbox = RegionOutbox()

@@ -40,6 +40,7 @@ extension Simulation {
         var random = SeededRandom(seed: self.random.next())
         record.loads += node.shard.counts.loads
         record.evictions += node.shard.counts.evictions
+        node.homeMarks = [:]
         node.shard = ShardMachine(
             node: node.id, nodeName: "n\(index)", shard: 0, random: SeededRandom(seed: random.next()))
         node.shard.setMailboxLimits(tamper(with: options.mailboxLimits))
