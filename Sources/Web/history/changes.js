@@ -5,6 +5,7 @@ import { signalled } from "./calls.js";
 import { changed, entryOf } from "./entry.js";
 import { setLifetime, tellLifetimes } from "./lifetimes.js";
 import { Marks } from "./marks.js";
+import { Removals } from "./removals.js";
 import { result } from "./transaction.js";
 import { answerLatest, goneKey, showsGap } from "./witness.js";
 import { isBarred, writersAfter } from "./writers.js";
@@ -84,23 +85,19 @@ const earlyLifetimeS = 14 * 24 * 3600;
 export class Changes {
     /** @type {Map<number, Entry>} */
     #changed = new Map();
-    /** @type {Set<number>} */
-    #gone = new Set();
     /** @type {Map<string, Chat>} */
     #chats = new Map();
     #entries;
     #chatStore;
     #undo;
     #tasks;
-    #sources;
     /** By conversation and id: the changes that wait for a message. With its author too: the message was read. */
     #payloads;
     #hasTasks = false;
-    /** @type {string[]} */
-    #forgotten = [];
     /** @type {Message[]} */
     #signals = [];
     #marks;
+    #removals;
     #user;
 
     /** @param {IDBTransaction} transaction @param {string} user */
@@ -109,9 +106,9 @@ export class Changes {
         this.#chatStore = transaction.objectStore("chats");
         this.#undo = transaction.objectStore("undo");
         this.#tasks = transaction.objectStore("tasks");
-        this.#sources = transaction.objectStore("sources");
         this.#payloads = transaction.objectStore("payloads");
         this.#marks = new Marks(this, transaction, user);
+        this.#removals = new Removals(transaction, user, (task) => this.#addTask(task));
         this.#user = user;
     }
 
@@ -157,7 +154,7 @@ export class Changes {
         const had = await result(this.#payloads.get(ofAuthor))
             ?? (type === "waiting" && await result(this.#payloads.get(goneKey(message.message))));
         // What a backup has brought needs no repair.
-        if (had === "restored" && type === "waiting") this.#forgotten.push(`${message.author} ${message.message}`);
+        if (had === "restored" && type === "waiting") this.#removals.forgetCopy(message.author, message.message);
         if (had) return;
         await this.#add(message);
         if (type === "waiting" || type === "lost") return;
@@ -194,7 +191,9 @@ export class Changes {
                 return note({ event: "lifetime", lifetimeS: content.lifetimeS });
             case "erasure":
                 if (name.startsWith("~")) return undefined;
-                if (author !== this.#user && await this.#hasMessages(name, atMs)) return note({ event: "eraseAsked" });
+                if (author !== this.#user && await this.#removals.wouldEraseMessages(name, atMs)) {
+                    return note({ event: "eraseAsked" });
+                }
                 await this.#erase(name, erasedUpToMs);
                 return note({ event: "erased" });
             case "event":
@@ -409,8 +408,8 @@ export class Changes {
      */
     async remove(entry) {
         const { key, chat: name } = entry;
-        this.#delete(entry);
-        if (entry.refused) this.#release(entry);
+        this.#removals.delete(entry);
+        if (entry.refused) this.#removals.release(entry);
         const chat = await this.chat(name);
         chat.unread = await result(this.#entries.index("unread").count(name));
         if (chat.last?.key !== key) return;
@@ -423,7 +422,7 @@ export class Changes {
     async expire(entry) {
         const line = this.#marks.vanish(entry);
         if (!line) return this.remove(entry);
-        this.#forget(entry);
+        this.#removals.forget(entry);
         return this.put(line);
     }
 
@@ -434,13 +433,13 @@ export class Changes {
     }
 
     /**
-     * Empties a conversation on this device. Its files stay on the nodes for the others.
+     * Empties a conversation on this device.
      *
      * @param {string} name
      */
     async clear(name) {
         await this.#marks.erase(name, Infinity);
-        for (const entry of await this.#entriesIn(name)) this.#delete(entry);
+        await this.#removals.clear(name);
         Object.assign(await this.chat(name), { last: null, unread: 0, draft: "", isArchived: false, isPinned: false });
     }
 
@@ -465,55 +464,11 @@ export class Changes {
         }
     }
 
-    /** @param {string} name @returns {Promise<Entry[]>} */
-    #entriesIn(name) {
-        return result(this.#entries.index("chat").getAll(IDBKeyRange.bound([name, 0], [name, Infinity])));
-    }
-
     /** @param {string} name @param {number} upToMs */
-    async #hasMessages(name, upToMs) {
-        const entries = await this.#entriesIn(name);
-        return entries.some(({ type, note, atMs }) => type === "text" && note !== "erase" && atMs <= upToMs);
-    }
-
-    /** @param {string} name @param {number} upToMs An erasure can arrive behind later messages. */
     async #erase(name, upToMs) {
         await this.#marks.erase(name, upToMs);
-        for (const entry of await this.#entriesIn(name)) {
-            if (entry.atMs <= upToMs) this.#delete(entry);
-            if (entry.atMs <= upToMs) this.#release(entry);
-        }
+        await this.#removals.erase(name, upToMs);
         (await this.chat(name)).unread = await result(this.#entries.index("unread").count(name));
-    }
-
-    /** @param {Entry} entry */
-    #delete(entry) {
-        this.#entries.delete(entry.key);
-        const isLasting = ["text", "gone"].includes(entry.type) && !entry.lifetimeS;
-        if (entry.message && isLasting) this.#payloads.put(true, goneKey(entry.message));
-        this.#gone.add(entry.key);
-        this.#changed.delete(entry.key);
-        this.#forget(entry);
-    }
-
-    /**
-     * Deletes what is kept of a message outside its entry.
-     *
-     * @param {Entry} entry
-     */
-    #forget({ message, author, type, file, id }) {
-        if (message && (author === this.#user || type === "waiting")) this.#forgotten.push(`${author} ${message}`);
-        if (type === "text" && id !== undefined) this.#forgotten.push(`${author} ${id}`);
-        if (file && id !== undefined) this.#sources.delete(file.id);
-    }
-
-    /**
-     * No reader needs the file of this entry any more. The task has a form that every release can read.
-     *
-     * @param {Entry} entry
-     */
-    #release({ author, file }) {
-        if (file && author === this.#user) this.#addTask({ forget: [], release: file.id });
     }
 
     /** Writes the conversations, and returns what is new on the screen. */
@@ -521,9 +476,10 @@ export class Changes {
         for (const [chat, opened] of await this.#marks.end()) this.#addTask({ chat, opened });
         for (const chat of this.#chats.values()) chat.isMentioned &&= chat.unread > 0;
         for (const chat of this.#chats.values()) await result(this.#chatStore.put(chat));
-        if (this.#forgotten.length > 0) this.#addTask({ forget: this.#forgotten });
-        const [entries, chats] = [[...this.#changed.values()], [...this.#chats.values()]];
-        return { entries, gone: [...this.#gone], chats, hasTasks: this.#hasTasks, signals: this.#signals };
+        const gone = this.#removals.end();
+        const entries = [...this.#changed.values()].filter(({ key }) => !gone.has(key));
+        const chats = [...this.#chats.values()];
+        return { entries, gone: [...gone], chats, hasTasks: this.#hasTasks, signals: this.#signals };
     }
 
     /**
@@ -605,8 +561,8 @@ export class Changes {
         }
         if (!entry || !next) return;
         if (message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));
-        if (type === "deletion") this.#forget(entry);
-        if (type === "deletion") this.#release(entry);
+        if (type === "deletion") this.#removals.forget(entry);
+        if (type === "deletion") this.#removals.release(entry);
         if (entry.unread && !next.unread) (await this.chat(entry.chat)).unread--;
         await this.put(next);
     }

@@ -216,6 +216,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/history/poll.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/history/removals.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/history/schema.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/transaction.js"
