@@ -45,9 +45,11 @@ struct TableCommand: AsyncParsableCommand {
     /// The table of all runs; empty if no run is saved.
     private static func table(of runs: [SavedRun]) -> String {
         guard !runs.isEmpty else { return "" }
-        var lines = ["| what | result | version |", "|---|---|---|"]
+        let isOneBuild: Bool = Set(runs.map(\.commit)).count == 1
+        var lines: [String] = ["| what | result |", "|---|---|"]
+        if !isOneBuild { lines = ["| what | result | version |", "|---|---|---|"] }
         for run in runs {
-            lines.append("| \(run.row.what) | \(run.row.result) | \(run.commit ?? "–") |")
+            lines.append("| \(run.row.what) | \(run.row.result) |" + (isOneBuild ? "" : " \(run.commit ?? "–") |"))
         }
         let machines = Set(runs.map { "\($0.machine.cores) cores of \($0.machine.cpu)" }).sorted()
         return lines.joined(separator: "\n") + "\n\nOn " + machines.joined(separator: "; ")
