@@ -30,8 +30,8 @@ architecture_tests() {
 same_trace_twice() {
     local seed first second
     for seed in 5 17 42; do
-        first=$("$bin/roost-sim" --seed "$seed" | head -n 1)
-        second=$("$bin/roost-sim" --seed "$seed" | head -n 1)
+        first=$("$bin/roost-sim" --seed "$seed" | sed -n 1p)
+        second=$("$bin/roost-sim" --seed "$seed" | sed -n 1p)
         echo "$first"
         [[ -n $first && $first == "$second" ]] || { echo "$second"; return 1; }
     done

@@ -81,7 +81,7 @@ start_mosquitto() {
 # start_ejabberd [CONFIGURATION]: like ejabberdctl, but without a node name, so that no name server (epmd) keeps running.
 start_ejabberd() {
     local modules
-    modules=$(dirname "$(dpkg-query -L ejabberd | grep -m 1 '/ejabberd-[^/]*$')")
+    modules=$(dirname "$(dpkg-query -L ejabberd | grep '/ejabberd-[^/]*$' | sed -n 1p)")
     mkdir -p "$work/ejabberd"
     # Included files are found in the working directory.
     cp "$root"/bench/peers/ejabberd/*.yml "$work/ejabberd"
