@@ -259,6 +259,12 @@ def long_the_screens_have_no_barriers_without_a_relay(world, _):
         caller.see("#call-close")
         review(caller, "call-over")
         caller.click("#call-close")
+        dial(caller, other)
+        other.click("#call-answer")
+        other.see(".call [role=timer]", ":")
+        review(other, "call-voice-open")
+        other.click("#call-end")
+        caller.see_no(".call")
     dial(*tabs, "video")
     answer_with_video(*tabs)
     for tab in tabs:

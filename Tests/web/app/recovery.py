@@ -181,6 +181,18 @@ def test_a_changed_and_an_older_backup_are_told(world):
     new.see(".log", "The backup is older than your last message")
 
 
+def test_recovery_in_arabic_has_no_barriers(world):
+    mira, jonas = world.pair()
+    mira.tell(jonas, "First")
+    code = make_code(mira)
+    save(mira)
+    new = open_door(world.visit(mira.name, locale="ar"))
+    type_code(new, code)
+    new.push("Bring them back")
+    new.see("dialog button", "Done")
+    review(new, "recovery-done")
+
+
 def test_two_devices_a_replaced_code_and_a_forgotten_password(world):
     mira, jonas = world.pair()
     for text in "Kept", "Regretted":
