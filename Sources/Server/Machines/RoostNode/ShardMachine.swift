@@ -305,6 +305,8 @@ public struct ShardMachine: Sendable {
         switch message {
         case .subscribeAgain:
             gateway.resubscribe(at: peer, now: now, into: &actions)
+            // An `elsewhere` for a receipt may be lost, and nothing else would lead that receipt to the new home.
+            if regions.areLinked { gateway.resendReceipts(to: peer, now: now, into: &actions) }
             // What the peer sent to any slot may be lost, while other owners received it.
             handoff.compareAll(with: nil, replica: &replica, now: now)
             presence.resubscribed(by: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)

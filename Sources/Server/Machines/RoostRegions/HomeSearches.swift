@@ -92,6 +92,7 @@ public struct HomeSearches<Waiter: Hashable & Sendable>: Sendable {
         searches.values[index].answers[region] = answer
         guard searches.values[index].answers.count == regions.count else { return }
         guard searches.values[index].isNowhere else { return pause(at: index, now: now) }
+        searches.values[index].isStuck = false
         let lastHome: ClusterID? = searches.values[index].latestMark?.region
         actions.append(.vacant(whole, lastHome: lastHome, searches.values[index].takeEarlyWaiters()))
         guard searches.values[index].waiters.isEmpty else { return beginAttempt(at: index, now: now, into: &actions) }

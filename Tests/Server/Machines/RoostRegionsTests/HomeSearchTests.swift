@@ -57,6 +57,15 @@ struct HomeSearchTests {
         #expect(actions == [.found(bob, home: asia, [2])])
     }
 
+    @Test mutating func aSearchThatLateWaitersKeepOpenIsNotStuckAfterTheCut() {
+        answer(.unknown, .silent)
+        searches.tick(now: .zero + .seconds(2), into: &actions)
+        searches.find(bob, for: 2, isPatient: false, now: .zero + .seconds(2), into: &actions)
+        answer(.unknown, .unknown, attempt: 2)
+        #expect(searches.isCurrent(3, of: bob))
+        #expect(!searches.isStuck(bob))
+    }
+
     @Test mutating func onlyPatientSearchesOutlastACutAndTheirNumberIsLimited() {
         searches.tick(now: .zero + .seconds(3600), into: &actions)
         #expect(!searches.contains(bob))
