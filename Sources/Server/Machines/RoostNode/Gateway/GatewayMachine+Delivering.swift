@@ -96,6 +96,16 @@ extension GatewayMachine {
         actions.append(.send(owner, .request(request)))
     }
 
+    /// A message that only a minority of the old home had can reach the new one after the subscription's backlog.
+    private func repeatAck(of push: GatewayReply.Push, by token: GatewayToken, into actions: inout [ShardAction]) {
+        guard let session = sessions[token], let slot = session.subscription?.slot, let ring,
+            case let stored = session.machine.storedUpTo(push.key), stored >= push.number
+        else { return }
+        for owner in ring.owners(of: slot) {
+            repairWatermark(push.key, of: token, sender: push.sender, upTo: stored, at: owner, into: &actions)
+        }
+    }
+
     private func repair(_ merged: inout SessionMachine.BacklogStream, with entry: GatewayReply.Backlog) {
         merged.watermark = max(merged.watermark, entry.watermark)
         merged.top = max(merged.top, entry.top)
@@ -163,6 +173,7 @@ extension GatewayMachine {
             return forget(token, slot: push.slot, at: owner, into: &actions)
         }
         guard sessions.values[index].isLive else { return sessions.values[index].keepEarly(push) }
+        if sessions.values[index].subscription?.hasMoved == true { repeatAck(of: push, by: token, into: &actions) }
         let message = ServerFrame.Message(
             from: push.sender, key: push.key, number: push.number, content: MessageContent(bytes: push.body),
             lostFrom: push.lostFrom, sentAt: push.sentAt)

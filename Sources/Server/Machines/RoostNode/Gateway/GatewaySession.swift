@@ -45,6 +45,8 @@ struct GatewaySession: Sendable {
         var unsent: UInt8 = 0
         /// Whether a majority of owners has answered. From then on the session has its backlog and keeps it.
         var isLive = false
+        /// Whether the user has moved to another region during the session. The fence may have dropped acks.
+        var hasMoved: Bool = false
         /// The merged backlogs from the owners, until the session is live.
         var backlog: [StreamKey: SessionMachine.BacklogStream] = [:]
         /// Pushes from before the session was live, at most a window. This node's own log is often faster than the

@@ -153,6 +153,7 @@ extension GatewayMachine {
         } else if let subscribed = sessions[token]?.subscription, subscribed.slot != slot {
             var moved: GatewaySession.Subscribed = subscribed
             moved.slot = slot
+            moved.hasMoved = subscribed.isLive
             moved.restart(routes(in: ring), now: now)
             sessions[token]?.subscription = moved
             if subscribed.unsent == 0 { renewals.append(token, now: now) }
