@@ -168,6 +168,10 @@ public struct Simulation {
         if violations.isEmpty { checkPresence() }
     }
 
+    /// How often a check tries to read a register. A flapping link may break again after the healing, and a read that
+    /// needs another region then fails at once instead of waiting.
+    var finalReadsMax: Int { options.hasRegions ? 120 : 20 }
+
     /// Waits until all work is done, and reports what is left when the time runs out.
     mutating func settle() {
         _ = wait(seconds: options.livenessSeconds, until: \.isDone)

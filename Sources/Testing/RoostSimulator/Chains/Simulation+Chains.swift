@@ -140,8 +140,7 @@ extension Simulation {
         for chain in chainLoad.chains.indices {
             let address = Address(chainLoad.chains[chain].user).part(PublishedKeys.part)
             let reads = chainLoad.chains[chain].reads
-            // The owners may be busy with the end of the faults.
-            for _ in 0..<20 where chainLoad.chains[chain].reads == reads && violations.isEmpty {
+            for _ in 0..<finalReadsMax where chainLoad.chains[chain].reads == reads && violations.isEmpty {
                 // Chosen each time: a node that leaves the ring may stop during the check.
                 guard let node = nodes.firstIndex(where: { $0.isRunning && $0.hasRing }) else { return }
                 beginOperation(on: chain, at: node, .reading, .read(address))

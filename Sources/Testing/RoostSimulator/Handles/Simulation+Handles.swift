@@ -114,7 +114,7 @@ extension Simulation {
     mutating func checkHandles() {
         let addresses = handleLoad.claimants.map { Address($0) } + handleLoad.handles.map(\.address)
         for address in addresses {
-            for _ in 0..<20 where handleLoad.values[address] == nil { readFinal(address) }
+            for _ in 0..<finalReadsMax where handleLoad.values[address] == nil { readFinal(address) }
             guard handleLoad.values[address] != nil else { return violate(.liveness, "\(address) could not be read") }
         }
         do throws(ByteReaderError) {
