@@ -173,7 +173,7 @@ extension GatewayMachine {
             return forget(token, slot: push.slot, at: owner, into: &actions)
         }
         guard sessions.values[index].isLive else { return sessions.values[index].keepEarly(push) }
-        if sessions.values[index].subscription?.hasMoved == true { repeatAck(of: push, by: token, into: &actions) }
+        if sessions.values[index].hasMoved { repeatAck(of: push, by: token, into: &actions) }
         let message = ServerFrame.Message(
             from: push.sender, key: push.key, number: push.number, content: MessageContent(bytes: push.body),
             lostFrom: push.lostFrom, sentAt: push.sentAt)

@@ -26,6 +26,9 @@ struct GatewaySession: Sendable {
     /// Whether the session has its backlog. `mutating` avoids a copy of the session for every message.
     var isLive: Bool { mutating get { subscription?.isLive == true } }
 
+    /// `mutating` for the same reason.
+    var hasMoved: Bool { mutating get { subscription?.hasMoved == true } }
+
     mutating func keepEarly(_ push: GatewayReply.Push) {
         if subscription?.earlyPushes.count ?? 0 < machine.window { subscription?.earlyPushes.append(push) }
     }
