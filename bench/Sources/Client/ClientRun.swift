@@ -75,7 +75,11 @@ struct ClientRun {
     private func connect(token: String) async throws -> ClientConnection {
         let socket = try await ClientConnection.connect(.init(address: node, token: token))
         socket.send(.hello(.init(client: "roost-bench")))
-        try await next(on: socket) { $0 == .drained ? () : nil }
+        try await next(on: socket) { (frame: ServerFrame) -> Void? in
+            // A new device gets what the owners have not deleted yet, which can be more than its window.
+            if case .message(let old) = frame { socket.send(.ack(old.key, upTo: old.number)) }
+            return frame == .drained ? () : nil
+        }
         return socket
     }
 
