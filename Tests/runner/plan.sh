@@ -53,6 +53,7 @@ computing_checks() {
     check "A sender that leaves out a number" "$bin/roost-sim" devices --cluster --seeds 53..53
     check "A reader that passes such a number" "$bin/roost-sim" --cache 0 --short --seeds 2552..2552
     check_with valgrind "Instruction counts of the hot path" env "ROOST_COUNTS_BIN=$bin/roost-counts" bench/counts --check
+    check "More idle clients than the default cache holds" "$bin/roost-counts" --idle-clients 25000
     check "The backend for Apple's systems" Tests/cryptokit
     check "Links in the documentation" Tests/documentation --skip-build
     check "The table of benchmark results" "$bin/roost-bench" table --check

@@ -45,6 +45,8 @@ final class ConnectedNodes {
         ids = (1...nodes).map { UniqueID(high: 1, low: UInt64($0)) }
         machines = ids.map { ShardMachine(node: $0, nodeName: "n", shard: 0, random: SeededRandom(seed: $0.low)) }
         bobsNode = nodes - 1
+        // No log answers reads here, so every account must stay in memory.
+        machines[0].setCache(CachePolicy(accountsMax: CachePolicy().accountsMax + idleClients))
         let idleNames = (0..<idleClients).map { "idle-\($0)" }
         for name in ["alice", "bob"] + idleNames { try createUser(name, in: ring) }
         for node in ids.indices {
