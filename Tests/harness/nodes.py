@@ -3,7 +3,6 @@
 import argparse
 import base64
 import hashlib
-import json
 import os
 import pathlib
 import random
@@ -13,12 +12,11 @@ import subprocess
 import sys
 import tempfile
 import time
-import urllib.error
-import urllib.request
 
+from .build import ROOST, ROOT
+from .http_client import request
 from .waiting import PATIENCE
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 MIB = 1 << 20
 TICKS = os.sysconf("SC_CLK_TCK")
 # Contents differ from each other, but each run has the same ones.
@@ -53,9 +51,9 @@ class Node:
         deadline = time.monotonic() + seconds
         while True:
             try:
-                urllib.request.urlopen(self.url + path, timeout=2).close()
+                request("GET", self.url + path, timeout=2).ok()
                 return
-            except OSError:
+            except (OSError, AssertionError):
                 if time.monotonic() > deadline or self.process.poll() is not None:
                     log = (self.folder / "log").read_text()
                     raise SystemExit(f"{self.url} is not ready. The end of its log:\n{log[-2000:]}")
@@ -90,8 +88,6 @@ class Cluster:
         self.nodes = [Node(binary, self.folder, number, port, seeds, options) for number in range(size)]
 
     def __enter__(self):
-        # Without this, the nodes would outlive a script that is terminated.
-        signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
         try:
             for node in self.nodes:
                 node.start()
@@ -117,10 +113,8 @@ class Cluster:
 
 def register(node, name):
     """Creates an account. Returns the token of its first device."""
-    body = json.dumps({"name": name, "password": "correct horse", "session": True}).encode()
-    request = urllib.request.Request(node.url + "/v1/users", body, {"Content-Type": "application/json"})
-    with urllib.request.urlopen(request) as answer:
-        return json.load(answer)["token"]
+    body = {"name": name, "password": "correct horse", "session": True}
+    return request("POST", node.url + "/v1/users", body).ok().json()["token"]
 
 
 def file_id(path):
@@ -143,15 +137,17 @@ def random_file(folder, count):
 
 def program(path):
     if not os.access(path, os.X_OK):
-        raise argparse.ArgumentTypeError(f"cannot run {path}. Build it with ./Tests/run, or pass another path.")
+        raise argparse.ArgumentTypeError(f"cannot run {path}. Build it with ./cluster/build, or pass another path.")
     return pathlib.Path(path).resolve()
 
 
-def argument_parser(description, port=None):
-    """A parser for the arguments that all scripts share. One with its own network needs no port."""
+def argument_parser(description, port=18300):
+    """A parser for the arguments that tools and benchmarks share. One with fixed ports passes None."""
+    # Without this, the nodes would outlive a script that is terminated.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument(
-        "roost", nargs="?", type=program, default=os.environ.get("ROOST_BIN", str(ROOT / ".build/release/roost")),
+        "roost", nargs="?", type=program, default=str(ROOST),
         help="the program to test (default: ROOST_BIN, or the release build)")
     if port is not None:
         parser.add_argument("--port", type=int, default=port, help=f"the first of 100 ports to use (default: {port})")

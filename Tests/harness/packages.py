@@ -12,7 +12,7 @@ import tomllib
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOOLS = HERE.parents[1] / ".build/tools"
-GROUPS = tomllib.loads((HERE / "packages.toml").read_text())
+PINS = tomllib.loads((HERE / "packages.toml").read_text())
 
 
 def install_once(name, command, advice):
@@ -37,12 +37,24 @@ def install_once(name, command, advice):
 
 def install(group):
     """Returns the folder of a group. Other versions, or another Python, get another folder."""
-    pins = GROUPS[group]
+    pins = PINS["python"][group]
     digest = hashlib.sha256(repr([pins, sysconfig.get_config_var("SOABI")]).encode()).hexdigest()
     pip = [sys.executable, "-m", "pip", "install", "--quiet", "--root-user-action", "ignore", "--no-warn-conflicts"]
     return install_once(
         f"{group}-{digest[:8]}", lambda folder: [*pip, "--no-deps", "--no-compile", "--target", str(folder), *pins],
         "It needs access to PyPI, and pip: sudo apt-get install -y python3-pip")
+
+
+def conda_folder(name):
+    return TOOLS / "+".join(PINS["conda"][name]).replace("=", "-")
+
+
+def install_conda(name):
+    """Returns the folder of programs of a group from conda-forge."""
+    create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]
+    return install_once(
+        conda_folder(name).name, lambda folder: [*create, "--prefix", str(folder), *PINS["conda"][name]],
+        "Install micromamba (https://mamba.readthedocs.io), which needs access to conda-forge.") / "bin"
 
 
 def modules(group, *names):
