@@ -42,7 +42,7 @@ try {
     for (const [encodings, chosen] of Object.entries({ identity: null, "gzip; q=0": null, "GZIP;q=0.5": "gzip" })) {
         same((await get("/", encodings)).headers.get("Content-Encoding"), chosen, encodings);
     }
-    console.log(`All ${served.length + 1} files: ${total} bytes compressed. app/loading.py limits the first screen.`);
+    console.log(`All ${served.length + 1} files: ${total} bytes compressed. test_loading.py limits the first screen.`);
 } finally {
     await node.close();
 }

@@ -28,7 +28,7 @@ export class TestNode {
      * Starts a node that is ready for clients.
      *
      * @param {string} roost The path of the program.
-     * @param {number} port The first of two, unless ROOST_CLUSTER_PORT names another. See Tests/harness/ports.py.
+     * @param {number} port The first of two, unless ROOST_CLUSTER_PORT names another.
      */
     static async open(roost, port) {
         const first = Number(process.env.ROOST_CLUSTER_PORT ?? port);
@@ -36,7 +36,8 @@ export class TestNode {
         try {
             node.start();
             await node.until("the node runs", async () => (await node.#status("/livez")) === 200);
-            const init = spawn(roost, ["init", "--data", node.#data, "--expect", "1"], { stdio: "ignore" });
+            const words = ["init", "--data", node.#data, "--expect", "1", "--slots", "64"];
+            const init = spawn(roost, words, { stdio: "ignore" });
             const code = await new Promise((resolve) => init.once("exit", resolve).once("error", resolve));
             if (code !== 0) throw new Error(`roost init ended with ${code}`);
             await node.until("the node is ready", async () => (await node.#status("/readyz")) === 200);

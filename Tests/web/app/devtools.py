@@ -9,9 +9,10 @@ import select
 import subprocess
 
 from harness.waiting import PATIENCE
-from notifications import TAKE_TURNS, wait_until_shown
-from world import until
-from plain import FIND, PlainPage, PlainTab
+
+from .notifications import TAKE_TURNS, wait_until_shown
+from .world import LAUNCH, until
+from .plain import FIND, PlainPage, PlainTab
 
 
 class DevToolsPage(PlainPage):
@@ -80,7 +81,7 @@ class Phone(PlainTab):
 
     def __init__(self, world, name):
         name = world.new_name(name)
-        page = DevToolsPage(world.folder / name, world.launch["args"])
+        page = DevToolsPage(world.folder / name, LAUNCH["args"])
         world.contexts.append(page)
         page.command("Browser.grantPermissions", permissions=["notifications"])
         super().__init__(page, name, world.urls[0])
@@ -102,3 +103,11 @@ class Phone(PlainTab):
 
     def shows(self, text):
         wait_until_shown(self.in_worker, text, lambda shown: any(text in line for line in shown))
+
+
+def phone_and_friend(world):
+    mira, jonas = Phone(world, "mira"), world.person("jonas", node=-1)
+    for person, other in (mira, jonas), (jonas, mira):
+        person.open_chat(other.name)
+    mira.tell(jonas, "Is it ready?")
+    return mira, jonas

@@ -4,7 +4,7 @@ import io
 import random
 import struct
 
-from photos import Image
+from .photos import Image
 
 WIDTH, HEIGHT = 320, 240
 FRAMES_PER_SECOND = 10

@@ -1,6 +1,6 @@
 """Reading the notifications of Chromium's service worker."""
 
-from world import until
+from .world import until
 
 # Chromium drops a notification if `getNotifications` runs while it is being shown. So the two take turns.
 TAKE_TURNS = """() => {

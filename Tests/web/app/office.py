@@ -6,7 +6,8 @@ import json
 import signal
 
 from harness.operating import run
-from world import PATIENCE, World, nodes, until
+
+from .world import PATIENCE, World, nodes, until
 
 # A machine with little free space must not change the first sentence.
 SMALL = ["--loops", "1", "--free-bytes-min", "1M", "--media-free-percent", "0"]

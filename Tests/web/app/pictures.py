@@ -1,8 +1,8 @@
-"""What the scripts for screenshots share."""
+"""What the tools for screenshots share."""
 
 import os
 
-from world import nodes
+from .world import nodes
 
 # isort: split
 from PIL import Image

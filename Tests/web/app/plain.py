@@ -5,7 +5,7 @@ import os
 import signal
 import types
 
-from world import Tab, until
+from .world import Tab, until
 
 FIND = """([selector, text]) => [...document.querySelectorAll(selector)]
     .filter((part) => part.checkVisibility() && part.textContent.includes(text ?? ""))"""

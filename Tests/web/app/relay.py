@@ -4,20 +4,18 @@ import contextlib
 import os
 import pathlib
 import re
-import runpy
-import shutil
 import socket
 import subprocess
 import tempfile
 import unittest.mock
 
-from harness import nodes
 from harness.waiting import PATIENCE, wait_for
+from operators.setup import hosts
 
 ADDRESS = "203.0.113.7"
 
 
-class Host(runpy.run_path(str(nodes.ROOT / "Tests/operators/setup/hosts.py"))["Host"]):
+class Host(hosts.Host):
     @unittest.mock.patch.dict(os.environ)
     def setup(self, *arguments, code=0):
         # Setup takes this variable for a misspelt setting.
@@ -37,9 +35,8 @@ def is_listening():
 class Relay(contextlib.ExitStack):
     def __init__(self, options):
         super().__init__()
-        if not shutil.which("turnserver"):
-            raise SystemExit("coturn is missing. Type: sudo apt-get install -y coturn")
-        assert len(pathlib.Path("/proc/net/route").read_text().splitlines()) <= 1, "this network leads elsewhere"
+        routes = pathlib.Path("/proc/thread-self/net/route").read_text().splitlines()[1:]
+        assert not routes, "this network leads elsewhere"
         self.options = options
         self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="roost-relay-")))
         self.process = None
@@ -51,8 +48,6 @@ class Relay(contextlib.ExitStack):
         return host
 
     def set_up(self):
-        """Returns the options that setup has chosen for a node."""
-        ip("link", "set", "lo", "up")
         ip("link", "add", "outer", "up", "type", "veth", "peer", "name", "nowhere")
         ip("link", "set", "nowhere", "up")
         ip("address", "add", f"{ADDRESS}/24", "dev", "outer")
@@ -62,6 +57,9 @@ class Relay(contextlib.ExitStack):
         self.first.setup(
             "chat.example", "--proxy", "127.0.0.1", "--skip-checks", "--calls", "--relay-address", ADDRESS)
         self.first.stop()
+
+    def node_options(self):
+        """What setup has chosen for a node."""
         return [f"--{key}={value}" for key, value in re.findall(r'(turn-\w+): "(.*)"', self.first.config.read_text())]
 
     def start(self, change=lambda text: text):

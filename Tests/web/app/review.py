@@ -4,7 +4,7 @@ import io
 import os
 import pathlib
 
-from world import DESKTOP, PHONE
+from .world import DESKTOP, PHONE
 
 # isort: split
 from axe_playwright_python.base import AXE_SCRIPT

@@ -1,8 +1,5 @@
 """A tour of every screen, for the test of accessibility and for the screenshots."""
 
-from world import DESKTOP
-from review import barriers
-
 # The key in a slot has 32 bytes. With another one, the message cannot be read.
 WRONG_KEY = "(bytes) => bytes.length === 32 ? new Uint8Array(32) : bytes"
 # The headless shell has denied notifications from the start, so the page would not offer them.
@@ -179,15 +176,3 @@ def trouble(world, mira, jonas, ada):
     mira.say("")
     mira.see(".banner")
     yield "offline", mira
-
-
-def test_axe_finds_nothing_on_any_screen(world):
-    found = []
-    for number, (name, tab) in enumerate(tour(world)):
-        for theme, size in ("dark", {"width": 320, "height": 568}), ("light", DESKTOP["viewport"]):
-            tab.page.set_viewport_size(size)
-            tab.page.emulate_media(color_scheme=theme)
-            # In the short form axe sees every screen, with the two layouts in turn.
-            asks_axe = not world.is_short or theme == ("dark", "light")[number % 2]
-            found += [f"{name}, {theme}: {barrier}" for barrier in barriers(tab.page, asks_axe)]
-    assert not found, "\n".join(found)

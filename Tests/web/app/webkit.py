@@ -3,17 +3,15 @@
 import base64
 import contextlib
 import glob
-import json
 import os
 import pathlib
-import shutil
 import subprocess
-import urllib.error
-import urllib.request
 
+from harness.http_client import request
 from harness.waiting import PATIENCE
-from world import World, until
-from plain import FIND, PlainPage, PlainTab
+
+from .world import World, until
+from .plain import FIND, PlainPage, PlainTab
 
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"
 KEYS = {"Enter": "\ue007", "Escape": "\ue00c"}
@@ -49,13 +47,11 @@ class WebKitPage(PlainPage):
         self.address += "/session/" + self.command("POST", "session", capabilities={"alwaysMatch": wanted})["sessionId"]
 
     def command(self, method, path, **parameters):
-        body = json.dumps(parameters).encode() if method == "POST" else None
-        request = urllib.request.Request(f"{self.address}/{path}", body, method=method)
-        try:
-            with urllib.request.urlopen(request, timeout=2 * PATIENCE) as answer:
-                return json.load(answer)["value"]
-        except urllib.error.HTTPError as error:
-            raise DriverError(json.load(error)["value"]) from None
+        body = parameters if method == "POST" else None
+        answer = request(method, f"{self.address}/{path}", body, timeout=2 * PATIENCE)
+        if answer.status >= 300:
+            raise DriverError(answer.json()["value"])
+        return answer.json()["value"]
 
     def evaluate(self, expression, argument=None):
         script = f"const value = ({expression}); return typeof value === 'function' ? value(arguments[0]) : value"
@@ -99,8 +95,6 @@ class WebKitPage(PlainPage):
 
 class WebKitWorld(World):
     def start_browser(self):
-        if not (shutil.which("WebKitWebDriver") and shutil.which("Xvfb")):
-            raise SystemExit("WebKit is missing. Type: sudo apt-get install -y webkit2gtk-driver xvfb")
         screen = self.spawn(
             ["Xvfb", "-displayfd", "1", "-screen", "0", "1280x900x24", "-nolisten", "tcp"], stdout=subprocess.PIPE)
         # It removes its socket only if it is not killed.
@@ -108,7 +102,6 @@ class WebKitWorld(World):
         self.callback(screen.terminate)
         self.display = f":{int(screen.stdout.readline())}"
         self.visits = 0
-        self.callback(self.close_browsers)
 
     def visit(self, name, node=0):
         self.visits += 1

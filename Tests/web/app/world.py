@@ -8,7 +8,7 @@ import pathlib
 import shutil
 import subprocess
 
-from harness import nodes, packages, ports
+from harness import nodes, packages
 from harness.waiting import PATIENCE, wait_for
 
 [playwright] = packages.modules("browser", "playwright.sync_api")
@@ -19,10 +19,15 @@ DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PHONE = {"viewport": {"width": 390, "height": 844}, "has_touch": True}
 # As in some private windows.
 NO_WORKER = "if (navigator.serviceWorker) navigator.serviceWorker.register = () => Promise.reject(new Error('refused'))"
+LAUNCH = {
+    "executable_path": shutil.which("chromium"),
+    "args": [
+        "--disable-gpu", "--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream",
+        "--no-proxy-server", "--host-resolver-rules=MAP *.example 127.0.0.1"]}
 
 
-def argument_parser(description, port=ports.CHROMIUM):
-    parser = nodes.argument_parser(description, port)
+def argument_parser(description):
+    parser = nodes.argument_parser(description)
     parser.add_argument("--from-disk", action="store_true", help="serve Sources/Web as it is, without a build")
     return parser
 
@@ -41,37 +46,44 @@ def catalog(language):
     return json.loads(path.read_text()) if path.exists() else {}
 
 
+@contextlib.contextmanager
+def launch_chromium(is_short):
+    """The short form prefers the headless shell, which builds no window for each person."""
+    program = is_short and shutil.which("chromium-headless-shell") or LAUNCH["executable_path"]
+    if not program:
+        raise SystemExit("Chromium is missing. Type: sudo apt-get install -y chromium")
+    with playwright.sync_playwright() as driver:
+        with driver.chromium.launch(**{**LAUNCH, "executable_path": program}) as browser:
+            yield browser
+
+
 class World(contextlib.ExitStack):
     """Ends all its processes at the end of the `with` block."""
 
-    def __init__(self, options, is_short=False):
-        """The short form saves CPU time. It prefers Chromium's headless shell, which builds no window for each person,
-        and only those who ask for a service worker get one: it loads every file a second time."""
+    def __init__(self, options, is_short=False, browser=None):
+        """`options` has `roost`, `port` and `from_disk`. Without a browser, it launches its own. The short form saves
+        CPU time: only those who ask for a service worker get one, since it loads every file a second time."""
         super().__init__()
         self.options = options
         self.is_short = is_short
+        self.browser = browser
         self.errors = []
         self.names = set()
         self.contexts = []
 
     def start(self, size=3, **cluster):
-        self.cluster = self.enter_context(nodes.Cluster(self.options.roost, size, self.options.port, **cluster))
+        self.use(self.enter_context(nodes.Cluster(self.options.roost, size, self.options.port, **cluster)))
+
+    def use(self, cluster):
+        self.cluster = cluster
         self.nodes = self.cluster.nodes
         self.folder = pathlib.Path(self.cluster.folder)
         self.urls = [self.page_of(node.url) for node in self.nodes]
         self.start_browser()
+        self.callback(self.close_browsers)
 
     def start_browser(self):
-        if not shutil.which("chromium"):
-            raise SystemExit("Chromium is missing. Type: sudo apt-get install -y chromium")
-        self.chromium = self.enter_context(playwright.sync_playwright()).chromium
-        self.launch = {
-            "executable_path": shutil.which("chromium"),
-            "args": [
-                "--disable-gpu", "--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream",
-                "--no-proxy-server", "--host-resolver-rules=MAP *.example 127.0.0.1"]}
-        program = self.is_short and shutil.which("chromium-headless-shell") or self.launch["executable_path"]
-        self.browser = self.enter_context(self.chromium.launch(**{**self.launch, "executable_path": program}))
+        self.browser = self.browser or self.enter_context(launch_chromium(self.is_short))
 
     def spawn(self, command, **options):
         process = self.enter_context(subprocess.Popen(command, text=True, **options))
@@ -96,7 +108,7 @@ class World(contextlib.ExitStack):
         """Opens the page in a browser with storage of its own. `script` runs before the page's own."""
         options = {**DESKTOP, "reduced_motion": "reduce", "locale": "en-GB", **options}
         if on_disk:
-            context = self.chromium.launch_persistent_context(self.folder / name, **self.launch, **options)
+            context = self.browser.browser_type.launch_persistent_context(self.folder / name, **LAUNCH, **options)
         else:
             context = self.browser.new_context(**options)
         self.contexts.append(context)
@@ -144,8 +156,8 @@ class World(contextlib.ExitStack):
         asked = [page for page in self.contexts if hasattr(page, "collect_failures")]
         return self.errors + [failure for page in asked for failure in page.collect_failures()]
 
-    def close_browsers(self):
-        while self.contexts:
+    def close_browsers(self, keep=0):
+        while len(self.contexts) > keep:
             self.contexts.pop().close()
 
 

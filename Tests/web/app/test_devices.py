@@ -4,8 +4,8 @@ import io
 import random
 import string
 
-from notifications import TAKE_TURNS, wait_until_shown
-from world import same, until
+from .notifications import TAKE_TURNS, wait_until_shown
+from .world import same, until
 from PIL import Image, ImageOps
 import zxingcpp
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Renews the dashboard's screenshots in the documentation, from real nodes under load. Needs roost-bench beside roost.
 Pictures of the whole page stay in .build/screenshots.
 """
@@ -6,13 +5,13 @@ Pictures of the whole page stay in .build/screenshots.
 import subprocess
 import time
 
-from office import SMALL, Office
-from pictures import PAGES, prefer_inter, save_small
-from world import PHONE, argument_parser, nodes, ports
+from web.app.office import SMALL, Office
+from web.app.pictures import PAGES, prefer_inter, save_small
+from web.app.world import PHONE, argument_parser, nodes
 
 FOLDER = nodes.ROOT / ".build/screenshots"
 
-parser = argument_parser(__doc__, ports.DASHBOARD)
+parser = argument_parser(__doc__)
 parser.add_argument("--rate", default="200", help="messages a second (default: 200)")
 parser.add_argument("--seconds", type=int, default=120, help="how long the plots fill (default: 120)")
 options = parser.parse_args()

@@ -1,7 +1,7 @@
 """Phones as they are: frozen tabs, Apple's rules, and keys that cannot be read again."""
 
-from world import PHONE, same, until
-from devtools import Phone
+from .world import PHONE, same, until
+from .devtools import phone_and_friend
 
 IPHONE = {**PHONE, "user_agent": "Mozilla/5.0 (iPhone; CPU iPhone OS 18_7 like Mac OS X) Version/26.0 Safari/604.1"}
 # iOS stops a page without telling it.
@@ -69,14 +69,6 @@ SAFARI = """
         return response;
     };
 """
-
-
-def phone_and_friend(world):
-    mira, jonas = Phone(world, "mira"), world.person("jonas", node=-1)
-    for person, other in (mira, jonas), (jonas, mira):
-        person.open_chat(other.name)
-    mira.tell(jonas, "Is it ready?")
-    return mira, jonas
 
 
 def test_a_push_shows_its_message_while_a_tab_is_frozen(world):

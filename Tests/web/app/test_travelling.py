@@ -1,15 +1,15 @@
-#!/usr/bin/env python3
 """A person in a browser logs in at another region, has her chats, contacts and waiting messages, and moves there."""
 
-from harness import nodes, ports, regions
+from harness import regions
 from harness.operating import run
-from world import World, argument_parser, same
 
-options = argument_parser(__doc__, ports.REGIONS + 70).parse_args()
-with World(options, is_short=True) as world:
-    world.start(1, slots=8)
+from .world import same
+
+
+def test_chats_and_messages_follow_a_traveller(roost, start_cluster, world_of):
+    world = world_of(start_cluster(1, slots=8))
     [europe] = world.nodes
-    [asia] = world.enter_context(nodes.Cluster(options.roost, 1, options.port + 10, slots=8)).nodes
+    [asia] = start_cluster(1, slots=8).nodes
     mira, jonas = world.pair()
     mira.api("PUT", f"contacts/{jonas.name}", {})
     mira.tell(jonas, "Before the journey")
@@ -24,7 +24,6 @@ with World(options, is_short=True) as world:
     abroad.see(".mine", "Before the journey")
     abroad.until("document.querySelector('.msg img')?.naturalWidth === 800")
     same(abroad.api("GET", "contacts")["contacts"], [jonas.name])
-    print("✓ the chats, a photo and the contacts are at the other region's address", flush=True)
 
     for tab in mira, abroad:
         tab.page.close()
@@ -33,9 +32,8 @@ with World(options, is_short=True) as world:
     abroad = abroad.another(f"#/chat/{jonas.name}")
     abroad.see(".msg", "While you fly")
     jonas.tick("While you fly", "Read")
-    print("✓ a message that has waited at home arrives", flush=True)
 
-    run(options.roost, "user", "move", mira.name, "--region", "asia", "--data", europe.folder / "data")
+    run(roost, "user", "move", mira.name, "--region", "asia", "--data", europe.folder / "data")
     abroad.tell(jonas, "I live here now")
     asia.kill()
     jonas.say("Are you there?")
@@ -43,5 +41,3 @@ with World(options, is_short=True) as world:
     asia.start()
     abroad.see(".msg", "Are you there?")
     same(abroad.texts()[-3:], ["While you fly", "I live here now", "Are you there?"])
-    same(world.page_errors(), [])
-    print("✓ after her move, a message to the silent region waits and leaves by itself")

@@ -3,7 +3,9 @@
 import shutil
 import signal
 
-from world import nodes, same, until
+import pytest
+
+from .world import nodes, same, until
 
 
 def test_photo_and_offline_with_a_reload(world):
@@ -51,10 +53,11 @@ def test_upload_continues_after_a_reload(world):
     assert download.value.path().read_bytes() == path.read_bytes()
 
 
+@pytest.mark.needs("nodejs")
 def test_new_release_waits_for_the_person(world):
     copy = world.folder / "release"
     for folder in "Sources/Web", "Tests/web":
-        shutil.copytree(nodes.ROOT / folder, copy / folder)
+        shutil.copytree(nodes.ROOT / folder, copy / folder, ignore=shutil.ignore_patterns("__pycache__"))
     mira = world.person("mira", url=world.serve(copy, world.nodes[0].url), has_worker=True)
     mira.wait_for_worker()
     # One file comes from another release, as during an upgrade: the worker must refuse them all.

@@ -1,18 +1,20 @@
-#!/usr/bin/env python3
-"""Chromium, Firefox and WebKit play each other's voice messages, and a video of 80 MB before it has loaded. Needs
-Debian's chromium, firefox-esr, webkit2gtk-driver, gstreamer1.0-libav, pulseaudio and xvfb, and pip.
-"""
+"""Chromium, Firefox and WebKit play each other's voice messages, and a video of 80 MB before it has loaded."""
 
 import os
-import shutil
+import unittest.mock
 
-import films
-import playing
-from harness import ports
+import pytest
+
 from harness.marionette import Firefox
-from plain import FIND, PlainPage, PlainTab
-from webkit import ELEMENT, ENVIRONMENT, KEYS, WebKitPage, WebKitWorld
-from world import HERE, World, argument_parser, same, until
+
+from . import films, playing
+from .plain import FIND, PlainPage, PlainTab
+from .webkit import ELEMENT, ENVIRONMENT, KEYS, WebKitPage, WebKitWorld
+from .world import HERE, World, until
+
+pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.needs(
+    "chromium", "chromium-headless-shell", "firefox-esr", "webkit2gtk-driver", "gstreamer1.0-libav", "pulseaudio",
+    "xvfb")]
 
 VIDEO_BYTES = 80_000_000
 PREFERENCES = {
@@ -55,8 +57,6 @@ class MixedWorld(WebKitWorld):
 
     def start_loudspeaker(self):
         """Firefox plays no sound without a device for it."""
-        if not shutil.which("pulseaudio"):
-            raise SystemExit("PulseAudio is missing. Type: sudo apt-get install -y pulseaudio")
         socket = self.folder / "sound"
         self.spawn(
             ["pulseaudio", "-n", "--exit-idle-time=-1", "--log-level=0", "--realtime=no", "--high-priority=no",
@@ -64,7 +64,7 @@ class MixedWorld(WebKitWorld):
              f"--load=module-native-protocol-unix auth-anonymous=1 socket={socket}"],
             env={**os.environ, **ENVIRONMENT, "HOME": self.folder, "XDG_RUNTIME_DIR": self.folder})
         until("PulseAudio", socket.exists)
-        os.environ["PULSE_SERVER"] = f"unix:{socket}"
+        self.enter_context(unittest.mock.patch.dict(os.environ, PULSE_SERVER=f"unix:{socket}"))
 
     def visit(self, name):
         if name == "chromium":
@@ -76,7 +76,24 @@ class MixedWorld(WebKitWorld):
         return PlainTab(page, name, self.urls[0])
 
 
-def check_voices(people):
+@pytest.fixture(scope="module")
+def shared_world(own_network, world_options):
+    """It launches its own Chromium, which must start after the loudspeaker."""
+    with MixedWorld(world_options, is_short=True) as world:
+        world.start(1, slots=64)
+        yield world
+
+
+@pytest.fixture(scope="module")
+def people(shared_world):
+    people = [shared_world.person(name) for name in ("chromium", "firefox", "webkit")]
+    group = people[0].make_group("Engines", *people[1:])
+    for person in people:
+        person.open_chat(group)
+    return people
+
+
+def test_each_engine_plays_the_voices_of_the_others(world, people):
     chromium, firefox, _ = people
     for count, speaker in enumerate([chromium, firefox], start=1):
         playing.record(speaker, 2)
@@ -100,7 +117,8 @@ def check_voices(people):
         print(f"✓ {listener.name} plays AAC in fragmented MP4", flush=True)
 
 
-def check_video(people, path):
+def test_a_video_plays_before_it_has_loaded(world, people):
+    path = world.folder / "noise.webm"
     seconds = films.write(path, VIDEO_BYTES)
     people[0].attach(path)
     people[0].say("")
@@ -115,19 +133,3 @@ def check_video(people, path):
         # WebKit reads ahead as fast as it can, so its figure depends on the machine.
         assert begun < VIDEO_BYTES / (1 if viewer.name == "webkit" else 10) and jumped < VIDEO_BYTES, figures
         print(f"✓ {figures}", flush=True)
-
-
-def main():
-    with MixedWorld(argument_parser(__doc__, ports.PLAYERS).parse_args(), is_short=True) as world:
-        world.start(1)
-        people = [world.person(name) for name in ("chromium", "firefox", "webkit")]
-        group = people[0].make_group("Engines", *people[1:])
-        for person in people:
-            person.open_chat(group)
-        check_voices(people)
-        check_video(people, world.folder / "noise.webm")
-        same(world.page_errors(), [])
-
-
-if __name__ == "__main__":
-    main()

@@ -1,15 +1,21 @@
-"""The scenarios of `calling`."""
+"""People call each other in Chromium, directly and through a coturn that `roost setup` has configured.
 
-import json
+All runs in a network of its own, which leads nowhere.
+"""
+
 import re
-import urllib.error
-import urllib.request
+
+import pytest
 
 from harness import nodes
-from phones import phone_and_friend
-from relay import ADDRESS
-from review import review
-from world import Terminal, same, until
+from harness.http_client import request
+
+from .devtools import phone_and_friend
+from .relay import ADDRESS, Relay
+from .review import review
+from .world import Terminal, World, same, until
+
+pytestmark = pytest.mark.needs("root", "coturn", "iproute2")
 
 # Keeps the connections, the tracks and the long timers. Small pictures save CPU time.
 WATCH = """if (navigator.mediaDevices) {
@@ -31,6 +37,25 @@ WATCH = """if (navigator.mediaDevices) {
     document.addEventListener("loadeddata", notice, true);
 }"""
 STATISTICS = "async () => [...(await connections.at(-1).getStats()).values()]"
+
+
+@pytest.fixture(scope="module")
+def relay(own_network, world_options):
+    with Relay(world_options) as relay:
+        relay.set_up()
+        yield relay
+
+
+@pytest.fixture(autouse=True)
+def restart_relay(relay):
+    relay.start()
+
+
+@pytest.fixture(scope="module")
+def shared_world(relay, chromium, world_options):
+    with World(world_options, is_short=True, browser=chromium) as world:
+        world.start(1, options=relay.node_options(), slots=8)
+        yield world
 
 
 def people(world, *names, **options):
@@ -77,21 +102,17 @@ def is_told(tab, words):
 
 def test_the_relay_reaches_no_other_address(world, relay):
     url, token = f"{world.nodes[0].url}/v1/calls/relay", nodes.register(world.nodes[0], "iris")
-    with urllib.request.urlopen(urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})) as answer:
-        same(answer.headers["Cache-Control"], "no-store")
-        [login] = json.load(answer)["iceServers"]
+    answer = request("GET", url, token=token).ok()
+    same(answer.headers["Cache-Control"], "no-store")
+    [login] = answer.json()["iceServers"]
     assert "iris" not in login["username"]
     for address in "10.77.0.1", "192.168.77.1", "127.0.0.77", "198.51.100.77":
         said = relay.ask_for(address, login)
         assert "error 403" in said, said
-    try:
-        urllib.request.urlopen(url)
-        raise AssertionError("a login without a token")
-    except urllib.error.HTTPError as refusal:
-        same(refusal.code, 401)
+    same(request("GET", url).status, 401)
 
 
-def test_setup_keeps_the_relay_and_hands_it_to_new_hosts(_, relay):
+def test_setup_keeps_the_relay_and_hands_it_to_new_hosts(relay):
     first, second = relay.first, relay.host("second", 60)
     before = first.files()
     said = first.setup("--calls", "--skip-checks")
@@ -173,7 +194,8 @@ def test_strangers_use_only_the_relay_and_each_end_has_its_words(world, relay):
         is_over(tab, "The call could not be connected")
 
 
-def long_all_devices_ring_and_one_gets_the_call(world, _):
+@pytest.mark.long
+def test_all_devices_ring_and_one_gets_the_call(world):
     mira, jonas = people(world, "mira", "jonas")
     laptop = world.visit(jonas.name, script=WATCH).log_in()
     jonas.add_device(laptop.see(".digits").inner_text())
@@ -189,7 +211,8 @@ def long_all_devices_ring_and_one_gets_the_call(world, _):
     is_over(jonas, "Voice call, ")
 
 
-def long_two_calls_that_cross_become_one(world, _):
+@pytest.mark.long
+def test_two_calls_that_cross_become_one(world):
     mira, jonas = people(world, "mira", "jonas")
     for tab, other in (mira, jonas), (jonas, mira):
         tab.open_chat(other.name)
@@ -204,7 +227,8 @@ def long_two_calls_that_cross_become_one(world, _):
     flows(mira, jonas)
 
 
-def long_a_call_comes_back_after_a_restart_of_the_relay(world, relay):
+@pytest.mark.long
+def test_a_call_comes_back_after_a_restart_of_the_relay(world, relay):
     mira, jonas = people(world, "mira", "jonas")
     dial(mira, jonas)
     jonas.click("#call-answer")
@@ -222,7 +246,8 @@ def long_a_call_comes_back_after_a_restart_of_the_relay(world, relay):
         is_told(tab, "relay for calls does not work")
 
 
-def long_a_push_rings_and_the_terminal_shows_a_line(world, _):
+@pytest.mark.long
+def test_a_push_rings_and_the_terminal_shows_a_line(world):
     mira, jonas = phone_and_friend(world)
 
     def is_pushed(text):
@@ -247,7 +272,8 @@ def long_a_push_rings_and_the_terminal_shows_a_line(world, _):
     assert "newer app" not in (tom.folder / "output").read_text()
 
 
-def long_the_screens_have_no_barriers_without_a_relay(world, _):
+@pytest.mark.long
+def test_the_screens_have_no_barriers_without_a_relay(world):
     tabs = people(world, "mira") + people(world, "layla", locale="ar")
     for tab in tabs:
         tab.page.route("**/v1/calls/relay", lambda route: route.fulfill(json={"iceServers": []}))
@@ -273,7 +299,8 @@ def long_the_screens_have_no_barriers_without_a_relay(world, _):
         review(tab, "call-bar")
 
 
-def long_a_relay_behind_a_router_works_over_tcp(world, relay):
+@pytest.mark.long
+def test_a_relay_behind_a_router_works_over_tcp(world, relay):
     relay.start(lambda text: f"{text}external-ip=198.51.100.77/{ADDRESS}\nno-udp\n")
     mira, jonas = people(world, "mira", "jonas")
     dial(mira, jonas, "video")

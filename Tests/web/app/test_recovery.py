@@ -6,8 +6,10 @@ import shutil
 import subprocess
 import time
 
-from review import review
-from world import PASSWORD, Terminal, nodes, same, until
+from harness import build
+
+from .review import review
+from .world import PASSWORD, Terminal, nodes, same, until
 
 NEW_PASSWORD = "battery staple"
 OTHER_CODE = "async () => (await import('/recovery/code.js')).createCode()"
@@ -78,7 +80,7 @@ def link(world, first):
 
 
 def test_lose_the_phone_and_keep_everything(world):
-    count, photos = (10_000, 50) if world.options.long else (300, 1)
+    count, photos = (10_000, 50) if build.IS_LONG else (300, 1)
     mira, jonas = world.pair()
     act(mira, FILL, {"chat": jonas.name, "count": count})
     mira.tell(jonas, "Marmalade for you")

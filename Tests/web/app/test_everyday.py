@@ -1,7 +1,7 @@
 """Forwarding, polls, mentions, settings of groups, and chats that are archived, deleted or closed."""
 
-from review import review
-from world import Terminal, same
+from .review import review
+from .world import Terminal, same
 
 
 def showing(path, selector, *buttons):

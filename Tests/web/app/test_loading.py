@@ -1,6 +1,6 @@
 """What the first screen loads, and how the rest follows."""
 
-from world import nodes
+from .world import nodes
 
 FIRST_SCREEN_BYTES_MAX = 150_000
 # The worker begins after the first screen. Held back, it leaves each visit as cold as the first.

@@ -1,12 +1,12 @@
 """The page, the terminal and the nodes read what people type as Tests/Vectors/typed.json says."""
 
 import json
-import urllib.error
 import urllib.parse
-import urllib.request
 
 from harness import nodes
-from world import PASSWORD, Terminal, same, until
+from harness.http_client import request
+
+from .world import PASSWORD, Terminal, same, until
 
 TABLE = json.loads((nodes.ROOT / "Tests/Vectors/typed.json").read_text())
 IRIS = {"name": "iris", "email": "iris+x@example.org", "mobile": "+491712345678"}
@@ -17,14 +17,8 @@ def check_nodes(node):
     token = nodes.register(node, "iris")
 
     def ask(method, path, **body):
-        request = urllib.request.Request(
-            f"{node.url}/v1/{path}", json.dumps(body).encode() if body else None,
-            {"Authorization": f"Bearer {token}"}, method=method)
-        try:
-            with urllib.request.urlopen(request) as answer:
-                return json.load(answer)
-        except urllib.error.HTTPError as refusal:
-            return {"status": refusal.code}
+        answer = request(method, f"{node.url}/v1/{path}", body or None, token=token)
+        return answer.json() if answer.status < 300 else {"status": answer.status}
 
     ask("PATCH", "me", privacy={"findableByEmail": "everyone"})
     same(ask("PUT", "me/email", email="Iris <Iris+X@example.org>")["email"], IRIS["email"])

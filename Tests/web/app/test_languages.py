@@ -1,8 +1,8 @@
 """The page in other languages than English."""
 
-from devtools import Phone
-from review import review
-from world import same
+from .devtools import Phone
+from .review import review
+from .world import same
 
 LANGUAGE = "[document.documentElement.lang, document.dir]"
 

@@ -3,12 +3,10 @@
 import io
 import wave
 
-import films
-import photos
-import playing
-from photos import Image
-from review import review
-from world import HERE, PHONE, Terminal, same
+from . import films, photos, playing
+from .photos import Image
+from .review import review
+from .world import HERE, PHONE, Terminal, same
 
 SAMPLES = HERE / "samples"
 FULL_BAR = ".wave [d*='v21.25']"

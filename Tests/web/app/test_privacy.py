@@ -2,8 +2,8 @@
 
 import base64
 
-import photos
-from world import PHONE, same, until
+from . import photos
+from .world import PHONE, same, until
 from PIL import ImageCms
 
 NEWEST = "document.querySelector('.app').home.list[0].last"

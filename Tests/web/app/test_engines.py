@@ -1,7 +1,7 @@
 """What must work in every engine. These scenarios run in Chromium and in WebKit: see plain.py for their means."""
 
-import photos
-from world import same
+from . import photos
+from .world import same
 
 SHOWS_PHOTO = "document.querySelector('.photo img')?.naturalWidth === 80"
 

@@ -1,6 +1,6 @@
-"""What must do no harm. Deleted storage and tabs that open at once are in devices.py."""
+"""What must do no harm. Deleted storage and tabs that open at once are in test_devices.py."""
 
-from world import same
+from .world import same
 
 MARKUP = "\"><img src=x onerror=alert(1)><u>&amp;"
 # Changes the type in a payload, as a newer client would write it.

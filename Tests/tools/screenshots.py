@@ -1,21 +1,19 @@
-#!/usr/bin/env python3
 """Takes a screenshot of each screen: desktop and phone, light and dark. Writes them to .build/screenshots, with one
 sheet for each screen that shows all four. Uses the font Inter if it is installed (Debian's fonts-inter).
 """
 
 import pathlib
 
-from harness import ports
-from world import DESKTOP, PHONE, World, argument_parser, nodes
+from web.app.world import DESKTOP, PHONE, World, argument_parser, nodes
 from PIL import Image
-from pictures import PAGES, prefer_inter, save_small
-from screens import tour
+from web.app.pictures import PAGES, prefer_inter, save_small
+from web.app.screens import tour
 
 FOLDER = nodes.ROOT / ".build/screenshots"
 VARIANTS = [("phone", "dark"), ("phone", "light"), ("desktop", "dark"), ("desktop", "light")]
 GAP = 16
 
-parser = argument_parser(__doc__, ports.SCREENSHOTS)
+parser = argument_parser(__doc__)
 parser.add_argument("--prototype", type=pathlib.Path, help="the design's index.html: a second row on each sheet")
 parser.add_argument("--pages", action="store_true", help="also replace the screenshots in the documentation")
 options = parser.parse_args()

@@ -1,6 +1,6 @@
 """What authors and readers see when a message does not arrive."""
 
-from world import Tab, Terminal, same
+from .world import Tab, Terminal, same
 
 
 def test_lost_phone(world):

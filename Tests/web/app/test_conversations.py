@@ -5,7 +5,7 @@ import pathlib
 import re
 import subprocess
 
-from world import PHONE, Terminal, nodes, same
+from .world import PHONE, Terminal, nodes, same
 
 
 def test_register_and_talk(world):

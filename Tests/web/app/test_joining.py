@@ -1,6 +1,6 @@
-#!/usr/bin/env python3
 """People get into a server in Chromium: by invitation, by a reset link, and through oidc-provider-mock. They also
-report a message, and meet the new holder of a name. axe checks each screen at the size of a phone.
+report a message, and meet the new holder of a name. axe checks each screen at the size of a phone, and with --long
+in a second layout. ROOST_SHOTS=FOLDER saves a picture of each.
 """
 
 import os
@@ -10,23 +10,56 @@ import subprocess
 import sys
 import tempfile
 
-from world import PHONE, World, argument_parser, packages, ports, same, until
+import pytest
 
-# isort: split
-from review import barriers
+from harness import build, packages
+
+from .review import barriers
+from .world import PHONE, World, same, until
 
 IS_LINKED = "document.querySelector('.app')?.home.client.trust.standing === 'listed'"
 
 
-def roost(*words):
-    return subprocess.check_output([options.roost, *words, "--data", world.nodes[0].folder / "data"], text=True)
+def is_listening(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def link_of(*words):
-    return re.search(r"http\S+#\S+", roost(*words))[0]
+@pytest.fixture(scope="session")
+def provider_package():
+    """Its scope puts it before `own_network`, where pip reaches nothing."""
+    return packages.install("oidc")
 
 
-def visit(name, url=None):
+@pytest.fixture(scope="module")
+def shared_world(provider_package, chromium, world_options):
+    # Links and the provider lead to the node's own page.
+    world_options.from_disk = False
+    with World(world_options, is_short=not build.IS_LONG, browser=chromium) as world:
+        port = world_options.port + 40
+        world.spawn(
+            [sys.executable, "-m", "oidc_provider_mock", "--port", str(port)], stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL, env={**os.environ, "PYTHONPATH": str(provider_package)})
+        secret = world.enter_context(tempfile.NamedTemporaryFile("w"))
+        print("any secret", file=secret, flush=True)
+        world.start(1, slots=8, options=[
+            "--oidc-issuer", f"http://localhost:{port}", "--oidc-client-id", "roost",
+            "--oidc-client-secret", secret.name, "--oidc-label", "Acme"])
+        operate(world, "sign-up", "invitation", "--users-invite")
+        until("the provider listens", lambda: is_listening(port))
+        yield world
+
+
+def operate(world, *words):
+    data = world.nodes[0].folder / "data"
+    return subprocess.check_output([world.options.roost, *words, "--data", data], text=True)
+
+
+def link_of(world, *words):
+    return re.search(r"http\S+#\S+", operate(world, *words))[0]
+
+
+def visit(world, name, url=None):
     tab = world.visit(name, url=url, **PHONE)
     # The mock's pages name a style sheet on the internet.
     tab.context.route(re.compile("^https:"), lambda route: route.abort())
@@ -35,10 +68,10 @@ def visit(name, url=None):
 
 def look(tab, screen, selector, text=None):
     tab.see(selector, text)
-    if options.screenshots:
-        tab.page.screenshot(path=f"{options.screenshots}/{screen}.png")
+    if folder := os.environ.get("ROOST_SHOTS"):
+        tab.page.screenshot(path=f"{folder}/{screen}.png")
     same(barriers(tab.page, True), [])
-    if options.long:
+    if build.IS_LONG:
         tab.page.set_viewport_size({"width": 320, "height": 568})
         tab.page.emulate_media(color_scheme="dark")
         same(barriers(tab.page, True), [])
@@ -63,11 +96,11 @@ def confirm(tab, subject):
     tab.see("dialog", "Confirmed")
 
 
-def test_invitations_reports_and_a_new_holder():
-    mira = visit("mira")
+def test_invitations_reports_and_a_new_holder(world):
+    mira = visit(world, "mira")
     look(mira, "by-invitation", ".card", "You need an invitation")
     mira.push("I have a link")
-    mira.page.fill("#field-0", f"Come in: <{link_of('invite')}>.")
+    mira.page.fill("#field-0", f"Come in: <{link_of(world, 'invite')}>.")
     mira.push("Open it")
     mira.see("h1", "You are invited")
     mira.sign_up().api("PATCH", "me", {"displayName": "Mira <b>Holm"})
@@ -92,7 +125,7 @@ def test_invitations_reports_and_a_new_holder():
     mira.click(".row:has-text('of 10') button")
     mira.see_no(".row", "of 10")
 
-    jonas, late = visit("jonas", link), visit("late", link)
+    jonas, late = visit(world, "jonas", link), visit(world, "late", link)
     look(jonas, "invited", "h1", "Mira <b>Holm invites you")
     late.see("p", "Sunday table")
     jonas.sign_up().click(".row", "Sunday table")
@@ -108,20 +141,20 @@ def test_invitations_reports_and_a_new_holder():
     look(mira, "report", "dialog")
     mira.push("Report it")
     mira.see_no("dialog")
-    reports = roost("reports", "--json")
+    reports = operate(world, "reports", "--json")
     assert all(part in reports for part in ("Buy my eggs", "Advertising", "jonas", "mira")), reports
 
     mira.open_chat("jonas")
     mira.say("Stop that")
     mira.tick("Stop that", "Delivered")
     mira.go("")
-    roost("user", "delete", "jonas", "--yes")
+    operate(world, "user", "delete", "jonas", "--yes")
     with mira.page.expect_response("**/v1/users/jonas"):
         mira.open_chat("jonas")
     mira.go("")
-    roost("user", "release", "jonas", "--yes")
+    operate(world, "user", "release", "jonas", "--yes")
     late.name = "jonas"
-    late.page.goto(link_of("invite"))
+    late.page.goto(link_of(world, "invite"))
     late.sign_up().open_chat("mira")
     mira.open_chat("jonas")
     look(mira, "new-holder", ".ask", "This may be another person")
@@ -131,18 +164,18 @@ def test_invitations_reports_and_a_new_holder():
     mira.tell(late, "Hello")
 
 
-def test_a_login_at_the_provider_gives_an_account_and_no_keys():
-    ada = visit("ada")
+def test_a_login_at_the_provider_gives_an_account_and_no_keys(world):
+    ada = visit(world, "ada")
     sign_on(ada, "Ada@example.org")
     look(ada, "stranger", "h1", "By invitation only")
-    ada.page.goto(link_of("invite"))
+    ada.page.goto(link_of(world, "invite"))
     sign_on(ada, "Ada@example.org")
     look(ada, "name", "h1", "Choose your user name")
     same(ada.page.input_value("#name"), "ada")
     ada.push("Create account")
     ada.until(IS_LINKED)
 
-    second = visit("ada", f"{world.urls[0]}v1/sso/return?code=of-another&state=browser")
+    second = visit(world, "ada", f"{world.urls[0]}v1/sso/return?code=of-another&state=browser")
     second.see("h1", "This login began elsewhere")
     second.push("Open Roost")
     sign_on(second, "Ada@example.org")
@@ -161,19 +194,19 @@ def test_a_login_at_the_provider_gives_an_account_and_no_keys():
     second.see(".hint", "You can log in with Acme")
 
 
-def test_a_reset_link_works_once_also_where_passwords_are_off():
-    roost("user", "add", "olga", "--password", "forgotten by now")
-    roost("sign-up", "closed")
-    os.environ["ROOST_OIDC_ONLY"] = "true"
+def test_a_reset_link_works_once_also_where_passwords_are_off(world, monkeypatch):
+    operate(world, "user", "add", "olga", "--password", "forgotten by now")
+    operate(world, "sign-up", "closed")
+    monkeypatch.setenv("ROOST_OIDC_ONLY", "true")
     world.nodes[0].kill()
     world.revive()
-    link = link_of("user", "reset-password", "olga")
-    olga = visit("olga", link)
+    link = link_of(world, "user", "reset-password", "olga")
+    olga = visit(world, "olga", link)
     look(olga, "reset", "h1", "Choose a new password")
     olga.enter_password()
     olga.until(IS_LINKED)
     # A browser that is logged in stays the same device.
-    olga.page.goto(link_of("user", "reset-password", "olga"))
+    olga.page.goto(link_of(world, "user", "reset-password", "olga"))
     olga.enter_password("the third one")
     olga.push("Open Roost")
     olga.see(".app")
@@ -183,47 +216,10 @@ def test_a_reset_link_works_once_also_where_passwords_are_off():
     olga.enter_password("the third one")
     look(olga, "connected", ".hint", "You can log in with Acme")
 
-    second = visit("olga", link)
+    second = visit(world, "olga", link)
     second.see("h1", "This link has ended")
     second.push("Go to the login")
     look(second, "closed", ".card", "no new accounts")
     second.see_no("#password")
     sign_on(second, "4711")
     second.see("h1", "Is it you, olga?")
-
-
-def is_listening(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
-
-
-parser = argument_parser(__doc__, ports.SINGLE_SIGN_ON + 50)
-parser.add_argument("--long", action="store_true", help="with service workers, and axe in a second layout")
-parser.add_argument("--only", default="", metavar="PATTERN", help="run the scenarios whose names match")
-parser.add_argument("--screenshots", metavar="FOLDER", help="save a picture of each screen")
-options = parser.parse_args()
-if options.from_disk:
-    parser.error("--from-disk does not work here: links and the provider lead to the node's own page")
-with World(options, is_short=not options.long) as world:
-    port = options.port + 40
-    world.spawn(
-        [sys.executable, "-m", "oidc_provider_mock", "--port", str(port)], stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL, env={**os.environ, "PYTHONPATH": str(packages.install("oidc"))})
-    secret = world.enter_context(tempfile.NamedTemporaryFile("w"))
-    print("any secret", file=secret, flush=True)
-    world.start(1, slots=8, options=[
-        "--oidc-issuer", f"http://localhost:{port}", "--oidc-client-id", "roost", "--oidc-client-secret", secret.name,
-        "--oidc-label", "Acme"])
-    roost("sign-up", "invitation", "--users-invite")
-    until("the provider listens", lambda: is_listening(port))
-    for test in [value for name, value in globals().items() if re.match(f"test_.*{options.only}", name)]:
-        try:
-            test()
-            same(world.page_errors(), [])
-        except Exception:
-            for page in (page for context in world.contexts for page in context.pages):
-                print(f"{page.url} shows: {page.inner_text('body')!r}")
-            print(*world.errors, (world.nodes[0].folder / "log").read_text()[-1000:], sep="\n")
-            raise
-        print(f"✓ {test.__name__}", flush=True)
-        world.close_browsers()

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Measures the browser client against its targets, with three nodes and browser profiles on the disk. Run it on a quiet
 machine. Exits with 1 if a median misses its target.
 """
@@ -6,8 +5,7 @@ machine. Exits with 1 if a median misses its target.
 import statistics
 import subprocess
 
-from harness import ports
-from world import HERE, World, argument_parser
+from web.app.world import HERE, World, argument_parser
 
 STORED = 10_000
 # Notes when each text is on the screen: after the frame that paints it. Both browsers have the machine's clock.
@@ -37,7 +35,7 @@ def report(what, times, target):
     return median < target
 
 
-options = argument_parser(__doc__, ports.BENCHMARKS).parse_args()
+options = argument_parser(__doc__).parse_args()
 with World(options) as world:
     world.start()
     mira, jonas = (world.person(name, node=n, script=WATCH, on_disk=True) for n, name in enumerate(["mira", "jonas"]))

@@ -1,0 +1,34 @@
+"""The tests of the browser client that are written in JavaScript."""
+
+import os
+import subprocess
+
+import pytest
+
+from harness import build
+
+pytestmark = pytest.mark.needs("nodejs")
+
+
+def run(script, *arguments, **variables):
+    subprocess.run(
+        ["node", f"Tests/web/{script}", *arguments], cwd=build.ROOT, env={**os.environ, **variables}, check=True)
+
+
+@pytest.mark.needs("node-typescript")
+def test_modules_in_node():
+    run("run.js")
+
+
+def test_devices_with_a_real_node(roost, port):
+    run("with-node.js", roost, ROOST_CLUSTER_PORT=str(port))
+
+
+@pytest.mark.needs("node-typescript")
+def test_client_as_it_is_served(roost, port):
+    run("served.js", roost, ROOST_CLUSTER_PORT=str(port))
+
+
+@pytest.mark.needs("chromium")
+def test_modules_in_chromium(own_network):
+    run("browser.js", "chromium")
