@@ -7,10 +7,10 @@ import shutil
 import socket
 import ssl
 import subprocess
-import urllib.request
 
 from .certificates import Authority
-from .waiting import PATIENCE, wait_for
+from .http_client import request
+from .waiting import wait_for
 
 
 def is_open(port: int) -> bool:
@@ -36,7 +36,6 @@ class Pebble:
         self.processes: list[subprocess.Popen[bytes]] = []
 
     def start(self, lifetime_seconds: int = 90 * 86400, reuses_checks: bool = False) -> None:
-        assert shutil.which("pebble"), "Type: sudo apt-get install -y pebble"
         acme, management, names, names_management = (f"127.0.0.1:{self.port + offset}" for offset in range(4))
         settings = self.folder / "pebble.json"
         settings.write_text(json.dumps({"pebble": {
@@ -53,9 +52,8 @@ class Pebble:
                 self.processes.append(subprocess.Popen(command, stdout=log, stderr=log, env=environment))
             wait_for(command[0], lambda port=port: is_open(port) and is_open(port + 1))
         context = ssl.create_default_context(cafile=self.trust)
-        with urllib.request.urlopen(f"https://{management}/roots/0", timeout=PATIENCE, context=context) as root:
-            with open(self.trust, "ab") as trust:
-                trust.write(root.read())
+        with open(self.trust, "ab") as trust:
+            trust.write(request("GET", f"https://{management}/roots/0", context=context).ok().body)
 
     def stop(self) -> None:
         while self.processes:

@@ -10,7 +10,9 @@ import socket
 import ssl
 import subprocess
 import tempfile
-import unittest
+import unittest.mock
+
+import pytest
 
 from harness import nodes
 from harness.pebble import is_open
@@ -78,8 +80,9 @@ class Node(nodes.Node):
         return float(re.search(rf"(?m)^{re.escape(name)} (\S+)", self.admin("/metrics"))[1])
 
 
+@pytest.mark.usefixtures("for_unittest")
 class Case(unittest.TestCase):
-    roost: pathlib.Path
+    program: pathlib.Path
     port: int
 
     def run(self, result=None):
@@ -91,15 +94,19 @@ class Case(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
 
+    def trust(self, file):
+        self.enterContext(unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=file))
+
     def node(self, number, *options):
-        node = Node(self.roost, self.folder, number, self.port, options)
+        node = Node(self.program, self.folder, number, self.port, options)
         self.addCleanup(node.kill)
         return node
 
     def command(self, *words, code=0):
         result = subprocess.run(
-            [self.roost, *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-            text=True, timeout=PATIENCE, env={**os.environ, "XDG_STATE_HOME": str(self.folder)})
+            [self.program, *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT, text=True, timeout=PATIENCE,
+            env={**os.environ, "XDG_STATE_HOME": str(self.folder)})
         if code is not None:
             self.assertEqual(result.returncode, code, result.stdout)
         return result.stdout

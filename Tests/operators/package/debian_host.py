@@ -7,10 +7,11 @@ import select
 import shutil
 import subprocess
 
-import sandbox
 from harness import packages
 from harness.waiting import PATIENCE, wait_for
-from sandbox import run
+
+from . import sandbox
+from .sandbox import run
 
 PACKAGES = ["debootstrap", "systemd-container"]
 # The sandbox reaches no mirror. So apt's cache gets what the hosts will install.

@@ -3,7 +3,7 @@
 import os
 import subprocess
 
-from sandbox import run
+from .sandbox import run
 
 PACKAGES = ["podman", "crun"]
 IMAGE = "localhost/roost"

@@ -5,11 +5,12 @@ import os
 import pathlib
 import socket
 import ssl
-import urllib.request
 
 from harness.certificates import Authority
+from harness.http_client import request
 from harness.waiting import PATIENCE, wait_for
-from sandbox import DOMAIN, GATEWAY, spawn
+
+from .sandbox import DOMAIN, GATEWAY, spawn
 
 DIRECTORY = "https://authority.example.org:14000/dir"
 
@@ -17,10 +18,10 @@ DIRECTORY = "https://authority.example.org:14000/dir"
 def fetch(url, context=None):
     """Returns the body, or None after any failure."""
     try:
-        with urllib.request.urlopen(url, timeout=PATIENCE, context=context) as answer:
-            return answer.read().decode()
+        answer = request("GET", url, context=context)
     except OSError:
         return None
+    return answer.text if answer.status < 300 else None
 
 
 def listens(port, host="127.0.0.1"):
@@ -35,8 +36,7 @@ def start_name_server(folder):
 
 
 def add_record(name, address):
-    body = json.dumps({"host": name, "addresses": [address]}).encode()
-    urllib.request.urlopen("http://127.0.0.1:8055/add-a", body).close()
+    request("POST", "http://127.0.0.1:8055/add-a", {"host": name, "addresses": [address]}).ok()
 
 
 class PublicAuthority:

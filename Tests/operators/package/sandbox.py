@@ -1,17 +1,17 @@
 """Gives a check its own network, mounts and processes. It reaches no other machine, and leaves nothing behind."""
 
-import argparse
 import contextlib
 import os
 import pathlib
+import pkgutil
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 import time
+import types
 
-from harness import nodes, packages
+from harness import build, nodes
 
 PACKAGING = nodes.ROOT / "cluster/packaging"
 # The address of the check itself. Host N has the address `address(N)`.
@@ -50,38 +50,6 @@ def step(name):
     print(f"✓ {name} ({time.monotonic() - started:.1f} s)", flush=True)
 
 
-def argument_parser(description):
-    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument(
-        "roost", nargs="?", type=nodes.program,
-        default=os.environ.get("ROOST_BIN", str(nodes.ROOT / ".build/release/roost")),
-        help="the program to pack (default: ROOST_BIN, or the release build)")
-    parser.add_argument("--packages", type=lambda path: pathlib.Path(path).resolve(),
-                        help="test these results of ./cluster/package instead")
-    parser.add_argument("--folder", type=pathlib.Path, help=argparse.SUPPRESS)
-    return parser
-
-
-def require(*names):
-    """Ends the script unless it runs as root, and these Debian packages are installed."""
-    if os.geteuid() != 0:
-        print("Skipped: this check needs root.")
-        sys.exit(0)
-    if missing := [name for name in ("iproute2", *names)
-                   if not run("dpkg-query", "-Wf", "${db:Status-Abbrev}", name, status=None).startswith("ii")]:
-        raise SystemExit(f"Type: sudo apt-get install -y --no-install-recommends {' '.join(missing)}")
-
-
-def use_conda(*pins):
-    """Puts programs from conda-forge into the PATH."""
-    folder = packages.install_once(
-        "+".join(pins).replace("=", "-"),
-        lambda folder: ["micromamba", "create", "--yes", "--quiet", "--prefix", str(folder), "--override-channels",
-                        "--channel", "conda-forge", *pins],
-        "Install micromamba (https://mamba.readthedocs.io), which needs access to conda-forge.")
-    os.environ["PATH"] = f"{folder}/bin:{os.environ['PATH']}"
-
-
 def pack(roost, output, *arguments):
     run(nodes.ROOT / "cluster/package", "--output", output, *arguments, env={**os.environ, "ROOST_BIN": str(roost)})
     return output
@@ -93,26 +61,30 @@ def cgroups(folder):
     return [tree / folder.name for tree in (top, top / "systemd", top / "unified") if (tree / "cgroup.procs").exists()]
 
 
-def enter(options, *kinds):
-    """Packs these kinds and starts the script again inside the sandbox. Returns only there."""
-    if options.folder:
-        return furnish(options.folder)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+def play(story, packed=""):
+    """Calls the function `story` in a new process inside a sandbox. `packed` has the results of `pack`."""
     folder = pathlib.Path(tempfile.mkdtemp(prefix="roost-package-"))
     try:
-        packed = options.packages or pack(options.roost, folder / "packages", "--fast", *kinds)
         # The shell is process 1, and collects orphans.
         status = subprocess.run(
             ["unshare", "--net", "--pid", "--mount-proc", "--kill-child", "bash", "-c", '"$@"; exit', "sandbox",
-             sys.executable, "-u", *sys.argv, "--packages", packed, "--folder", folder],
-            env={"PATH": os.environ["PATH"], "HOME": folder, "LANG": "C.UTF-8", "ROOST_BIN": options.roost}).returncode
+             sys.executable, "-uP", "-m", __name__, f"{story.__module__}:{story.__name__}", folder, packed],
+            env={"PATH": os.environ["PATH"], "HOME": folder, "LANG": "C.UTF-8", "ROOST_BIN": build.ROOST,
+                 "PYTHONPATH": build.ROOT / "Tests"}, stdin=subprocess.DEVNULL).returncode
         for log in sorted(folder.glob("*.log")) if status else []:
             print(f"The end of {log.name}:\n{log.read_text(errors='replace')[-1500:]}")
-        sys.exit(status)
+        assert status == 0, f"{story.__name__} has failed in its sandbox"
     finally:
         for group in cgroups(folder):
             run("find", group, "-depth", "-type", "d", "-delete", status=None)
         shutil.rmtree(folder, ignore_errors=True)
+
+
+def inside(story, folder, packed):
+    assert os.getppid() == 1, "this changes mounts and addresses, so only `play` may start it"
+    options = types.SimpleNamespace(roost=build.ROOST, folder=pathlib.Path(folder), packages=pathlib.Path(packed))
+    furnish(options.folder)
+    pkgutil.resolve_name(story)(options)
 
 
 def furnish(folder):
@@ -152,3 +124,7 @@ def writable_copy(lower, folder):
     run("mount", "-t", "overlay", "-o", f"lowerdir={lower},upperdir={folder}/upper,workdir={folder}/work", "overlay",
         folder / "root")
     return folder / "root"
+
+
+if __name__ == "__main__":
+    inside(*sys.argv[1:])

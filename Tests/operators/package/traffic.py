@@ -5,17 +5,14 @@ import contextlib
 import os
 import re
 import shutil
-import sys
 import threading
 import types
 
-from harness import nodes
 from harness.people import Chat
 from harness.waiting import PATIENCE
-from sandbox import DOMAIN, run
+from web.app import world
 
-sys.path.append(str(nodes.ROOT / "Tests/web/app"))
-import world  # noqa: E402
+from .sandbox import DOMAIN, run
 
 
 class Browser:

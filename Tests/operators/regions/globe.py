@@ -1,16 +1,19 @@
 """What the tests of regions share."""
 
 import json
+import os
 import pathlib
+import tempfile
 import unittest
 from typing import Any
 
-import services  # noqa: F401  It installs the packages that `device` imports.
-from case import OPTIONS, ask
-from device import Device
-from harness import nodes
+import pytest
+
+from harness import build, network, nodes
 from harness.operating import run
 from harness.regions import peer_address
+from operators.restoring.case import OPTIONS, ask
+from push.device import Device
 
 PASSWORD = "correct horse"
 
@@ -32,11 +35,16 @@ def write(socket: Any, **frame: object) -> None:
     socket.send(json.dumps(frame))
 
 
+@pytest.mark.usefixtures("roost")
 class Globe(unittest.TestCase):
-    roost: pathlib.Path
-    client: pathlib.Path
-    folder: pathlib.Path
-    port: int
+    roost = build.ROOST
+    # Another release for the terminals.
+    client = os.environ.get("TESTED_CLIENT", roost)
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="roost-regions-")))
+        cls.port = cls.enterClassContext(network.free_ports())
 
     @classmethod
     def key(cls, name: str) -> str:

@@ -9,7 +9,7 @@ import types
 
 from harness import nodes
 from harness.operating import run
-from requesting import data_of, request
+from released.requesting import data_of, request
 
 # Neither a nearly full disk nor a busy machine may refuse or delay a request.
 OPTIONS = ["--loops", "1", "--free-bytes-min", "1", "--media-free-percent", "0", "--sends-per-second", "0"]

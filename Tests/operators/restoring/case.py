@@ -10,6 +10,8 @@ import unittest
 import urllib.parse
 from typing import Any
 
+import pytest
+
 from harness import nodes
 from harness.operating import admin_token, run
 from harness.waiting import PATIENCE, wait_for
@@ -58,8 +60,9 @@ def upload(node: nodes.Node, token: str, path: pathlib.Path, days: int = 30) -> 
     return file
 
 
+@pytest.mark.usefixtures("for_unittest")
 class Case(unittest.TestCase):
-    roost: pathlib.Path
+    program: pathlib.Path
     port: int
 
     def setUp(self) -> None:
@@ -76,7 +79,7 @@ class Case(unittest.TestCase):
         """Replaces all nodes by new ones without a ring."""
         self.stop()
         folder, seed = tempfile.mkdtemp(dir=self.folder), f"127.0.0.1:{self.port + 1}"
-        self.nodes = [nodes.Node(self.roost, folder, n, self.port, seed, [*OPTIONS, *options]) for n in range(size)]
+        self.nodes = [nodes.Node(self.program, folder, n, self.port, seed, [*OPTIONS, *options]) for n in range(size)]
         for node in self.nodes:
             node.start()
             node.wait_until_ready("/livez")
@@ -88,7 +91,7 @@ class Case(unittest.TestCase):
         return self.nodes
 
     def operate(self, *words: object, code: int = 0) -> str:
-        return run(self.roost, *words, "--data", self.nodes[0].folder / "data", code=code)
+        return run(self.program, *words, "--data", self.nodes[0].folder / "data", code=code)
 
     def back_up(self) -> dict[str, Any]:
         return json.loads(self.operate("backup", self.backups, "--pace", 100, "--json").splitlines()[-1])["result"]

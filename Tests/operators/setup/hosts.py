@@ -3,8 +3,8 @@
 import json
 import pathlib
 import subprocess
-import urllib.request
 
+from harness.http_client import request
 from harness.waiting import PATIENCE, wait_for
 
 
@@ -58,11 +58,7 @@ class Host:
 
     def post(self, path: str, body: dict) -> dict:
         token = (self.data / "admin-token").read_text().strip()
-        request = urllib.request.Request(
-            f"http://127.0.0.1:{self.port + 2}{path}", json.dumps(body).encode(),
-            {"Authorization": f"Bearer {token}", "Content-Type": "application/json"})
-        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-            return json.load(answer)
+        return request("POST", f"http://127.0.0.1:{self.port + 2}{path}", body, token=token).ok().json()
 
     def files(self) -> dict[str, bytes]:
         return {path.name: path.read_bytes() for path in self.folder.glob("*") if path.is_file()}

@@ -8,14 +8,17 @@ import ssl
 import struct
 import threading
 import time
+from contextlib import ExitStack
 
 
-def serve(server: socketserver.BaseServer) -> str:
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+def serve(stack: ExitStack, server: socketserver.BaseServer) -> str:
+    stack.enter_context(server)
+    threading.Thread(target=server.serve_forever, args=[0.1], daemon=True).start()
+    stack.callback(server.shutdown)
     return f"127.0.0.1:{server.server_address[1]}"
 
 
-def name_server() -> str:
+def name_server(stack: ExitStack) -> str:
     """Only chat.example exists. It is an alias of a name with the address 127.0.0.1."""
 
     class Handler(socketserver.BaseRequestHandler):
@@ -29,10 +32,10 @@ def name_server() -> str:
             head = struct.pack(">5H", 0x8180 if exists else 0x8183, 1, len(records), 0, 0)
             port.sendto(query[:2] + head + query[12:] + b"".join(records), self.client_address)
 
-    return serve(socketserver.UDPServer(("127.0.0.1", 0), Handler))
+    return serve(stack, socketserver.UDPServer(("127.0.0.1", 0), Handler))
 
 
-def authority_an_hour_ahead(certificate: str, key: str) -> str:
+def authority_an_hour_ahead(stack: ExitStack, certificate: str, key: str) -> str:
     """The URL of its directory. It issues nothing."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -48,10 +51,10 @@ def authority_an_hour_ahead(certificate: str, key: str) -> str:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate, key)
     server.socket = context.wrap_socket(server.socket, server_side=True)
-    return f"https://{serve(server)}/dir"
+    return f"https://{serve(stack, server)}/dir"
 
 
-def relay(port: int | None, recording: list[bytes]) -> str:
+def relay(stack: ExitStack, port: int | None, recording: list[bytes]) -> str:
     """Forwards joins to a peer port, and records requests and answers. Without a port, it repeats the first answer."""
 
     class Handler(socketserver.StreamRequestHandler):
@@ -64,4 +67,4 @@ def relay(port: int | None, recording: list[bytes]) -> str:
                     recording.extend([request, member.makefile("rb").read()])
             self.wfile.write(recording[-1 if port else 1])
 
-    return serve(socketserver.TCPServer(("127.0.0.1", 0), Handler))
+    return serve(stack, socketserver.TCPServer(("127.0.0.1", 0), Handler))

@@ -1,1 +1,0 @@
-../restoring/case.py

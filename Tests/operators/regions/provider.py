@@ -1,1 +1,0 @@
-../single-sign-on/provider.py

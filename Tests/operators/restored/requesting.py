@@ -1,1 +1,0 @@
-../../released/requesting.py
