@@ -5,16 +5,16 @@ import contextlib
 import json
 import threading
 import time
-import urllib.error
-import urllib.request
 from base64 import b32encode, b64decode, urlsafe_b64encode
 
 import websocket
+from harness.http_client import request
 from harness.waiting import PATIENCE, wait_for
-from reference.chain import ADD, Keys, link_answer, link_request
-from reference.client import Client, base64
-from reference.crypto import Refused, random
-from reference.file import file_id, open_file, seal_file
+
+from .reference.chain import ADD, Keys, link_answer, link_request
+from .reference.client import Client, base64
+from .reference.crypto import Refused, random
+from .reference.file import file_id, open_file, seal_file
 
 PASSWORD = "correct horse"
 DEVICES_CHANGED = b"\3"
@@ -50,19 +50,15 @@ class Device:
     # --- Resources ---
 
     def request(self, method, path, body=None, headers=()):
-        request = urllib.request.Request(self.url + path, body, {**self.headers, **dict(headers)}, method=method)
-        return urllib.request.urlopen(request, timeout=PATIENCE)
+        return request(method, self.url + path, body, headers={**self.headers, **dict(headers)})
 
     def ask(self, method, path, body=None, tolerated=None):
-        try:
-            with self.request(
-                method, path, body and json.dumps(body).encode(), {"Content-Type": "application/json"}
-            ) as answer:
-                return json.loads(answer.read() or "{}")
-        except urllib.error.HTTPError as failure:
-            error = json.load(failure)["error"]
-            assert error["code"] == tolerated, f"{method} {path}: {error}"
-            return {}
+        answer = self.request(method, path, body)
+        if answer.status < 300:
+            return answer.json() or {}
+        error = answer.json()["error"]
+        assert error["code"] == tolerated, f"{method} {path}: {error}"
+        return {}
 
     def chain(self, user, start):
         keys = self.ask("GET", f"/v1/users/{user}/keys?from={start}", tolerated="NO_KEYS")
@@ -94,16 +90,15 @@ class Device:
         id = file_id(stored)
         tus = {"Tus-Resumable": "1.0.0"}
         headers = {"Upload-Length": str(len(stored)), "Upload-Metadata": f"id {base64(media_name(id).encode())}"}
-        with self.request("POST", "/v1/media", headers=tus | headers) as answer:
-            path = answer.headers["Location"]
+        path = self.request("POST", "/v1/media", headers=tus | headers).ok().headers["Location"]
         headers = {"Upload-Offset": "0", "Content-Type": "application/offset+octet-stream"}
-        self.request("PATCH", path, stored, tus | headers).close()
+        self.request("PATCH", path, stored, tus | headers).ok()
         return {"type": "file", "id": base64(id), "key": base64(key), "size": str(len(data)), "name": name}
 
     def download(self, content):
         id = b64decode(content["id"])
-        with self.request("GET", f"/v1/media/{media_name(id)}") as answer:
-            return open_file(b64decode(content["key"]), id, int(content["size"]), answer.read())
+        stored = self.request("GET", f"/v1/media/{media_name(id)}").ok().body
+        return open_file(b64decode(content["key"]), id, int(content["size"]), stored)
 
     # --- Devices ---
 

@@ -13,7 +13,7 @@ class Firefox:
     """A headless Firefox, driven through its Marionette port."""
 
     def __init__(self, profile, preferences):
-        self.profile = profile
+        self.profile, self.stream = profile, None
         profile.mkdir()
         pairs = {**preferences, "marionette.port": 0}.items()
         (profile / "user.js").write_text("".join(f"user_pref({json.dumps(pair)[1:-1]});\n" for pair in pairs))
@@ -24,7 +24,9 @@ class Firefox:
     def connect(self):
         file = self.profile / "MarionetteActivePort"
         port = int(wait_for("Firefox", lambda: file.exists() and file.read_text()))
-        self.stream = socket.create_connection(("127.0.0.1", port), PATIENCE).makefile("rwb")
+        # The connection stays open until its stream is closed.
+        with socket.create_connection(("127.0.0.1", port), PATIENCE) as connection:
+            self.stream = connection.makefile("rwb")
         self.read()
         self.command("WebDriver:NewSession")
 
@@ -48,3 +50,5 @@ class Firefox:
     def close(self):
         os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
+        if self.stream:
+            self.stream.close()

@@ -19,7 +19,7 @@ class Bucket:
 
     def __init__(self, port):
         if not shutil.which("minio"):
-            raise SystemExit("minio is not in the PATH. Install MinIO's server, or leave out --s3.")
+            raise SystemExit("minio is not in the PATH. Install MinIO's server, or unset WITH_MINIO.")
         boto3, self.errors = packages.modules("s3", "boto3", "botocore.exceptions")
         self.port = port
         self.secret = secrets.token_hex()

@@ -37,13 +37,13 @@ class Killer(socketserver.ThreadingTCPServer):
     def progressed(self, offset):
         """The server has confirmed this offset, and the next request follows."""
         if offset < self.confirmed:
-            raise SystemExit(f"the offset went back from {self.confirmed} to {offset}")
+            raise AssertionError(f"the offset went back from {self.confirmed} to {offset}")
         self.confirmed = self.relayed = offset
 
     def failed(self):
         """A request has failed: continues at the next node, and starts the killed one again."""
         if not self.has_killed:
-            raise SystemExit(f"{self.node.url} refused a part, though nobody killed it")
+            raise AssertionError(f"{self.node.url} refused a part, though nobody killed it")
         self.has_killed = False
         wait_for("the end of the node", lambda: self.node.process is None)
         self.node.start()

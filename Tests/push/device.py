@@ -4,11 +4,11 @@ import contextlib
 import itertools
 import json
 import os
-import urllib.error
-import urllib.request
 
+from harness.http_client import request
 from harness.waiting import PATIENCE
-from services import encode
+
+from .services import encode
 
 import http_ece
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -38,14 +38,8 @@ class Device:
 
     def request(self, method, path, body=None):
         """Returns the answer's JSON, None if it has none, or the code of an error."""
-        request = urllib.request.Request(
-            self.node.url + path, body and json.dumps(body).encode(), {"Authorization": f"Bearer {self.token}"},
-            method=method)
-        try:
-            with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-                return json.loads(answer.read() or "null")
-        except urllib.error.HTTPError as error:
-            return json.load(error)["error"]["code"]
+        answer = request(method, self.node.url + path, body, token=self.token)
+        return answer.json() if answer.status < 300 else answer.json()["error"]["code"]
 
     def subscription(self, origin, **changes):
         point = self.key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)

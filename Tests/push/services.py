@@ -84,7 +84,11 @@ class Service(socketserver.ThreadingTCPServer):
             self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             self.tls.load_cert_chain(*certificate)
             self.tls.set_alpn_protocols(["h2" if handler is HTTP2 else "http/1.1"])
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        threading.Thread(target=self.serve_forever, args=[0.1], daemon=True).start()
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
 
     def finish_request(self, request, client):
         self.connections += 1

@@ -1,18 +1,13 @@
 """A device that uses the browser client, in Chromium."""
 
 import hashlib
-import importlib
 import pathlib
 import shutil
-import sys
 
-from harness import nodes
 from harness.waiting import PATIENCE
+from web.app import world
 
 from .stage import Stage
-
-sys.path.append(str(nodes.ROOT / "Tests/web/app"))
-world = importlib.import_module("world")
 
 STORAGE = pathlib.Path(__file__).with_name("storage.js")
 # With this cookie the page loads from a node, but reaches none afterwards.
@@ -36,8 +31,6 @@ class Browser(world.Tab):
     """Begins on a page of the node that runs no script. A chat is a user's name or a group's id."""
 
     def __init__(self, stage: Stage, user: str) -> None:
-        if not shutil.which("chromium"):
-            raise SystemExit("This needs Chromium: sudo apt-get install -y chromium")
         chromium = stage.enter_context(world.playwright.sync_playwright()).chromium
         browser = stage.enter_context(chromium.launch(
             executable_path=shutil.which("chromium"), args=["--disable-gpu", "--no-proxy-server"]))

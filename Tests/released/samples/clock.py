@@ -15,8 +15,8 @@ class Clock:
     """Runs at the normal speed from `start` on. Monotonic clocks stay as they are."""
 
     def __init__(self, start: datetime.datetime, folder: pathlib.Path) -> None:
-        if not FAKETIME.exists():
-            raise SystemExit("This needs libfaketime: sudo apt-get install -y libfaketime")
+        # The loader would only warn, and a tool would write a sample with the real clock.
+        assert FAKETIME.exists(), "This needs libfaketime: sudo apt-get install -y libfaketime"
         self.offset_s = round(start.timestamp() - time.time())
         self.library = folder / "clock.so"
         sources = [nodes.ROOT / "cluster/real-timers.c", pathlib.Path(__file__).with_name("unshared-clock.c")]

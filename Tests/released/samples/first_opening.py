@@ -6,7 +6,7 @@ import pathlib
 from typing import Any
 
 from harness.waiting import wait_for
-from requesting import admin_request, request
+from released.requesting import admin_request, request
 
 from . import archive, first_story, idling, inventory
 from .expecting import expect

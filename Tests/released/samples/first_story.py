@@ -4,7 +4,7 @@ import json
 from typing import Any
 
 from harness.waiting import wait_for
-from requesting import request
+from released.requesting import request
 
 from . import inventory
 from .stage import PASSWORD, Stage

@@ -5,7 +5,7 @@ from typing import Any
 
 from harness.nodes import Node
 from harness.waiting import wait_for
-from requesting import admin_request
+from released.requesting import admin_request
 
 from .stage import Stage
 

@@ -2,13 +2,15 @@
 
 import hashlib
 import json
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from requesting import admin_request, data_of, request
+from released.requesting import admin_request, data_of, request
 
-from .browser import Browser
 from .stage import Stage
 from .terminal import Terminal
+
+if TYPE_CHECKING:
+    from .browser import Browser
 
 TERMINALS = {
     "alice": ["bob", "mira"], "alice-laptop": ["bob", "mira"], "bob": ["alice", "mira"], "dave": ["alice", "bob"]}
@@ -94,7 +96,7 @@ def digest(content: bytes) -> str:
     return f"SHA-256 {hashlib.sha256(content).hexdigest()}"
 
 
-def of_browser(browser: Browser, group: str) -> dict[str, Any]:
+def of_browser(browser: "Browser", group: str) -> dict[str, Any]:
     browser.restore()
     browser.open(is_online=False)
     assert browser.find(".app").count(), f"the browser is not logged in:\n{browser.page.inner_text('body')}"

@@ -8,12 +8,11 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from . import archive, first_story, idling, inventory, records_story, regions, restored
-from .browser import Browser
 from .expecting import expect
 from .first_opening import FirstCopy
 from .records_opening import RecordsCopy
 from .sequel import Sequel
-from .stage import Stage
+from .stage import Stage, fixed_ports
 
 CONTENTS = "contents.json"
 # How long the nodes and the clients seem to have been stopped.
@@ -25,9 +24,10 @@ class Copy(Stage):
         super().__init__(roost, datetime.datetime.fromisoformat(contents["time"]) + PAUSE)
         self.contents = contents
         self.tokens = contents["tokens"]
+        self.browser = None
         archive.unpack(sample, self.folder)
 
-    def inventory(self) -> Iterator[tuple[str, Any]]:
+    def inventory(self, with_browser: bool) -> Iterator[tuple[str, Any]]:
         """Yields the parts of the list of contents. Afterwards the nodes run, and the browser is offline."""
         group = self.contents["group"]
         yield "logs", inventory.of_logs(self)
@@ -36,8 +36,12 @@ class Copy(Stage):
             yield "losses", inventory.of_losses(self)
         self.start_nodes()
         yield "nodes", inventory.of_nodes(self, list(self.contents.get("nodes") or inventory.questions(self, group)))
-        self.browser = Browser(self, "mira")
-        yield "browser", inventory.of_browser(self.browser, group)
+        if with_browser:
+            # This import installs Playwright.
+            from .browser import Browser
+
+            self.browser = Browser(self, "mira")
+            yield "browser", inventory.of_browser(self.browser, group)
 
     def finalize_and_find_everything_again(self) -> None:
         pending = idling.pending(self)
@@ -51,9 +55,14 @@ class Copy(Stage):
         assert idling.metrics(self.nodes[0])["roost_account_loads_total"] > 0, "no answer came from a bundle"
 
 
-def check(roost: pathlib.Path, sample: pathlib.Path, finalizes: bool = True) -> None:
+def contents_of(sample: pathlib.Path) -> dict[str, Any]:
+    return json.loads((sample / CONTENTS).read_text("utf-8"))
+
+
+@fixed_ports()
+def check(roost: pathlib.Path, sample: pathlib.Path, finalizes: bool = True, with_browser: bool = True) -> None:
     """Raises AssertionError at the first step that fails."""
-    contents = json.loads((sample / CONTENTS).read_text("utf-8"))
+    contents = contents_of(sample)
     start = time.monotonic()
 
     def passed(step: str) -> None:
@@ -76,7 +85,7 @@ def check(roost: pathlib.Path, sample: pathlib.Path, finalizes: bool = True) -> 
         with copies[contents["release"]](roost, sample, contents, later) as opened:
             return take(opened.steps)
     with Copy(roost, sample, contents) as copy:
-        for part, found in copy.inventory():
+        for part, found in copy.inventory(with_browser):
             expect(found, contents[part], part)
             passed(f"find everything in the {part}")
         if finalizes and not idling.is_finalized(copy):

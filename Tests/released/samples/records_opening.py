@@ -5,7 +5,7 @@ import json
 import pathlib
 from typing import Any
 
-from requesting import data_of, request
+from released.requesting import data_of, request
 
 from . import archive, idling
 from .expecting import expect

@@ -3,13 +3,12 @@
 import datetime
 import json
 import pathlib
-import runpy
 import secrets
 from typing import Any
 
-from harness import certificates, nodes, pebble
+from harness import certificates, pebble
 from harness.waiting import wait_for
-from requesting import admin_request
+from released.requesting import admin_request
 
 from .stage import PASSWORD, PORT, Stage
 
@@ -78,12 +77,14 @@ class RecordsStory(RecordsStage):
         super().__init__(roost, datetime.datetime.now(datetime.UTC))
 
     def play(self) -> dict[str, Any]:
-        module = runpy.run_path(str(nodes.ROOT / "Tests/operators/single-sign-on/provider.py"))
+        # This import installs libraries that opening the sample does not need.
+        from operators.single_sign_on.provider import SECRET, Provider
+
         authority = certificates.Authority(self.folder)
-        provider = module["Provider"](PROVIDER_PORT, authority.issue("provider"))
+        provider = self.enter_context(Provider(PROVIDER_PORT, authority.issue("provider")))
         secret = self.folder / "oidc.key"
         secret.touch(0o600)
-        secret.write_text(module["SECRET"])
+        secret.write_text(SECRET)
         (self.folder / "roost.yaml").write_text(SETTINGS)
         for name in "cluster.key", "data.key":
             self.run("key", "new", self.folder / name)

@@ -9,7 +9,7 @@ import shutil
 from typing import Any
 
 from harness import nodes, regions
-from requesting import data_of
+from released.requesting import data_of
 
 from . import archive
 from .expecting import expect

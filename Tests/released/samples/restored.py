@@ -9,7 +9,7 @@ from typing import Any
 
 from harness import nodes
 from harness.waiting import wait_for
-from requesting import data_of, request
+from released.requesting import data_of, request
 
 from . import archive, idling
 from .expecting import expect

@@ -1,20 +1,24 @@
 """What the people of a sample do after the upgrade. No terminal gets a password, so none can log in again."""
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from harness.waiting import wait_for
-from requesting import request
+from harness.waiting import PATIENCE, wait_for
+from released.requesting import request
 
-from .browser import Browser
 from .expecting import expect
 from .stage import PASSWORD, Stage
 from .terminal import Terminal
 
+if TYPE_CHECKING:
+    from .browser import Browser
+
 
 class Sequel:
-    def __init__(self, stage: Stage, mira: Browser, contents: dict[str, Any]) -> None:
+    """Without a browser Mira stays away, and her outbox is not sent."""
+
+    def __init__(self, stage: Stage, mira: "Browser | None", contents: dict[str, Any]) -> None:
         self.stage, self.mira, self.contents, self.hens = stage, mira, contents, contents["group"]
-        self.devices: dict[str, Terminal | Browser] = {"mira": mira}
+        self.devices: dict[str, Terminal | Browser] = {"mira": mira} if mira else {}
         self.steps = [
             self.receive_what_waited, self.wake_by_push, self.empty_the_outboxes, self.fetch_files, self.talk,
             self.answer_old_messages, self.keep_identities, self.let_a_stranger_in, self.keep_passwords_and_names]
@@ -25,6 +29,8 @@ class Sequel:
         """Each device connects alone. So it needs its old keys: no sender could encrypt a message again."""
         for name, messages in self.contents["waiting"].items():
             if name == "mira":
+                if not self.mira:
+                    continue
                 self.mira.open()
             device = self.mira if name == "mira" else Terminal(self.stage, name)
             for chat, text in messages:
@@ -34,7 +40,10 @@ class Sequel:
 
     def wake_by_push(self) -> None:
         # The nodes send no second push before the device has connected, which Bob's has done since the earlier ones.
-        self.mira.write("bob", "Wake up")
+        if self.mira:
+            self.mira.write("bob", "Wake up")
+        else:
+            self.stage.run("send", "bob", "Wake up", "--timeout", PATIENCE, device="alice")
         key = self.contents["nodes"]["bob /v1/push/key"]["key"]
         pushes = self.stage.push.pushes
         wait_for("a push for Bob", lambda: any(path == "/bob" and f"k={key}" in header for path, header in pushes))
@@ -43,13 +52,15 @@ class Sequel:
         self.devices |= {name: Terminal(self.stage, name) for name in self.contents["terminals"]}
         for name, messages in self.contents["outboxes"].items():
             for chat, text in messages:
-                self.devices[name].has(chat, text)
+                if self.mira or chat == "bob":
+                    self.devices[name].has(chat, text)
 
     def fetch_files(self) -> None:
-        for name, chat, file in [
-            ("alice-laptop", "bob", "plan.bin"), ("alice", "bob", "waiting.bin"), ("alice", "mira", "unsent.bin"),
-            ("alice", "mira", "icon-192.png"), ("mira", "alice", "unfetched.bin"),
-        ]:
+        files = [
+            ("alice-laptop", "bob", "plan.bin"), ("alice", "bob", "waiting.bin"), ("alice", "mira", "icon-192.png")]
+        if self.mira:
+            files += [("alice", "mira", "unsent.bin"), ("mira", "alice", "unfetched.bin")]
+        for name, chat, file in files:
             expect(self.devices[name].save(chat, file), self.contents["files"][file], f"{file} of {name}")
 
     def make_up_for_losses(self) -> None:
@@ -57,14 +68,15 @@ class Sequel:
         lost, files = self.contents["lost"], self.contents["files"]
         erin, frank = Terminal(self.stage, "erin"), Terminal(self.stage, "frank")
         frank.to("erin", "/again")
-        self.mira.to("erin")
-        self.mira.tick(lost, "Not delivered")
-        self.mira.push("Send again")
-        for author in "frank", "mira":
-            erin.has(author, lost)
-        self.mira.see(".tray li")
-        self.mira.say("")
-        expect(erin.save("mira", "attached.bin"), files["attached.bin"], "the file of Mira's draft")
+        erin.has("frank", lost)
+        if self.mira:
+            self.mira.to("erin")
+            self.mira.tick(lost, "Not delivered")
+            self.mira.push("Send again")
+            erin.has("mira", lost)
+            self.mira.see(".tray li")
+            self.mira.say("")
+            expect(erin.save("mira", "attached.bin"), files["attached.bin"], "the file of Mira's draft")
         expect(self.devices["alice"].save("bob", "spooled.bin"), files["spooled.bin"], "the file of Bob's spool")
         for terminal in erin, frank:
             terminal.leave()
@@ -83,23 +95,28 @@ class Sequel:
                 if chat == self.hens or device.user in (author, chat):
                     device.has(author if chat == device.user else chat, f"Now {name} writes to {chat}.")
         self.devices["bob"].has("alice", "Now bob writes to alice.", "✓✓ read")
-        self.mira.to("alice")
-        self.mira.tick("Now mira writes to alice.", "Read")
+        if self.mira:
+            self.mira.to("alice")
+            self.mira.tick("Now mira writes to alice.", "Read")
 
     def answer_old_messages(self) -> None:
         alice, bob = self.devices["alice"], self.devices["bob"]
-        alice.enter(f"/react {alice.has('mira', 'sell eggs?')} 🐣")
-        self.mira.has("alice", "sell eggs?", "🐣")
+        if self.mira:
+            alice.enter(f"/react {alice.has('mira', 'sell eggs?')} 🐣")
+            self.mira.has("alice", "sell eggs?", "🐣")
         bob.enter(f"/reply {bob.has('alice', 'From the laptop')} Still there")
         alice.has("bob", "From the laptop", "Still there")
 
     def keep_identities(self) -> None:
         for name, numbers in self.contents["safety"].items():
-            expect({user: self.devices[name].safety(user) for user in numbers}, numbers, f"safety numbers of {name}")
-        for chat in "alice", "bob", self.hens:
-            troubles = [line for line in self.mira.history(chat) if any(
-                words in line for words in ("identity", "different", "not be read", "Not sent"))]
-            expect(troubles, [], f"warnings in the browser's chat with {chat}")
+            if self.mira or name != "mira":
+                found = {user: self.devices[name].safety(user) for user in numbers}
+                expect(found, numbers, f"safety numbers of {name}")
+        if self.mira:
+            for chat in "alice", "bob", self.hens:
+                troubles = [line for line in self.mira.history(chat) if any(
+                    words in line for words in ("identity", "different", "not be read", "Not sent"))]
+                expect(troubles, [], f"warnings in the browser's chat with {chat}")
         for name in self.contents["terminals"]:
             self.devices[name].expect_no_warning()
         for user in "alice", "bob", "dave", "mira":
@@ -115,11 +132,15 @@ class Sequel:
         members = self.stage.api("dave", "GET", f"/v1/groups/{foxes}")["members"]
         expect(sorted(member["user"] for member in members), ["alice", "dave"], "the members of foxes")
         dave.enter(f"/join {self.hens} {self.contents['link']}")
-        self.mira.to(self.hens)
-        self.mira.see(".event", "came in by the link")
-        self.mira.write(self.hens, "Welcome, Dave")
+        if self.mira:
+            self.mira.to(self.hens)
+            self.mira.see(".event", "came in by the link")
+        else:
+            alice.see("dave joined with the invite link")
+        (self.mira or alice).write(self.hens, "Welcome, Dave")
         dave.has(self.hens, "Welcome, Dave")
-        self.mira.leave()
+        if self.mira:
+            self.mira.leave()
 
     def keep_passwords_and_names(self) -> None:
         self.stage.api("", "POST", "/v1/sessions", {"name": "mallory", "password": PASSWORD})

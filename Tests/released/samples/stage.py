@@ -2,16 +2,20 @@
 
 import contextlib
 import datetime
+import errno
 import json
 import pathlib
 import signal
+import socket
 import subprocess
 import tempfile
-from typing import Any
+import time
+from collections.abc import Iterator
+from typing import Any, Self
 
 from harness import nodes
 from harness.waiting import PATIENCE
-from requesting import data_of, request
+from released.requesting import data_of, request
 
 from .clock import Clock
 from .push import PushService
@@ -24,8 +28,25 @@ PASSWORD = "correct horse"
 NO_CACHE = "ROOST_CACHED_ACCOUNTS=0"
 
 
+@contextlib.contextmanager
+def fixed_ports() -> Iterator[None]:
+    """Waits until no other stage has the ports, also none of another checkout or user. Like a port, the name of an
+    abstract socket belongs to one network, and becomes free when its process ends."""
+    with socket.socket(socket.AF_UNIX) as claim:
+        while not claim.getsockname():
+            try:
+                claim.bind(f"\0roost-ports-{PORT}")
+            except OSError as error:
+                if error.errno != errno.EADDRINUSE:
+                    raise
+                time.sleep(0.2)
+        yield
+
+
 class Stage(contextlib.ExitStack):
-    """A temporary folder, a clock, three nodes that have not started, and a push service."""
+    """A temporary folder, a clock, three nodes that have not started, and a push service.
+
+    Create it inside of `fixed_ports`: its clock runs at once, and must not run during that wait."""
 
     def __init__(self, roost: pathlib.Path, start: datetime.datetime, options: list[str] | None = None) -> None:
         """`options` replace the nodes' usual ones."""
@@ -33,7 +54,6 @@ class Stage(contextlib.ExitStack):
         self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="roost-released-")))
         self.roost = roost
         self.clock = Clock(start, self.folder)
-        self.push = self.enter_context(PushService(PUSH_PORT))
         self.tokens: dict[str, str] = {}
         seeds = ",".join(f"127.0.0.1:{PORT + 10 * number + 1}" for number in range(3))
         options = options or [
@@ -45,6 +65,10 @@ class Stage(contextlib.ExitStack):
         for node in self.nodes:
             node.command[:0] = [*self.clock.command(), NO_CACHE]
             self.callback(node.kill)
+
+    def __enter__(self) -> Self:
+        self.push = self.enter_context(PushService(PUSH_PORT))
+        return self
 
     def start_nodes(self) -> None:
         for node in self.nodes:

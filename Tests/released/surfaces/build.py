@@ -7,12 +7,12 @@ import subprocess
 from harness.waiting import PATIENCE
 
 PASSWORD = "correct horse"
-PORT = 18600
 
 
 class Build:
-    def __init__(self, directory: pathlib.Path, scratch: pathlib.Path) -> None:
-        self.directory, self.scratch = directory.resolve(), scratch
+    def __init__(self, directory: pathlib.Path, scratch: pathlib.Path, port: int) -> None:
+        self.directory, self.scratch, self.port = directory.resolve(), scratch, port
+        self.checkouts = (directory.parent / "checkouts").resolve()
         self.roost = self.directory / "roost"
         self.root = next((folder for folder in self.directory.parents if (folder / "Package.swift").exists()), None)
         if not os.access(self.roost, os.X_OK) or self.root is None:

@@ -5,7 +5,7 @@ import re
 import subprocess
 from collections.abc import Iterator
 
-from harness import nodes
+from harness.build import REPORTS
 
 from .build import Build
 
@@ -16,15 +16,14 @@ def graphs(build: Build) -> list[dict]:
     folder = build.scratch / "symbols"
     folder.mkdir()
     target = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))["target"]["triple"]
-    checkouts = build.root / ".build/checkouts"
     maps = [
         *build.root.glob("Sources/**/module.modulemap"), *build.directory.glob("*.build/module.modulemap"),
-        *checkouts.glob("*/Sources/*/include/module.modulemap"),
-        *checkouts.glob("*/Sources/GRDBSQLite/module.modulemap")]
+        *build.checkouts.glob("*/Sources/*/include/module.modulemap"),
+        *build.checkouts.glob("*/Sources/GRDBSQLite/module.modulemap")]
     subprocess.run(
         ["swift", "symbolgraph-extract", "-module-name", MODULE, "-I", build.directory / "Modules", "-target", target,
          "-output-dir", folder, "-skip-synthesized-members", "-skip-inherited-docs",
-         "-module-cache-path", nodes.ROOT / ".build/roost-tests/modules",
+         "-module-cache-path", REPORTS / "modules",
          *(word for path in maps for word in ("-Xcc", f"-fmodule-map-file={path}"))], check=True)
     return [json.loads(path.read_text("utf-8")) for path in folder.glob("*.json")]
 

@@ -3,17 +3,17 @@
 import pathlib
 import tempfile
 
-from harness import nodes
+from harness import network, nodes
 
 from . import commands, library, node, settings, sources
-from .build import PORT, Build
+from .build import Build
 from .outputs import Outputs
 
 
 def take(directory: pathlib.Path, known_paths: set[str]) -> dict[str, set[str]]:
     """Returns the lists by name. The node is asked for `known_paths`, and for the paths in the sources."""
-    with tempfile.TemporaryDirectory(prefix="roost-surface-") as scratch:
-        build = Build(directory, pathlib.Path(scratch))
+    with tempfile.TemporaryDirectory(prefix="roost-surface-") as scratch, network.free_ports() as port:
+        build = Build(directory, pathlib.Path(scratch), port)
         lists = {
             "commands": set(commands.entries(commands.description(build))), "swift": set(library.entries(build)),
             "errors": set(sources.error_codes(build)), "frames": set(sources.frames(build))}
@@ -27,7 +27,7 @@ def take_from_node(build: Build, known_paths: set[str]) -> dict[str, set[str]]:
     options = [
         "--cluster-key", str(build.scratch / "cluster.key"), "--data-key", str(build.scratch / "data.key"),
         "--loops", "1", "--free-bytes-min", "1", "--media-free-percent", "0", "--sends-per-second", "0"]
-    running = nodes.Node(build.roost, build.scratch, 0, PORT, f"127.0.0.1:{PORT + 1}", options)
+    running = nodes.Node(build.roost, build.scratch, 0, build.port, f"127.0.0.1:{build.port + 1}", options)
     running.start()
     try:
         running.wait_until_ready("/livez")

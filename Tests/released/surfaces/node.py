@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from harness import nodes
 from harness.waiting import wait_for
-from requesting import admin_request, request
+from released.requesting import admin_request, request
 
 METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 NO_ROUTE = b'"NOT_FOUND"'

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from harness import nodes
-from requesting import data_of
+from released.requesting import data_of
 
-from .build import PASSWORD, PORT, Build
+from .build import PASSWORD, Build
 
 
 class Outputs:
@@ -73,7 +73,7 @@ class Outputs:
         yield f"roost node, stopped: {process.returncode}"
         yield f"roost send, not sent in time: {run(*send, 'bob', 'hello', '--timeout', 1).returncode}"
         yield f"roost status --check, no answer: {run('status', '--check', '--data', data).returncode}"
-        addresses = ["--listen", f"127.0.0.1:{PORT}", "--peer-listen", f"127.0.0.1:{PORT + 1}"]
+        addresses = ["--listen", f"127.0.0.1:{self.build.port}", "--peer-listen", f"127.0.0.1:{self.build.port + 1}"]
         yield f"roost node, no data key: {run('node', '--name', 'n0', '--data', data, *addresses).returncode}"
 
 

@@ -4,18 +4,20 @@ import json
 import re
 from collections.abc import Iterable, Iterator
 
-from .build import PORT, Build
+from .build import Build
 
 WRONG = "%" * 300
-LOOPBACK = f"http://127.0.0.1:{PORT + 90}"
-# No node can start with this directory.
-BASE = {"data": "/dev/null/data", "listen": f"127.0.0.1:{PORT + 50}", "peer-listen": f"127.0.0.1:{PORT + 51}"}
-# Some settings are only looked at together with others.
-COMPANIONS = {
-    "s3-": {"media-store": "s3://bucket", "s3-endpoint": LOOPBACK},
-    "apns-url": {"apns-key": "none", "apns-key-id": "A", "apns-team": "A", "apns-topic": "A"},
-    "fcm-url": {"fcm-credentials": "none"},
-    "webhook-private": {"webhook-url": LOOPBACK, "webhook-secrets": "none"}}
+
+
+def companions_of(key: str, port: int) -> dict[str, str]:
+    """Some settings are only looked at together with others."""
+    loopback = f"http://127.0.0.1:{port + 90}"
+    companions = {
+        "s3-": {"media-store": "s3://bucket", "s3-endpoint": loopback},
+        "apns-url": {"apns-key": "none", "apns-key-id": "A", "apns-team": "A", "apns-topic": "A"},
+        "fcm-url": {"fcm-credentials": "none"},
+        "webhook-private": {"webhook-url": loopback, "webhook-secrets": "none"}}
+    return next((others for start, others in companions.items() if key.startswith(start)), {})
 
 
 def variable(key: str) -> str:
@@ -42,10 +44,12 @@ def shows(build: Build, key: str, is_file: bool) -> bool:
 def entries(build: Build, commands: Iterable[str]) -> Iterator[str]:
     """A setting counts if a wrong value changes the node's complaint, or if the check shows it in force."""
     keys = [found[1] for line in commands if (found := re.match(r"roost node \[--([a-z0-9-]+)", line))]
+    # No node can start with this directory.
+    base = {"data": "/dev/null/data", "listen": f"127.0.0.1:{build.port}", "peer-listen": f"127.0.0.1:{build.port + 1}"}
     for is_file in False, True:
-        usual = complaint(build, BASE, is_file)
+        usual = complaint(build, base, is_file)
         for key in keys:
-            companions = next((others for start, others in COMPANIONS.items() if key.startswith(start)), {})
-            without = complaint(build, BASE | companions, is_file) if companions else usual
-            if complaint(build, BASE | companions | {key: WRONG}, is_file) != without or shows(build, key, is_file):
+            companions = companions_of(key, build.port)
+            without = complaint(build, base | companions, is_file) if companions else usual
+            if complaint(build, base | companions | {key: WRONG}, is_file) != without or shows(build, key, is_file):
                 yield f"file {key}" if is_file else f"environment {variable(key)}"

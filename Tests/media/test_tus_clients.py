@@ -1,26 +1,25 @@
-#!/usr/bin/env python3
 """Uploads 30 MB with two third-party TUS clients, tuspy and aiotus, and repeatedly kills the receiving node with
 SIGKILL. Checks that the offset never goes back, then reads the file with curl from each node, whole and in ranges.
-Needs curl, and pip to install the clients.
+
+--long uploads 200 MB. With the variable WITH_MINIO, the nodes keep the files in a bucket; that needs minio in the PATH.
 """
 
 import asyncio
 import base64
 import contextlib
 import io
+import os
 import subprocess
-import sys
 import time
 
-from bucket import Bucket
-from harness import nodes, packages, ports
-from killer import Killer
+import pytest
 
-parser = nodes.argument_parser(__doc__, ports.TUS_CLIENTS)
-parser.add_argument("--s3", action="store_true", help="keep the files in a bucket; needs minio in the PATH")
-parser.add_argument("--long", action="store_true", help="upload 200 MB")
-arguments = parser.parse_args()
-BYTES, CHUNK = (200_000_000, 8 * nodes.MIB) if arguments.long else (30_000_000, 3 * nodes.MIB)
+from harness import build, nodes, packages
+
+from .bucket import Bucket
+from .killer import Killer
+
+BYTES, CHUNK = (200_000_000, 8 * nodes.MIB) if build.IS_LONG else (30_000_000, 3 * nodes.MIB)
 # The offsets at which the receiving node is killed. The upload then continues at the next node.
 KILLS = [BYTES * percent // 100 for percent in (15, 40, 65)]
 
@@ -77,47 +76,53 @@ def check_downloads(cluster, path, token, file):
             with open(path, "rb") as whole:
                 whole.seek(int(first))
                 if got != whole.read(int(last) - int(first) + 1 if last else -1):
-                    raise SystemExit(f"{node.url} sent wrong bytes for the range {span}")
+                    pytest.fail(f"{node.url} sent wrong bytes for the range {span}")
 
 
 def check_bucket(bucket, cluster, path, token, file):
     """Reads the file from the bucket with boto3, then through nodes that no longer have a copy."""
     name = base64.urlsafe_b64decode(file + "=").hex()
     if bucket.read(name) != path.read_bytes():
-        raise SystemExit("boto3 read wrong bytes from the bucket")
+        pytest.fail("boto3 read wrong bytes from the bucket")
     # The nodes would delete their copies only after ten minutes.
     copies = [copy for node in cluster.nodes for copy in node.folder.glob(f"data/media/??/{name}")]
     if len(copies) < 2:
-        raise SystemExit(f"expected the file on a majority of the nodes, found {copies}")
+        pytest.fail(f"expected the file on a majority of the nodes, found {copies}")
     for copy in copies:
         copy.unlink()
     check_downloads(cluster, path, token, file)
     print("  boto3 and every node read the same bytes from the bucket")
 
 
-def main():
-    with contextlib.ExitStack() as stack:
-        bucket = stack.enter_context(Bucket(arguments.port + 90)) if arguments.s3 else None
-        options = ["--media-file-mib", "256", *(bucket.node_options if bucket else [])]
-        cluster = stack.enter_context(nodes.Cluster(arguments.roost, 3, arguments.port, options))
-        token = nodes.register(cluster.nodes[0], "alice")
-        for name in ["tuspy", "aiotus"]:
-            path = nodes.random_file(cluster.folder, BYTES)
-            file = nodes.file_id(path)
-            start = time.monotonic()
-            with Killer(cluster, KILLS) as killer:
-                if name == "tuspy":
-                    upload_with_tuspy(killer, path, token, file)
-                else:
-                    asyncio.run(upload_with_aiotus(killer, path, token, file))
-            seconds = time.monotonic() - start
-            if killer.kills or killer.has_killed:
-                raise SystemExit(f"{name} finished before its nodes were killed")
-            check_downloads(cluster, path, token, file)
-            print(f"{name}: {BYTES // 1_000_000} MB in {seconds:.1f} s, while {len(KILLS)} nodes were killed")
-            if bucket:
-                check_bucket(bucket, cluster, path, token, file)
+@pytest.fixture(scope="module")
+def bucket(port):
+    with Bucket(port + 90) if "WITH_MINIO" in os.environ else contextlib.nullcontext() as bucket:
+        yield bucket
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.fixture(scope="module")
+def cluster(roost, port, bucket):
+    options = ["--media-file-mib", "256", *(bucket.node_options if bucket else [])]
+    with nodes.Cluster(roost, 3, port, options, slots=64) as cluster:
+        yield cluster
+
+
+@pytest.mark.needs("curl")
+@pytest.mark.parametrize("name", ["tuspy", "aiotus"])
+def test_an_upload_goes_on_while_nodes_are_killed(cluster, bucket, name):
+    token = nodes.register(cluster.nodes[0], name)
+    path = nodes.random_file(cluster.folder, BYTES)
+    file = nodes.file_id(path)
+    start = time.monotonic()
+    with Killer(cluster, KILLS) as killer:
+        if name == "tuspy":
+            upload_with_tuspy(killer, path, token, file)
+        else:
+            asyncio.run(upload_with_aiotus(killer, path, token, file))
+    seconds = time.monotonic() - start
+    if killer.kills or killer.has_killed:
+        pytest.fail(f"{name} finished before its nodes were killed")
+    check_downloads(cluster, path, token, file)
+    print(f"{name}: {BYTES // 1_000_000} MB in {seconds:.1f} s, while {len(KILLS)} nodes were killed")
+    if bucket:
+        check_bucket(bucket, cluster, path, token, file)

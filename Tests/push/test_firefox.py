@@ -1,22 +1,21 @@
-#!/usr/bin/env python3
 """Shows that Firefox, with no tab of the chat open, displays the text of an encrypted message from `roost send`. A
-local push service stands in for Mozilla's. Needs Debian's firefox-esr, and pip.
+local push service stands in for Mozilla's.
 """
 
 import contextlib
 import json
 import os
-import pathlib
-import shutil
 import subprocess
 import threading
 import uuid
 
-from harness import nodes, ports
+import pytest
+
 from harness.marionette import Firefox
 from harness.waiting import wait_for
-from services import Service, encode
-from device import Device
+
+from .services import Service, encode
+from .device import Device
 
 from websockets.exceptions import ConnectionClosed
 from websockets.sync.server import serve
@@ -38,9 +37,13 @@ class PushService(Service):
     def __init__(self):
         super().__init__(key=lambda _: "all")
         self.browser = None
-        server = serve(self.talk, "127.0.0.1", 0, subprotocols=["push-notification"], ping_interval=None)
-        self.browser_url = f"ws://127.0.0.1:{server.socket.getsockname()[1]}/"
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.server = serve(self.talk, "127.0.0.1", 0, subprotocols=["push-notification"], ping_interval=None)
+        self.browser_url = f"ws://127.0.0.1:{self.server.socket.getsockname()[1]}/"
+        threading.Thread(target=self.server.serve_forever, daemon=True).start()
+
+    def __exit__(self, *_):
+        self.server.shutdown()
+        super().__exit__()
 
     def talk(self, browser):
         with contextlib.suppress(ConnectionClosed):
@@ -66,18 +69,14 @@ def has_subscribed(observer):
     return any("endpoint" in observer.request("GET", f"/v1/devices/{device}/push") for device in devices)
 
 
-def main():
-    arguments = nodes.argument_parser(__doc__, ports.FIREFOX).parse_args()
-    if not shutil.which("firefox-esr"):
-        raise SystemExit("Firefox is missing. Type: sudo apt-get install -y firefox-esr")
-    service = PushService()
-    options = ["--push-private", "127.0.0.1", "--push-delay-seconds", "1"]
-    with nodes.Cluster(arguments.roost, 1, arguments.port, options) as cluster:
-        node, folder = cluster.nodes[0], pathlib.Path(cluster.folder)
+@pytest.mark.needs("firefox-esr")
+def test_a_notification_shows_the_text_without_a_tab(own_network, roost, start_cluster, tmp_path):
+    [node] = start_cluster(1, ["--push-private", "127.0.0.1", "--push-delay-seconds", "1"]).nodes
+    with PushService() as service:
         bob = Device(node)
-        environment = {**os.environ, "XDG_STATE_HOME": str(folder / "alice"), "ROOST_PASSWORD": "correct horse"}
+        environment = {**os.environ, "XDG_STATE_HOME": str(tmp_path / "alice"), "ROOST_PASSWORD": "correct horse"}
         preferences = {**PREFERENCES, "dom.push.serverURL": service.browser_url}
-        with contextlib.closing(Firefox(folder / "firefox", preferences)) as firefox:
+        with contextlib.closing(Firefox(tmp_path / "firefox", preferences)) as firefox:
             firefox.connect()
             # An earlier subscription would hang.
             wait_for("Firefox at the push service", lambda: service.browser)
@@ -93,13 +92,10 @@ def main():
             tabs = "return gBrowser.browsers.map(({ currentURI }) => currentURI.spec)"
             wait_for("the tab to close", lambda: all(url.startswith("about:") for url in firefox.run(tabs)))
             print("Open tabs:", firefox.run(tabs), flush=True)
-            for text, login in zip(TEXTS, [["--user", "alice", "--register", "--node", node.url], []]):
-                subprocess.run([arguments.roost, "send", bob.name, text, *login], env=environment, check=True)
+            for text, login in zip(TEXTS, [["--user", "alice", "--register", "--node", node.url], []], strict=True):
+                subprocess.run([roost, "send", bob.name, text, *login], env=environment, check=True)
                 service.pass_on()
-                shown = wait_for(f"a notification with '{text}'", lambda: [
+                shown = wait_for(f"a notification with '{text}'", lambda text=text: [
                     (title, body) for title, body in firefox.run(NOTIFICATIONS) if text in (body or "")])
                 assert "alice" in shown[0][0], shown
                 print("Firefox shows", *shown)
-
-
-main()

@@ -1,30 +1,38 @@
-#!/usr/bin/env python3
-"""Tests how real nodes compare, copy and expire files, and prints what a node's return costs. ROOST_LONG selects
-more files, and the cases that wait for a round. Further arguments go to unittest, such as -k NAME.
+"""Tests how real nodes compare, copy and expire files, and prints what a node's return costs. --long selects
+more files, and the cases that wait for a round.
 """
 
 import collections
 import hashlib
-import os
 import shutil
 import struct
-import sys
 import tempfile
 import time
 import unittest
 import urllib.parse
-import urllib.request
 
-from harness import nodes, ports
+import pytest
+
+from harness import nodes
+from harness.build import IS_LONG
+from harness.http_client import request
 from harness.waiting import wait_for
 
-IS_LONG = "ROOST_LONG" in os.environ
+pytestmark = pytest.mark.usefixtures("for_unittest")
+
 NOW = int(time.time() * 1000)
 READS = "roost_media_record_reads_total"
 OFFERS = 'roost_media_upkeep_requests_total{kind="offer"}'
 DIGESTS = 'roost_media_upkeep_requests_total{kind="digests"}'
 DONE = 'roost_media_comparisons_total{result="done"}'
 OPEN = 'roost_media_comparisons_total{result="open"}'
+
+
+@pytest.fixture(autouse=True)
+def in_memory(monkeypatch):
+    """Some disks need minutes to delete this many files. A container's /dev/shm may be too small for them."""
+    if shutil.disk_usage("/dev/shm").free > 2 << 30:
+        monkeypatch.setattr(tempfile, "tempdir", "/dev/shm")
 
 
 def crc32c(data):
@@ -62,8 +70,8 @@ def stored(node):
 def metrics(node):
     token = (node.folder / "data/admin-token").read_text().strip()
     url = f"http://127.0.0.1:{urllib.parse.urlsplit(node.url).port + 2}/metrics"
-    with urllib.request.urlopen(urllib.request.Request(url, None, {"Authorization": f"Bearer {token}"})) as answer:
-        lines = [line.split() for line in answer.read().decode().splitlines() if line.startswith("roost_media")]
+    text = request("GET", url, token=token).ok().text
+    lines = [line.split() for line in text.splitlines() if line.startswith("roost_media")]
     return collections.Counter({name: int(float(value)) for name, value in lines})
 
 
@@ -81,7 +89,7 @@ def stop(*running):
 
 class Upkeep(unittest.TestCase):
     def cluster(self, size, *options):
-        return self.enterContext(nodes.Cluster(arguments.roost, size, arguments.port, options)).nodes
+        return self.enterContext(nodes.Cluster(self.program, size, self.port, options)).nodes
 
     def cost_of_return(self, count, *options):
         """A node returns that has missed five files. Returns what one of the others has done for it."""
@@ -106,12 +114,12 @@ class Upkeep(unittest.TestCase):
             cost = self.cost_of_return(count)
             self.assertLess(max(cost[OFFERS], cost[READS]), 100)
 
-    @unittest.skipUnless(IS_LONG, "long")
+    @pytest.mark.long
     def test_no_digest_is_sent_before_version_7(self):
         cost = self.cost_of_return(2000, "--pretend-versions", "6,6")
         self.assertEqual(cost[DIGESTS], 0)
 
-    @unittest.skipUnless(IS_LONG, "long")
+    @pytest.mark.long
     def test_neither_failed_copies_nor_a_full_queue_lose_a_file(self):
         first, second = self.cluster(2)
         stop(first)
@@ -124,7 +132,7 @@ class Upkeep(unittest.TestCase):
         obstacle.unlink()
         wait_for("the copies", lambda: stored(second) == 3000, 0.5)
 
-    @unittest.skipUnless(IS_LONG, "long")
+    @pytest.mark.long
     def test_files_end_up_on_their_owners_only(self):
         everyone = self.cluster(4)
         stop(everyone[0])
@@ -132,12 +140,10 @@ class Upkeep(unittest.TestCase):
         start(everyone[0])
         wait_for("three copies of each", lambda: stored(everyone[0]) < 200 and sum(map(stored, everyone)) == 600, 0.5)
 
-    @unittest.skipUnless(IS_LONG, "long")
+    @pytest.mark.long
     def test_a_round_reads_only_expired_files_and_those_of_deleted_accounts(self):
         (node,) = self.cluster(1)
-        headers = {"Authorization": f"Bearer {nodes.register(node, 'bob')}", "Content-Type": "application/json"}
-        body = b'{"password": "correct horse"}'
-        urllib.request.urlopen(urllib.request.Request(f"{node.url}/v1/me", body, headers, method="DELETE")).close()
+        request("DELETE", f"{node.url}/v1/me", {"password": "correct horse"}, token=nodes.register(node, "bob")).ok()
         stop(node)
         plant(range(2000), [node])
         plant(range(2000, 2010), [node], until=NOW)
@@ -146,14 +152,3 @@ class Upkeep(unittest.TestCase):
         start(node)
         wait_for("the deletions", lambda: stored(node) == 2000, 0.5)
         self.assertLess(metrics(node)[READS] - 2011, 100)
-
-
-if __name__ == "__main__":
-    # Tests/media/run leaves these 40 ports free.
-    parser = nodes.argument_parser(__doc__, ports.MEDIA + 40)
-    parser.add_argument("-k", action="append", default=[], metavar="NAME", help="run only the tests whose names match")
-    arguments, rest = parser.parse_known_args()
-    # Some disks need minutes to delete this many files. A container's /dev/shm may be too small for them.
-    if shutil.disk_usage("/dev/shm").free > 2 << 30:
-        tempfile.tempdir = "/dev/shm"
-    unittest.main(argv=[sys.argv[0], "-v", *rest, *(f"-k{name}" for name in arguments.k)], warnings="ignore")

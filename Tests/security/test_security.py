@@ -1,11 +1,6 @@
-#!/usr/bin/env python3
-"""Usage: ./Tests/security/run [--scan] [-k PATTERN]
+"""Checks the claims of Security.md on real nodes, with OpenSSL, curl and tcpdump. They share no code with Roost.
 
-Checks the claims of Security.md on real nodes, with programs that share no code with Roost: OpenSSL, curl and tcpdump.
-ROOST_BIN names another build of roost, ROOST_CLUSTER_PORT the first port.
-
-  --scan      also scan the client port with testssl.sh, and write Tests/security/testssl.txt. Takes two minutes
-  -k PATTERN  run only the tests whose names match
+With --long, testssl.sh scans the client port. To renew testssl.txt, copy its report from .build/roost-tests.
 """
 
 import base64
@@ -21,26 +16,28 @@ import socket
 import ssl
 import struct
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
+import unittest.mock
+import urllib.parse
 import urllib.request
 
-from harness import nodes, plaintext, ports
+import pytest
+
+from harness import http_client, nodes, plaintext
+from harness.build import REPORTS, ROOST
 from harness.certificates import Authority
 from harness.people import Chat, send_plain
 from harness.waiting import PATIENCE, wait_for
-from raw_client import RawClient
+
+from .raw_client import RawClient
+
+pytestmark = [pytest.mark.needs("openssl"), pytest.mark.usefixtures("for_unittest")]
 
 HERE = pathlib.Path(__file__).resolve().parent
-ROOST = os.environ.get("ROOST_BIN", nodes.ROOT / ".build/release/roost")
-PORT = int(os.environ.get("ROOST_CLUSTER_PORT", ports.SECURITY))
-CLIENTS, PEERS = ("127.0.0.1", PORT), ("127.0.0.1", PORT + 1)
 DO_NOT_RESTART = 3
 FAKETIME = f"/usr/lib/{os.uname().machine}-linux-gnu/faketime/libfaketimeMT.so.1"
-# The report of a crash would keep the ports of the node open, and fail all later tests too.
-os.environ.setdefault("SWIFT_BACKTRACE", "enable=no")
 
 
 def run(*command):
@@ -50,11 +47,10 @@ def run(*command):
 
 
 def metric(name, node):
-    """A metric of the first node; 0 if it has none of that name."""
+    """A metric of the node; 0 if it has none of that name."""
     token = (node.folder / "data/admin-token").read_text().strip()
-    request = urllib.request.Request(f"http://127.0.0.1:{PORT + 2}/metrics", None, {"Authorization": f"Bearer {token}"})
-    with urllib.request.urlopen(request) as answer:
-        match = re.search(rf"(?m)^{re.escape(name)} (\S+)", answer.read().decode())
+    url = f"http://127.0.0.1:{urllib.parse.urlsplit(node.url).port + 2}/metrics"
+    match = re.search(rf"(?m)^{re.escape(name)} (\S+)", http_client.request("GET", url, token=token).ok().text)
     return float(match[1]) if match else 0
 
 
@@ -62,9 +58,13 @@ class Case(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.authority = Authority(self.folder)
-        os.environ["SSL_CERT_FILE"] = self.authority.certificate
+        self.clients, self.peers = ("127.0.0.1", self.port), ("127.0.0.1", self.port + 1)
+        self.enterContext(unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=self.authority.certificate))
+        # The report of a crash would keep the ports of the node open, and fail all later tests too.
+        os.environ.setdefault("SWIFT_BACKTRACE", "enable=no")
         # The default opener of newer versions of Python keeps the authorities that it has read first.
         urllib.request.install_opener(None)
+        self.addCleanup(urllib.request.install_opener, None)
         self.key = self.new_key("cluster.key")
 
     def new_key(self, name):
@@ -72,10 +72,10 @@ class Case(unittest.TestCase):
         return str(self.folder / name)
 
     def cluster(self, size, *options):
-        return self.enterContext(nodes.Cluster(ROOST, size, PORT, options)).nodes
+        return self.enterContext(nodes.Cluster(ROOST, size, self.port, options, slots=64)).nodes
 
-    def lone_node(self, number, *options, seed=PEERS):
-        node = nodes.Node(ROOST, self.folder, number, PORT, "%s:%d" % seed, options)
+    def lone_node(self, number, *options, seed=None):
+        node = nodes.Node(ROOST, self.folder, number, self.port, "%s:%d" % (seed or self.peers), options)
         self.addCleanup(node.kill)
         return node
 
@@ -96,17 +96,9 @@ class Case(unittest.TestCase):
             time.sleep(0.05)
         self.assertIn(text, log)
 
-    def needs(self, is_installed, package):
-        """Only root can install a package, so only other users may skip a test."""
-        if not is_installed:
-            (self.fail if os.geteuid() == 0 else self.skipTest)(f"Type: sudo apt-get install -y {package}")
-
     @contextlib.contextmanager
     def tcpdump(self, ports):
         """Captures the traffic of these ports. The file is complete after the `with` block."""
-        if os.geteuid() != 0:
-            self.skipTest("only root can capture packets")
-        self.needs(shutil.which("tcpdump"), "tcpdump")
         file, end = self.folder / "capture", b"the end of the capture"
         # The buffer holds a whole test, in case tcpdump gets no processor. With --immediate-mode it would not.
         command = ["tcpdump", "-i", "lo", "-U", "-B", "65536", "-Z", "root", "-w", file,
@@ -168,11 +160,12 @@ class EndToEnd(Case):
             secrets += [quoted, reply, edit, name, content, reaction]
         return secrets
 
+    @pytest.mark.needs("root", "tcpdump")
     def test_only_the_readers_can_read(self):
         # The control travels masked and in base64, and LZ4 shortens it: a simple search would not find it.
         control = "anybody can read this, " * 40
-        client_ports = [PORT + 10 * number for number in range(3)]
-        with self.tcpdump(range(PORT, PORT + 30)) as file:
+        client_ports = [self.port + 10 * number for number in range(3)]
+        with self.tcpdump(range(self.port, self.port + 30)) as file:
             cluster = self.cluster(3)
             send_plain(cluster, control)
             secrets = self.converse(cluster)
@@ -198,12 +191,13 @@ class EndToEnd(Case):
 class BetweenNodes(Case):
     def capture(self, *options):
         """Returns what tcpdump sees on the peer ports during a conversation and an upload."""
-        with self.tcpdump([PORT + 10 * number + 1 for number in range(3)]) as file:
-            with nodes.Cluster(ROOST, 3, PORT, ["--zone", "zone-in-gossip", *options]) as cluster:
+        with self.tcpdump([self.port + 10 * number + 1 for number in range(3)]) as file:
+            with nodes.Cluster(ROOST, 3, self.port, ["--zone", "zone-in-gossip", *options], slots=64) as cluster:
                 self.send_file(cluster.nodes, b"bytes of a photo " * 1000)
                 send_plain(cluster.nodes, "I leave the key under the stone.")
         return file.read_bytes()
 
+    @pytest.mark.needs("root", "tcpdump", "curl")
     def test_a_capture_shows_no_name_and_no_text(self):
         words = [b"careless", b"photographer", b"under the stone", b"bytes of a photo", b"zone-in-gossip"]
         plain, sealed = self.capture(), self.capture("--cluster-key", self.key)
@@ -221,7 +215,7 @@ class BetweenNodes(Case):
             source.kill()
             [node] = self.cluster(1, "--cluster-key", self.key)
             for copy in [datagram, datagram, datagram[:-1] + bytes([datagram[-1] ^ 1])]:
-                spy.sendto(copy, PEERS)
+                spy.sendto(copy, self.peers)
         self.lone_node(1, "--cluster-key", self.new_key("other.key")).start()
         self.lone_node(2).start()
         reasons = {"replayed": "was replayed", "forged": "is forged", "unknownKey": "needs cluster key",
@@ -232,7 +226,7 @@ class BetweenNodes(Case):
 
         own = ["-cert", self.authority.certificate, "-key", self.authority.key]
         for options, text in [([], "has no certificate"), (own, "self-signed"), (["-tls1_2"], "not speak TLS 1.3")]:
-            run("openssl", "s_client", "-quiet", "-connect", "%s:%d" % PEERS, *options)
+            run("openssl", "s_client", "-quiet", "-connect", "%s:%d" % self.peers, *options)
             self.logs(node, text)
         self.assertEqual(metric("roost_peer_refusals_total", node), 3)
         status = self.succeed(ROOST, "status", "--json", "--data", node.folder / "data")
@@ -241,12 +235,13 @@ class BetweenNodes(Case):
 
     def test_a_node_without_a_safe_key_does_not_start(self):
         self.refuses_to_start(
-            self.lone_node(0, "--peer-listen", f"0.0.0.0:{PORT + 1}", "--advertise", "%s:%d" % PEERS), "roost key new")
+            self.lone_node(0, "--peer-listen", f"0.0.0.0:{self.port + 1}", "--advertise", "%s:%d" % self.peers),
+            "roost key new")
         os.chmod(self.key, 0o644)
         self.refuses_to_start(self.lone_node(1, "--cluster-key", self.key), "chmod 600")
 
+    @pytest.mark.needs("libfaketime")
     def test_a_node_renews_its_certificate_while_the_key_file_is_missing(self):
-        self.needs(os.path.exists(FAKETIME), "libfaketime")
         clock = self.folder / "clock"
         clock.write_text("+0")
         node = self.lone_node(0, "--cluster-key", self.key)
@@ -259,7 +254,7 @@ class BetweenNodes(Case):
         self.logs(node, "keeping the previous --cluster-key")
 
         def expiry():
-            shown = run("openssl", "s_client", "-connect", "%s:%d" % PEERS).stdout
+            shown = run("openssl", "s_client", "-connect", "%s:%d" % self.peers).stdout
             return ssl.cert_time_to_seconds(re.search(r"NotAfter: (.* GMT)", shown)[1])
 
         first = expiry()
@@ -302,7 +297,7 @@ class BetweenNodes(Case):
             node.start()
             node.wait_until_ready("/livez")
             cluster.append(node)
-        self.succeed(ROOST, "init", "--expect", 2, "--data", cluster[0].folder / "data")
+        self.succeed(ROOST, "init", "--expect", 2, "--slots", 64, "--data", cluster[0].folder / "data")
         for node in cluster:
             node.wait_until_ready()
         self.talk(cluster)
@@ -319,28 +314,30 @@ class ForClients(Case):
         self.tls = ["--tls-certificate", self.files[0], "--tls-key", self.files[1]]
 
     def connect(self):
-        connection = self.enterContext(contextlib.closing(http.client.HTTPSConnection(*CLIENTS, timeout=PATIENCE)))
+        connection = http.client.HTTPSConnection(*self.clients, timeout=PATIENCE)
+        self.addCleanup(connection.close)
         connection.connect()
         return connection
 
+    @pytest.mark.needs("curl")
     def test_people_talk_and_send_files(self):
         cluster = self.cluster(3, "--cluster-key", self.key, *self.tls)
-        cluster[0].url = f"https://localhost:{PORT}"
+        cluster[0].url = f"https://localhost:{self.port}"
         self.talk(cluster)
         self.send_file(cluster, nodes.RANDOM.randbytes(5 * nodes.MIB))
 
     def test_our_client_refuses_a_wrong_certificate(self):
         self.authority.issue("node", "IP:127.0.0.1,DNS:chat.example")
         self.cluster(1, *self.tls)
-        self.assertIn("for another host", run(ROOST, "demo", "--nodes", f"https://localhost:{PORT}").stdout)
+        self.assertIn("for another host", run(ROOST, "demo", "--nodes", f"https://localhost:{self.port}").stdout)
         os.environ["SSL_CERT_FILE"] = Authority(self.folder, "other").certificate
-        self.assertIn("not trusted", run(ROOST, "demo", "--nodes", f"https://127.0.0.1:{PORT}").stdout)
+        self.assertIn("not trusted", run(ROOST, "demo", "--nodes", f"https://127.0.0.1:{self.port}").stdout)
 
     def test_our_client_takes_every_kind_of_key_that_a_node_does(self):
         curves = [["ec", "-pkeyopt", f"ec_paramgen_curve:P-{bits}"] for bits in [384, 521]]
         for number, algorithm in enumerate([["rsa:2048"], ["ed25519"], *curves]):
             self.authority.issue("node", algorithm=algorithm)
-            with self.subTest(algorithm), nodes.Cluster(ROOST, 1, PORT, self.tls) as cluster:
+            with self.subTest(algorithm), nodes.Cluster(ROOST, 1, self.port, self.tls, slots=64) as cluster:
                 self.succeed("env", f"XDG_STATE_HOME={self.folder}", ROOST, "chat", f"user{number}", "--register",
                              "--password", "correct horse", "--node", cluster.nodes[0].url)
 
@@ -351,7 +348,7 @@ class ForClients(Case):
             ("1_3", "ALL", True), ("1_2", "ALL", True), ("1_1", "ALL", False), ("1_2", "ALL:!ECDHE", False),
             ("1_2", "ALL:!AESGCM:!CHACHA20", False),
         ]:
-            result = run("openssl", "s_client", "-connect", "%s:%d" % CLIENTS, f"-tls{version}", "-cipher",
+            result = run("openssl", "s_client", "-connect", "%s:%d" % self.clients, f"-tls{version}", "-cipher",
                          f"{ciphers}:@SECLEVEL=0")
             self.assertEqual(result.returncode == 0, is_spoken, (version, ciphers))
 
@@ -360,7 +357,7 @@ class ForClients(Case):
         context = ssl.create_default_context()
         head = b"GET /v1/x HTTP/1.1\r\nHost: x\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n"
         for _ in range(500):
-            with RawClient(CLIENTS, context) as client:
+            with RawClient(self.clients, context) as client:
                 client.reset_at_close()
                 request, malformed = client.encrypt(head), client.encrypt(b"zz\r\n")
                 client.socket.sendall(request)
@@ -370,11 +367,12 @@ class ForClients(Case):
                     client.socket.send(malformed)
         self.talk(cluster)
 
+    @pytest.mark.needs("curl")
     def test_a_client_that_closes_its_half_gets_the_whole_response(self):
         content = nodes.RANDOM.randbytes(1_500_000)
         head = self.send_file(self.cluster(1, *self.tls), content).encode()
         for notifies in (True, False):
-            with RawClient(CLIENTS, ssl.create_default_context()) as client:
+            with RawClient(self.clients, ssl.create_default_context()) as client:
                 client.socket.sendall(client.encrypt(head) + (client.close_notify() if notifies else b""))
                 client.socket.shutdown(socket.SHUT_WR)
                 response = b""
@@ -387,7 +385,7 @@ class ForClients(Case):
         self.cluster(1, *self.tls)
         for length, is_answered in [(1000, True), (15000, False)]:
             head = b"GET /livez HTTP/1.1\r\nHost: " + b"x" * length + b"\r\n\r\n"
-            with RawClient(CLIENTS, ssl.create_default_context()) as client:
+            with RawClient(self.clients, ssl.create_default_context()) as client:
                 with contextlib.suppress(ConnectionError):
                     client.socket.sendall(b"".join(client.encrypt(bytes([byte])) for byte in head))
                 self.assertEqual(client.read() != b"", is_answered)
@@ -395,7 +393,7 @@ class ForClients(Case):
     def test_the_header_of_a_proxy_comes_before_tls(self):
         self.cluster(1, *self.tls, "--trusted-proxies", "127.0.0.1")
         header = b"\r\n\r\n\0\r\nQUIT\n\x21\x11" + struct.pack(">H8BHH", 12, 192, 0, 2, 7, 127, 0, 0, 1, 1, 443)
-        with socket.create_connection(CLIENTS, timeout=PATIENCE) as plain:
+        with socket.create_connection(self.clients, timeout=PATIENCE) as plain:
             plain.sendall(header)
             with ssl.create_default_context().wrap_socket(plain, server_hostname="localhost") as secure:
                 secure.sendall(b"GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n")
@@ -426,22 +424,16 @@ class ForClients(Case):
         old.request("GET", "/livez")
         self.assertEqual((old.getresponse().status, old.sock.getpeercert()), (200, first))
 
+    @pytest.mark.long
+    @pytest.mark.needs("testssl.sh")
     def test_a_scan_finds_nothing_of_medium_severity(self):
-        self.assertTrue(shutil.which("testssl"), "Type: sudo apt-get install -y testssl.sh")
         [node] = self.cluster(1, *self.tls)
         findings = self.folder / "findings.json"
         report = run("testssl", "--quiet", "--color", 0, "--warnings", "off", "--nodns", "none", "--ip", "127.0.0.1",
-                     "--add-ca", self.authority.certificate, "--jsonfile", findings, f"localhost:{PORT}").stdout
-        (HERE / "testssl.txt").write_text(report)
+                     "--add-ca", self.authority.certificate, "--jsonfile", findings, f"localhost:{self.port}").stdout
+        REPORTS.mkdir(parents=True, exist_ok=True)
+        (REPORTS / "testssl.txt").write_text(report)
         rows = json.loads(findings.read_text())
         self.assertGreater(len(rows), 100)
         self.assertEqual([row for row in rows if row["severity"] in ("MEDIUM", "HIGH", "CRITICAL", "FATAL")], [])
         self.talk([node])
-
-
-if "--scan" not in sys.argv:
-    del ForClients.test_a_scan_finds_nothing_of_medium_severity
-if {"-h", "--help"} & set(sys.argv):
-    print(__doc__)
-else:
-    unittest.main(argv=[word for word in sys.argv if word != "--scan"], verbosity=2)

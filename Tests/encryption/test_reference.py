@@ -1,36 +1,27 @@
-#!/usr/bin/env python3
-"""Usage: ./Tests/encryption/run [--long] [-k PATTERN]
-
-The Python reference talks with `roost chat` through a real node: each must open what the other writes.
-ROOST_BIN names another build of roost, ROOST_CLUSTER_PORT the first port. Needs pip to install libraries.
-
-  --long      the large group has 100 members instead of 40
-  -k PATTERN  run only the tests whose names match
-"""
+"""The Python reference talks with `roost chat` through a real node: each must open what the other writes."""
 
 import itertools
 import json
-import os
 import pathlib
 import re
-import sys
 import tempfile
 import unittest
 from base64 import b64decode
 
-from harness import nodes, packages, ports
+import pytest
+
+from harness import network, nodes, packages
+from harness.build import IS_LONG, ROOST
 from harness.people import Chat
 
 packages.modules("crypto")
-from device import DEVICES_CHANGED, Device, eventually  # noqa: E402
-from reference.chain import REMOVE, safety_number  # noqa: E402
-from reference.client import base64  # noqa: E402
-from reference.crypto import Refused  # noqa: E402
+from .device import DEVICES_CHANGED, Device, eventually  # noqa: E402
+from .reference.chain import REMOVE, safety_number  # noqa: E402
+from .reference.client import base64  # noqa: E402
+from .reference.crypto import Refused  # noqa: E402
 
-ROOST = os.environ.get("ROOST_BIN", nodes.ROOT / ".build/release/roost")
-PORT = int(os.environ.get("ROOST_CLUSTER_PORT", ports.ENCRYPTION))
 # A client adds 32 members with one request.
-LARGE_GROUP = 100 if "--long" in sys.argv else 40
+LARGE_GROUP = 100 if IS_LONG else 40
 COUNTER = itertools.count()
 
 
@@ -63,10 +54,12 @@ class SwiftDevice(Chat):
         self.enter(f"/add-device {code}")
 
 
+@pytest.mark.usefixtures("roost")
 class Reference(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        [cls.node] = cls.enterClassContext(nodes.Cluster(ROOST, 1, PORT)).nodes
+        port = cls.enterClassContext(network.free_ports())
+        [cls.node] = cls.enterClassContext(nodes.Cluster(ROOST, 1, port, slots=64)).nodes
         cls.observer = Device(cls.node, "observer")
 
     def swift(self, name, registers=True):
@@ -117,7 +110,7 @@ class Reference(unittest.TestCase):
         alice, bob = [self.swift("alice")], [self.python("bob")]
         # Each implementation also links a device of the other one.
         for makers in [(), (self.swift, self.python), (self.python, self.swift)]:
-            for devices, make in zip((alice, bob), makers):
+            for devices, make in zip((alice, bob), makers, strict=False):
                 devices.append(self.linked(make, devices[0]))
             for _ in range(2):
                 self.talk(alice[0].user, bob, alice)
@@ -245,10 +238,3 @@ class Reference(unittest.TestCase):
         for text in f"{bob.user}@hens: genuine", f"{bob.user}: genuine too", f"{bob.user}: private":
             alice.prints(text)
         self.assertNotRegex(alice.printed, f"> .*forged|< .*forged|{mallory.user}.*> genuine")
-
-
-if __name__ == "__main__":
-    if {"-h", "--help"} & set(sys.argv):
-        print(__doc__)
-    else:
-        unittest.main(argv=[word for word in sys.argv if word != "--long"], verbosity=2)

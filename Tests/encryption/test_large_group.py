@@ -1,8 +1,9 @@
-#!/usr/bin/env python3
 """Counts what a speaker's first message to an encrypted group costs its members, the speaker and a node that joins.
 
 The speaker is `roost send`. One member reads with `roost chat`, and two with the Python reference: one at once, and one
-after the join. All others stay away. Needs pip to install libraries.
+after the join. All others stay away. The group has 60 members, or 1,024 with --long.
+
+The variable TESTED_CLIENT names another release of roost for both clients, and TESTED_READER one for the chat.
 """
 
 import concurrent.futures
@@ -14,14 +15,15 @@ import socket
 import subprocess
 import threading
 import urllib.parse
-import urllib.request
 
-from harness import nodes, packages, ports
+from harness import nodes, packages
+from harness.build import IS_LONG
+from harness.http_client import request
 from harness.people import Chat
 from harness.waiting import PATIENCE, wait_for
 
 packages.modules("crypto")
-from device import PASSWORD, Device  # noqa: E402
+from .device import PASSWORD, Device  # noqa: E402
 
 OPTIONS = ["--loops", "1", "--accounts-per-minute", "0"]
 MEMBER_BYTES_MAX = 4000
@@ -35,15 +37,25 @@ class Relay:
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.url = f"http://127.0.0.1:{self.listener.getsockname()[1]}"
         self.connections = []
-        threading.Thread(target=self.accept, args=[urllib.parse.urlsplit(node.url).port], daemon=True).start()
+        self.sockets = contextlib.ExitStack()
+        self.acceptor = threading.Thread(target=self.accept, args=[urllib.parse.urlsplit(node.url).port], daemon=True)
+        self.acceptor.start()
+
+    def close(self):
+        self.listener.shutdown(socket.SHUT_RDWR)
+        self.acceptor.join()
+        self.listener.close()
+        self.sockets.close()
 
     def accept(self, port):
-        while True:
-            client, _ = self.listener.accept()
-            node, sent, received = socket.create_connection(("127.0.0.1", port)), bytearray(), bytearray()
-            self.connections.append((sent, received))
-            for way in (client, node, sent), (node, client, received):
-                threading.Thread(target=self.forward, args=way, daemon=True).start()
+        with contextlib.suppress(OSError):
+            while True:
+                client = self.sockets.enter_context(self.listener.accept()[0])
+                node = self.sockets.enter_context(socket.create_connection(("127.0.0.1", port)))
+                sent, received = bytearray(), bytearray()
+                self.connections.append((sent, received))
+                for way in (client, node, sent), (node, client, received):
+                    threading.Thread(target=self.forward, args=way, daemon=True).start()
 
     @staticmethod
     def forward(source, target, record):
@@ -65,9 +77,7 @@ class Relay:
 def metric(node, name):
     token = (node.folder / "data/admin-token").read_text().strip()
     url = f"http://127.0.0.1:{urllib.parse.urlsplit(node.url).port + 2}/metrics"
-    request = urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})
-    with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-        values = re.findall(rf"^{name}(?:\{{.*\}})? (\S+)$", answer.read().decode(), re.MULTILINE)
+    values = re.findall(rf"^{name}(?:\{{.*\}})? (\S+)$", request("GET", url, token=token).ok().text, re.MULTILINE)
     assert values, f"the node has no metric {name}"
     return sum(map(float, values))
 
@@ -90,23 +100,24 @@ def member(node, name):
     return device
 
 
-def speak(arguments, cluster, figures):
+def speak(stack, cluster, figures):
     """Makes the group and sends the message. Returns a member who has not connected yet."""
     node, folder = cluster.nodes[0], pathlib.Path(cluster.folder)
-    of_speaker, of_chat, of_reference = Relay(node), Relay(node), Relay(node)
-    client = arguments.client or arguments.roost
+    of_speaker, of_chat, of_reference = (stack.enter_context(contextlib.closing(Relay(node))) for _ in range(3))
+    client = os.environ.get("TESTED_CLIENT") or cluster.binary
 
     def send(*words):
         environment = {**os.environ, "XDG_STATE_HOME": str(folder / "speaker"), "ROOST_PASSWORD": PASSWORD}
         options = ["--user", "speaker", "--node", of_speaker.url, "--timeout", str(PATIENCE)]
         subprocess.run([client, "send", *words, *options], env=environment, stdin=subprocess.DEVNULL, check=True)
 
-    size = 1024 if arguments.long else 60
+    size = 1024 if IS_LONG else 60
     with concurrent.futures.ThreadPoolExecutor(16) as pool:
         away = list(pool.map(lambda number: member(node, f"member-{number:04}"), range(size - 3)))
     admin = member(of_reference, "admin")
+    stack.callback(admin.close)
     send("speaker", "a note", "--register")
-    with Chat(arguments.reader or client, folder, "reader", of_chat) as chat:
+    with Chat(os.environ.get("TESTED_READER") or client, folder, "reader", of_chat) as chat:
         wait_for("the reader has an account", lambda: admin.ask("GET", "/v1/users/reader", tolerated="UNKNOWN_USER"))
         wait_for("the reader has keys", lambda: admin.prekeys("reader"))
         group = admin.ask("POST", "/v1/groups", {"name": "hens", "members": []})["group"]
@@ -137,16 +148,16 @@ def speak(arguments, cluster, figures):
     return away[-1]
 
 
-def join(arguments, cluster, figures, late):
+def join(port, cluster, figures, late):
     old = cluster.nodes[0]
     figures.note("longest pause before the join, ms of CPU", 1000 * metric(old, "roost_loop_pause_max_seconds"))
-    new = nodes.Node(arguments.roost, cluster.folder, 1, arguments.port, f"127.0.0.1:{arguments.port + 1}", OPTIONS)
+    new = nodes.Node(cluster.binary, cluster.folder, 1, port, f"127.0.0.1:{port + 1}", OPTIONS)
     cluster.nodes.append(new)
     new.start()
     new.wait_until_ready("/livez")
 
     def operate(*words):
-        command = [arguments.roost, *words, "--data", old.folder / "data"]
+        command = [cluster.binary, *words, "--data", old.folder / "data"]
         return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
 
     wait_for("the new node waits", lambda: "n1" in operate("status").stdout)
@@ -162,7 +173,6 @@ def join(arguments, cluster, figures, late):
     new.wait_until_ready()
     late.url = new.url
     late.hears(TEXT)
-    late.close()
 
 
 def compare_with_single_requests(node):
@@ -183,19 +193,12 @@ def compare_with_single_requests(node):
     assert not asker.ask("POST", "/v1/keys", {"users": ["admin"]}, tolerated="UNAUTHENTICATED")
 
 
-def main():
-    parser = nodes.argument_parser(__doc__, ports.LARGE_GROUP)
-    parser.add_argument("--long", action="store_true", help="1,024 members instead of 60")
-    parser.add_argument("--client", type=nodes.program, help="another release of roost for both clients")
-    parser.add_argument("--reader", type=nodes.program, help="another release of roost for the chat")
-    arguments, figures = parser.parse_args(), Figures()
-    with nodes.Cluster(arguments.roost, 1, arguments.port, OPTIONS, slots=4096 if arguments.long else 64) as cluster:
-        late = speak(arguments, cluster, figures)
+def test_the_first_message_stays_within_its_limits(roost, port):
+    figures = Figures()
+    with contextlib.ExitStack() as stack:
+        cluster = stack.enter_context(nodes.Cluster(roost, 1, port, OPTIONS, slots=4096 if IS_LONG else 64))
+        late = speak(stack, cluster, figures)
+        stack.callback(late.close)
         compare_with_single_requests(cluster.nodes[0])
-        join(arguments, cluster, figures, late)
-    if figures.excess:
-        raise SystemExit("above the limit: " + "; ".join(figures.excess))
-
-
-if __name__ == "__main__":
-    main()
+        join(port, cluster, figures, late)
+    assert not figures.excess, "above the limit: " + "; ".join(figures.excess)

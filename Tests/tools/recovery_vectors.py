@@ -1,11 +1,12 @@
-#!/usr/bin/env python3
 """Prints Tests/Vectors/recovery.json. It shares no code with the clients. ML-KEM makes the head differ each time."""
 
+import argparse
 import hashlib
 import json
 
 from harness import packages
 
+argparse.ArgumentParser("./Tests/tool recovery-vectors", description=__doc__).parse_args()
 names = ["hashes", "kdf.hkdf", "ciphers.aead", "asymmetric.ed25519", "asymmetric.x25519", "asymmetric.mlkem"]
 hashes, kdf, aead, ed25519, x25519, mlkem = packages.modules(
     "crypto", *(f"cryptography.hazmat.primitives.{name}" for name in names))

@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 """Tests the files of real nodes with a faulty stand-in for S3, behind the proxies of cluster/proxy, and against the
-rules of TUS. Needs nginx and haproxy. Further arguments go to unittest, such as -k NAME.
+rules of TUS.
 """
 
 import base64
@@ -9,15 +8,18 @@ import http.client
 import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 import urllib.parse
-import urllib.request
 
-from harness import nodes, ports
+import pytest
+
+from harness import nodes
 from harness.faulty_s3 import FaultyS3
+from harness.http_client import request
 from harness.waiting import PATIENCE, wait_for
+
+pytestmark = pytest.mark.usefixtures("for_unittest")
 
 TUS = {"Tus-Resumable": "1.0.0"}
 PART = {**TUS, "Content-Type": "application/offset+octet-stream", "Upload-Offset": "0"}
@@ -35,7 +37,8 @@ class Case(unittest.TestCase):
     def start(self, size):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.s3 = self.enterContext(FaultyS3(self.folder))
-        self.nodes = self.enterContext(nodes.Cluster(arguments.roost, size, arguments.port, self.s3.node_options)).nodes
+        cluster = nodes.Cluster(self.program, size, self.port, self.s3.node_options, slots=64)
+        self.nodes = self.enterContext(cluster).nodes
         self.bearer = {"Authorization": f"Bearer {nodes.register(self.nodes[0], 'alice')}"}
         wait_for("the check of the bucket", lambda: "files move to S3" in self.log())
 
@@ -66,10 +69,8 @@ class Bucket(Case):
     def puts(self):
         """The results of the node's attempts to store an object."""
         token = (self.nodes[0].folder / "data/admin-token").read_text().strip()
-        request = urllib.request.Request(
-            f"http://127.0.0.1:{arguments.port + 2}/metrics", None, {"Authorization": f"Bearer {token}"})
-        with urllib.request.urlopen(request) as answer:
-            return [line.split("result=")[1] for line in answer.read().decode().splitlines() if '"put"' in line]
+        metrics = request("GET", f"http://127.0.0.1:{self.port + 2}/metrics", token=token).ok().text
+        return [line.split("result=")[1] for line in metrics.splitlines() if '"put"' in line]
 
     def test_a_slow_line_is_no_failure(self):
         # Longer than any other request may take.
@@ -122,6 +123,7 @@ class Tus(Case):
         self.assertEqual(self.ask("HEAD", path, TUS).headers["Upload-Metadata"], metadata)
 
 
+@pytest.mark.needs("nginx", "haproxy")
 class Proxies(Case):
     def proxy(self, name, listen, port, *command):
         """Starts a proxy with its shipped file, and returns its URL. The file's path ends the command."""
@@ -160,8 +162,8 @@ class Proxies(Case):
         wait_for("a download that needs S3", has_moved)
         nginx = ["nginx", "-e", "stderr", "-g", f"daemon off; pid {self.folder}/pid;", "-c"]
         urls = [
-            self.proxy("haproxy.cfg", "bind :8443", arguments.port + 90, "haproxy", "-db", "-f"),
-            self.proxy("nginx.conf", "listen 8444", arguments.port + 91, *nginx)]
+            self.proxy("haproxy.cfg", "bind :8443", self.port + 90, "haproxy", "-db", "-f"),
+            self.proxy("nginx.conf", "listen 8444", self.port + 91, *nginx)]
         for url in urls:
             for _ in range(6):
                 wait_for("a download that needs S3", has_moved)
@@ -170,11 +172,3 @@ class Proxies(Case):
         # nginx still passes over a dead node while it has marked all as dead.
         self.nodes[0].kill()
         self.assertEqual([ask(urls[1], "GET", "/livez", {}).status for _ in range(6)], [200] * 6)
-
-
-if __name__ == "__main__":
-    parser = nodes.argument_parser(__doc__, ports.MEDIA)
-    # Otherwise the name would be taken for the program.
-    parser.add_argument("-k", action="append", default=[], metavar="NAME", help="run only the tests whose names match")
-    arguments, rest = parser.parse_known_args()
-    unittest.main(argv=[sys.argv[0], "-v", *rest, *(f"-k{name}" for name in arguments.k)], warnings="ignore")

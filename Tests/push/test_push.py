@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 """Tests push notifications and webhooks with real nodes and local push services. Libraries from PyPI decrypt and verify
-what the nodes send. Needs openssl, pip, and the clang of Swift. Further arguments go to unittest, such as -k NAME.
+what the nodes send.
 """
 
 import base64
@@ -11,7 +10,6 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
@@ -19,40 +17,69 @@ import unittest.mock
 import urllib.parse
 import urllib.request
 
-from harness import nodes, ports
+import pytest
+
+from harness import build, network, nodes
 from harness.certificates import Authority, openssl
+from harness.http_client import request
 from harness.waiting import PATIENCE, wait_for
-from services import HTTP2, Service, encode
-from device import Device, frame, take
+
+from .services import HTTP2, Service, encode
+from .device import Device, frame, take
 
 import jwt
 from cryptography.hazmat.primitives.asymmetric import ec
 from standardwebhooks import Webhook
 
+# Some endpoints name local addresses that the nodes must refuse. In a network of their own, no other program has them.
+pytestmark = [pytest.mark.needs("openssl"), pytest.mark.usefixtures("own_network", "roost")]
+
 SECRETS = ["whsec_" + base64.b64encode(os.urandom(32)).decode() for _ in range(2)]
 FCM_PATH = "/v1/projects/hens/messages:send"
-
-
-def secret_file(name, text):
-    path = folder / name
-    path.touch(0o600)
-    path.write_text(text)
-    return str(path)
 
 
 def admin(node, path):
     token = (node.folder / "data/admin-token").read_text().strip()
     url = f"http://127.0.0.1:{urllib.parse.urlsplit(node.url).port + 2}{path}"
-    with urllib.request.urlopen(urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})) as answer:
-        return answer.read().decode()
+    return request("GET", url, token=token).ok().text
 
 
-class WithCluster(unittest.TestCase):
+class Case(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.program, cls.port = build.ROOST, cls.enterClassContext(network.free_ports())
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="roost-push-")))
+        authority = Authority(cls.folder)
+        cls.certificate = authority.issue("service")
+        cls.address_certificate = authority.issue("impostor", "IP:127.0.0.1")
+        cls.enterClassContext(unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=authority.certificate))
+        # The default opener of newer versions of Python keeps the authorities that it has read first.
+        cls.addClassCleanup(urllib.request.install_opener, None)
+        cls.services = cls.enterClassContext(contextlib.ExitStack())
+
+    @classmethod
+    def serve(cls, *arguments, **options):
+        """A service that outlives the nodes, which may repeat a push after its test."""
+        return cls.services.enter_context(Service(*arguments, **options))
+
+    @classmethod
+    def cluster(cls, size, options):
+        return nodes.Cluster(cls.program, size, cls.port, options, slots=64)
+
+    @classmethod
+    def secret_file(cls, name, text):
+        path = cls.folder / name
+        path.touch(0o600)
+        path.write_text(text)
+        return str(path)
+
+
+class WithCluster(Case):
     @classmethod
     def start(cls, *options):
-        cls.service = Service(certificate=certificate)
+        cls.service = cls.serve(certificate=cls.certificate)
         options = ["--push-private", "127.0.0.1", "--push-delay-seconds", "1", "--loops", "2", *options]
-        cls.nodes = cls.enterClassContext(nodes.Cluster(arguments.roost, 3, arguments.port, options)).nodes
+        cls.nodes = cls.enterClassContext(cls.cluster(3, options)).nodes
         cls.alice = Device(cls.nodes[0])
 
     def subscriber(self, *answers, origin=None, name=None):
@@ -66,7 +93,7 @@ class WithCluster(unittest.TestCase):
         return sum(map(int, re.findall(pattern, lines, re.MULTILINE)))
 
     def first_owner(self, device):
-        command = [arguments.roost, "user", "show", device.name, "--json", "--data", self.nodes[0].folder / "data"]
+        command = [self.program, "user", "show", device.name, "--json", "--data", self.nodes[0].folder / "data"]
         name = json.loads(subprocess.check_output(command))["owners"][0]
         return next(node for node in self.nodes if node.folder.name == name)
 
@@ -88,8 +115,9 @@ class WithCluster(unittest.TestCase):
 class WebPush(WithCluster):
     @classmethod
     def setUpClass(cls):
-        library, source = folder / "name_server.so", pathlib.Path(__file__).with_name("name_server.c")
-        subprocess.run(["clang", "-shared", "-fPIC", "-o", library, source], check=True)
+        super().setUpClass()
+        library, source = cls.folder / "name_server.so", pathlib.Path(__file__).with_name("name_server.c")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
         with unittest.mock.patch.dict(os.environ, LD_PRELOAD=str(library)):
             cls.start("--push-contact", "mailto:admin@example.org")
 
@@ -170,7 +198,7 @@ class WebPush(WithCluster):
         self.assertEqual(self.count("throttled"), 1)
 
     def test_a_private_address_gets_no_connection(self):
-        private = Service("127.0.0.2")
+        private = self.serve("127.0.0.2")
         # Only the resolver knows that the last two are addresses.
         hosts = ["127.0.0.2", "[::ffff:127.0.0.2]", "[::1]", "0.0.0.0", "2130706434", "0x7f.2"]
         devices = [self.subscriber(origin=f"https://{host}:{private.port}") for host in hosts]
@@ -184,7 +212,7 @@ class WebPush(WithCluster):
         self.assertFalse([device for device in devices if device.path in logs], "an endpoint is a secret")
 
     def test_a_name_that_turns_private_gets_no_second_connection(self):
-        service, blocked = Service(), self.count("blocked")
+        service, blocked = self.serve(), self.count("blocked")
         bob = self.subscriber(origin=f"http://rebinding.test:{service.port}")
         service.answers[bob.path] = [(503, {"retry-after": "1", "connection": "close"}, b"")]
         self.alice.send(bob.name)
@@ -192,17 +220,17 @@ class WebPush(WithCluster):
         wait_for("the refusal of the retry", lambda: self.count("blocked") > blocked)
 
     def test_a_certificate_for_the_address_does_not_replace_one_for_the_name(self):
-        impostor = Service(certificate=address_certificate)
+        impostor = self.serve(certificate=self.address_certificate)
         bob, failed = self.subscriber(origin=impostor.url), self.count("failed")
         self.alice.send(bob.name)
         wait_for("the attempt", lambda: impostor.queues or impostor.connections and self.count("failed") > failed)
         self.assertEqual(impostor.queues, {})
 
     def test_a_silent_service_or_name_server_delays_nobody(self):
-        slow, timeouts = Service(key=lambda _: "all"), []
+        slow, timeouts = self.serve(key=lambda _: "all"), []
         slow.answers["all"] = [lambda socket: timeouts.append(socket.recv(1))] * 20
         names = [self.subscriber(origin=url).name for url in [slow.url, "https://silent.test"] * 20]
-        fast = Service(certificate=certificate)
+        fast = self.serve(certificate=self.certificate)
         bob = self.subscriber(origin=fast.url)
         self.alice.send(*names)
         slow.next("all")
@@ -225,7 +253,7 @@ class WebPush(WithCluster):
             self.assertEqual(wait_for("the end of the answer", lambda: results), ["cut off"])
 
     def test_a_malformed_answer_harms_nobody(self):
-        done, hostile = b"HTTP/1.1 201 Created\r\ncontent-length: 0\r\n\r\n", Service()
+        done, hostile = b"HTTP/1.1 201 Created\r\ncontent-length: 0\r\n\r\n", self.serve()
         answers = [
             b"", b"\xff" * 999, done * 3, b"HTTP/1.1 101 Go\r\nconnection: upgrade\r\nupgrade: x\r\n\r\n" + done,
             b"HTTP/1.1 500 No\r\nretry-after: 18446744073709551615\r\ncontent-length: 9\r\n\r\n",
@@ -263,19 +291,21 @@ class WebPush(WithCluster):
 class OtherServices(WithCluster):
     @classmethod
     def setUpClass(cls):
-        cls.gateway = Service("127.0.0.2", key=lambda request: json.loads(request.body)["data"]["user"])
-        cls.apple, cls.google = Service(certificate=certificate, handler=HTTP2), Service(certificate=certificate)
-        cls.apple_key = secret_file(
+        super().setUpClass()
+        cls.gateway = cls.serve("127.0.0.2", key=lambda request: json.loads(request.body)["data"]["user"])
+        cls.apple = cls.serve(certificate=cls.certificate, handler=HTTP2)
+        cls.google = cls.serve(certificate=cls.certificate)
+        cls.apple_key = cls.secret_file(
             "apple.p8", openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256").decode())
         account = {
             "project_id": "hens", "client_email": "roost@hens.example", "token_uri": cls.google.url + "/token",
             "private_key": openssl("genpkey", "-algorithm", "RSA").decode()}
-        cls.google_key = secret_file("google.pem", account["private_key"])
+        cls.google_key = cls.secret_file("google.pem", account["private_key"])
         cls.start(
-            "--webhook-url", cls.gateway.url, "--webhook-secrets", secret_file("secrets", "\n".join(SECRETS)),
+            "--webhook-url", cls.gateway.url, "--webhook-secrets", cls.secret_file("secrets", "\n".join(SECRETS)),
             "--webhook-private", "127.0.0.2", "--apns-url", cls.apple.url, "--apns-key", cls.apple_key,
             "--apns-key-id", "KEY", "--apns-team", "TEAM", "--apns-topic", "org.example.hens",
-            "--fcm-url", cls.google.url, "--fcm-credentials", secret_file("google.json", json.dumps(account)))
+            "--fcm-url", cls.google.url, "--fcm-credentials", cls.secret_file("google.json", json.dumps(account)))
 
     def test_a_webhook_has_two_signatures_and_keeps_its_id(self):
         bob = Device(self.nodes[0])
@@ -355,9 +385,9 @@ class OtherServices(WithCluster):
         self.assert_silent(control)
 
 
-class Settings(unittest.TestCase):
+class Settings(Case):
     def test_a_wrong_setting_stops_the_start_and_shows_no_secret(self):
-        wrong = secret_file("wrong", "hunter2")
+        wrong = self.secret_file("wrong", "hunter2")
         for options, advice in [
             (["--webhook-url", "https://a.example"], "--webhook-secrets"),
             (["--webhook-url", "http://a.example/hunter2", "--webhook-secrets", wrong], "--webhook-private"),
@@ -365,17 +395,17 @@ class Settings(unittest.TestCase):
             (["--fcm-credentials", wrong], "service account"),
         ]:
             result = subprocess.run(
-                [arguments.roost, "node", *options], capture_output=True, text=True, cwd=folder, timeout=PATIENCE)
+                [self.program, "node", *options], capture_output=True, text=True, cwd=self.folder, timeout=PATIENCE)
             self.assertIn(advice, result.stderr)
             self.assertNotIn("hunter2", result.stderr)
 
     def test_the_log_tells_servers_and_reasons_apart(self):
-        first, second = Service(), Service()
+        first, second = self.serve(), self.serve()
         cases = [
             (first, 403, "BadJwtToken", "failed"), (first, 403, "BadVapidPublicKey", "failed"),
             (second, 403, "BadJwtToken", "failed"), (second, 406, "TooManyRequests", "throttled")]
         options = ["--push-private", "127.0.0.1", "--push-contact", "mailto:root@localhost"]
-        with nodes.Cluster(arguments.roost, 1, arguments.port, options) as cluster:
+        with self.cluster(1, options) as cluster:
             [node] = cluster.nodes
             for service, status, reason, outcome in cases:
                 bob = Device(node).subscribe(service.url)
@@ -387,54 +417,40 @@ class Settings(unittest.TestCase):
         self.assertIn("contact is at localhost", log)
         self.assertNotIn("hunter2", log)
 
+    @pytest.mark.needs("root")
     def test_a_private_authority_adds_to_those_of_the_system(self):
-        if os.geteuid() != 0:
-            self.skipTest("only root can give the node other system authorities")
-        system = folder / "system"
+        system = self.folder / "system"
         system.mkdir()
         public = Authority(system, "ca-certificates")
         pathlib.Path(public.certificate).rename(system / "ca-certificates.crt")
         public.certificate = system / "ca-certificates.crt"
-        cluster = nodes.Cluster(arguments.roost, 1, arguments.port, ["--push-private", "127.0.0.1"])
+        cluster = self.cluster(1, ["--push-private", "127.0.0.1"])
         [node] = cluster.nodes
         node.command[:0] = ["unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/ssl/certs && exec "$@"', system]
         with cluster:
-            for shown in [certificate, public.issue("public")]:
-                service = Service(certificate=shown)
+            for shown in [self.certificate, public.issue("public")]:
+                service = self.serve(certificate=shown)
                 bob = Device(node).subscribe(service.url)
                 Device(node).send(bob.name)
                 wait_for("the attempt", lambda: service.queues or "not accepted" in (node.folder / "log").read_text())
                 self.assertEqual(list(service.queues), [bob.path])
 
     def test_an_idle_device_is_warned(self):
-        service = Service()
+        service = self.serve()
         # The warning starts a week before the end, which is at once.
         options = ["--push-private", "127.0.0.1", "--device-idle-days", "7"]
-        with nodes.Cluster(arguments.roost, 1, arguments.port, options) as cluster:
+        with self.cluster(1, options) as cluster:
             idle = Device(cluster.nodes[0]).subscribe(service.url)
             with Device(cluster.nodes[0], idle.name).session():
                 self.assertEqual(idle.decrypt(service.next(idle.path)), {"type": "ending"})
 
     def test_s3_needs_a_certificate_for_its_name_too(self):
-        keys = secret_file("s3", "aws_access_key_id = a\naws_secret_access_key = b\n")
+        keys = self.secret_file("s3", "aws_access_key_id = a\naws_secret_access_key = b\n")
         # The stand-in answers 501 to every request of S3.
-        for shown, expected in [(address_certificate, "failedToValidateHostname"), (certificate, r"\b501\b[^Z]")]:
-            options = ["--media-store", "s3://hens", "--s3-endpoint", Service(certificate=shown).url]
-            with nodes.Cluster(arguments.roost, 1, arguments.port, [*options, "--s3-credentials", keys]) as cluster:
+        for shown, expected in [
+            (self.address_certificate, "failedToValidateHostname"), (self.certificate, r"\b501\b[^Z]"),
+        ]:
+            options = ["--media-store", "s3://hens", "--s3-endpoint", self.serve(certificate=shown).url]
+            with self.cluster(1, [*options, "--s3-credentials", keys]) as cluster:
                 wait_for(expected, lambda: re.search(expected, (cluster.nodes[0].folder / "log").read_text()))
                 cluster.nodes[0].wait_until_ready()
-
-
-if __name__ == "__main__":
-    parser = nodes.argument_parser(__doc__, ports.PUSH)
-    # Otherwise the name would be taken for the program.
-    parser.add_argument("-k", action="append", default=[], metavar="NAME", help="run only the tests whose names match")
-    arguments, rest = parser.parse_known_args()
-    rest += [f"-k{name}" for name in arguments.k]
-    with tempfile.TemporaryDirectory(prefix="roost-push-") as name:
-        folder = pathlib.Path(name)
-        authority = Authority(folder)
-        certificate = authority.issue("service")
-        address_certificate = authority.issue("impostor", "IP:127.0.0.1")
-        os.environ["SSL_CERT_FILE"] = authority.certificate
-        unittest.main(argv=[sys.argv[0], "-v", *rest], warnings="ignore")
