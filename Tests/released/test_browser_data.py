@@ -6,7 +6,8 @@ from . import releases
 from .samples import opening
 
 pytestmark = [
-    pytest.mark.needs("chromium", "libfaketime", "xz-utils"), pytest.mark.usefixtures("browser_packages", "own_network")]
+    pytest.mark.needs("chromium", "libfaketime", "xz-utils"),
+    pytest.mark.usefixtures("browser_packages", "own_network")]
 SAMPLES = [sample for sample in releases.kept() if "browser" in opening.contents_of(sample)]
 
 
