@@ -18,8 +18,7 @@ class Bucket:
     """A bucket on a new MinIO server, removed at the end of the `with` block. boto3 reads it."""
 
     def __init__(self, port):
-        if not shutil.which("minio"):
-            raise SystemExit("minio is not in the PATH. Install MinIO's server, or unset WITH_MINIO.")
+        assert shutil.which("minio"), "minio is not in the PATH. Install MinIO's server, or unset WITH_MINIO."
         boto3, self.errors = packages.modules("s3", "boto3", "botocore.exceptions")
         self.port = port
         self.secret = secrets.token_hex()

@@ -7,6 +7,8 @@ from harness import build
 from . import releases
 from .surfaces import listing
 
+# ROOST_BIN cannot replace the build: the Swift declarations come from its modules.
+pytestmark = pytest.mark.builds("roost")
 NAMES = sorted({path.stem for folder in releases.kept() for path in folder.glob("*.txt")})
 
 
