@@ -91,6 +91,7 @@ extension GatewayMachine {
         homes.searches.adopt(ring.activeRegions)
     }
 
+    @inline(never)
     mutating func search(
         _ whole: Address, for waiter: HomeWaiter, isPatient: Bool = false, now: Instant,
         into actions: inout [ShardAction]

@@ -36,6 +36,9 @@ extension GatewayMachine {
     mutating func takeDecidedAccounts() -> [Address] { exchange(&registers.decidedAccounts, with: []) }
 
     /// Reads a register at its home, or in the given region.
+    ///
+    /// `read`, `propose`, `answer` and `search` call each other in a circle. Inlining them doubles the gateway's code.
+    @inline(never)
     mutating func read(
         _ key: Address, in region: ClusterID? = nil, for caller: RegisterOperations.Caller, now: Instant,
         into actions: inout [ShardAction]
@@ -117,6 +120,7 @@ extension GatewayMachine {
         }
     }
 
+    @inline(never)
     mutating func propose(
         _ change: StoredChange, key: Address, in region: ClusterID? = nil, for caller: RegisterOperations.Caller,
         now: Instant, into actions: inout [ShardAction]
@@ -231,6 +235,7 @@ extension GatewayMachine {
         }
     }
 
+    @inline(never)
     mutating func answer(
         _ caller: RegisterOperations.Caller, _ answer: RegisterAnswer, now: Instant, into actions: inout [ShardAction]
     ) {
