@@ -1,4 +1,5 @@
 import ArgumentParser
+import RoostServerCore
 
 /// Measures the cost of the hot path in counts, which are the same on a busy machine and on a quiet one.
 @main
@@ -9,7 +10,7 @@ struct RoostCounts: ParsableCommand {
         discussion: """
             ./bench/counts runs this under callgrind, counts instructions and allocations of each operation, and compares them \
             with those that are kept. By itself it measures time, as a multiple of what the SHA-256 of 200 bytes takes.
-            """)
+            """, version: RoostVersion.text)
 
     @Option(help: "Number of repetitions of each operation.")
     var rounds = 20_000
@@ -21,6 +22,7 @@ struct RoostCounts: ParsableCommand {
     var names: [String] = []
 
     func run() throws {
+        if RoostVersion.isDraft { print("DRAFT, not optimized: these figures do not show Roost's speed.") }
         if let idleClients { return try timeSteps(idleClients: idleClients) }
         let all = try Operation.all()
         guard names.allSatisfy({ name in all.contains { $0.name == name } }) else {

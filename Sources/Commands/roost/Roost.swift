@@ -1,5 +1,6 @@
 import ArgumentParser
 import RoostServer
+import RoostServerCore
 
 /// The `roost` command.
 @main

@@ -28,12 +28,13 @@ struct ClientCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        try await Drafts.find(amongReady: [NodeAddress(node)])
         let name = "bench-\(String(UInt32.random(in: .min ... .max), radix: 36))"
         let run = ClientRun(
             node: try NodeAddress(node), name: name, directory: URL(filePath: directory).appending(path: name))
         let report = try await run.measure(messages: messages, history: history)
         try FileManager.default.removeItem(at: run.directory)
-        print(report.text)
+        print(Drafts.labelled(report.text))
         if let json { try report.write(to: json) }
     }
 }

@@ -26,7 +26,10 @@ struct ComparisonCommand: AsyncParsableCommand {
     func run() async throws {
         let names = try Set(files())
         let report: any Report = try day ? days(among: names) : pairs(among: names)
-        print(report.text)
+        print(Drafts.labelled(report.text))
+        guard json.isEmpty || Drafts.names.isEmpty else {
+            throw BenchFailure("the load generator is a draft, so no file was written. Unset ROOST_BENCH_BIN")
+        }
         for path in json { try report.write(to: path) }
     }
 

@@ -29,7 +29,7 @@ struct Page {
             svg text { font: 12px system-ui, sans-serif; fill: #444; }
             </style>
             <h1>\(title)</h1>
-            <pre>\(Page.escaped(text))</pre>
+            <pre>\(Page.escaped(Drafts.labelled(text)))</pre>
             \(figures)
             </html>
 

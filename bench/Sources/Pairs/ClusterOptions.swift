@@ -1,6 +1,5 @@
 import ArgumentParser
 import Foundation
-import NIOHTTP1
 import RoostConnection
 
 /// The cluster under load.
@@ -43,11 +42,6 @@ struct ClusterOptions: ParsableArguments {
 
     /// Throws an error with the URL of the first node that does not answer.
     func checkNodes() async throws {
-        for address in try addresses() {
-            let answer = try await NodeResources(address).request(.GET, "/readyz")
-            guard answer.isSuccess else {
-                throw BenchFailure("\(address) is not ready: \(String(decoding: answer.body, as: UTF8.self))")
-            }
-        }
+        try await Drafts.find(amongReady: addresses())
     }
 }

@@ -1,4 +1,7 @@
 import ArgumentParser
+import Foundation
+import RoostPrograms
+import RoostServerCore
 
 struct PopulationCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -38,6 +41,8 @@ struct PopulationCommand: AsyncParsableCommand {
         if let smaller, smaller.accounts >= options.accounts {
             throw BenchFailure("the run of --beside has \(smaller.accounts) accounts: choose one with fewer than this")
         }
+        let version: String = try await Program.finish([ClusterScripts().roost, "--version"]).printed
+        if version.contains(RoostVersion.draftSuffix) { Drafts.note("the nodes") }
         let run = try PopulationRun(options)
         var report = try await run.measure()
         if let smaller {

@@ -22,7 +22,7 @@ extension Report {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
         do {
-            try encoder.encode(self).write(to: URL(fileURLWithPath: path))
+            try encoder.encode(Drafts.Labelled(content: self)).write(to: URL(fileURLWithPath: path))
         } catch {
             throw BenchFailure("the report cannot be written to \(path): \(error.localizedDescription)")
         }

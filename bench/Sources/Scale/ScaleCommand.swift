@@ -45,6 +45,7 @@ struct ScaleCommand: AsyncParsableCommand {
 
     private func measure(_ count: Int, credentials: String) async throws -> ScaleReport.Size {
         let nodes = (0..<count).map { NodeAddress(host: "127.0.0.1", port: scale.port + 10 * $0) }
+        try await Drafts.find(amongReady: nodes)
         let devices = try await AccountPool(nodes: nodes, path: credentials).devices(load.pairs * 2)
         let servers = try ServerProcess.listening(on: nodes)
         let gauge = GeneratorGauge(servers: servers)

@@ -59,7 +59,7 @@ extension RoostClient {
         }
         for file in before.outgoing where !kept.contains(.upload(file.number)) {
             report(Transfer(file, .cancelled), in: step)
-            if let upload = file.upload { step.afterCommit { Task { try await self.transfers().giveUp(upload) } } }
+            if let upload = file.upload { step.afterCommit { _ = Task { try await self.transfers().giveUp(upload) } } }
         }
     }
 
@@ -84,7 +84,7 @@ extension RoostClient {
                 } catch Failure.outboxFull {
                     // A request must not hold up the messages behind it. The reader can ask again.
                 }
-            case .findReaders(let message): step.afterCommit { Task { try await self.findReaders(of: message) } }
+            case .findReaders(let message): step.afterCommit { _ = Task { try await self.findReaders(of: message) } }
             case .tell(let notice):
                 try keep(notice, in: step.history)
                 report(Transfer(notice), in: step)

@@ -50,7 +50,7 @@ struct StatusCommand: AsyncParsableCommand {
         if view.severity >= .warning { throw ExitCode(view.severity == .critical ? 2 : 1) }
     }
 
-    /// The regions, and the problems that the page cannot derive from the nodes' statuses.
+    /// The regions, the drafts, and the problems that the page cannot derive from the nodes' statuses.
     private func furtherLines() async -> [String] {
         let shown: Set<String> = [
             "noCluster", "noMajority", "nodeAway", "slowNode", "diskFull", "memoryFull", "wrongClock", "certificate",
@@ -59,7 +59,7 @@ struct StatusCommand: AsyncParsableCommand {
         do {
             let view: Overview = try await Overview.fetch(from: node)
             let problems: [String] = view.problems.filter { !shown.contains($0.kind) }.map(\.sentence)
-            return problems + (view.regionLines.isEmpty ? [] : [""] + view.regionLines)
+            return problems + view.draftLines + (view.regionLines.isEmpty ? [] : [""] + view.regionLines)
         } catch {
             // An older node has no overview, and the page is complete without it.
             return []

@@ -4,6 +4,7 @@ import RoostConnection
 import RoostCore
 import RoostOperator
 import RoostServer
+import RoostServerCore
 
 /// Checks what a node needs from its host: DNS, ports, the certificate authority and the clock.
 struct HostChecks {

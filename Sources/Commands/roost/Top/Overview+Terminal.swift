@@ -2,6 +2,7 @@ import Foundation
 import RoostConnection
 import RoostOperator
 import RoostOverview
+import RoostServerCore
 
 extension Overview {
     /// A node answers within about a second, also while others hang.
@@ -24,6 +25,13 @@ extension Overview {
         } catch is DecodingError {
             throw Refused("The answer of \(access.address) is no overview. Check that this is a node's admin port.")
         }
+    }
+
+    /// A sentence about the nodes that run a draft; empty if none does.
+    var draftLines: [String] {
+        let names: [String] = nodes.filter { $0.release?.hasSuffix(RoostVersion.draftSuffix) == true }.map(\.name)
+        guard !names.isEmpty else { return [] }
+        return ["A draft runs on \(names.joined(separator: ", ")). It is not optimized, and only for trying Roost."]
     }
 
     /// A table of all regions; empty if there is no other.

@@ -121,7 +121,7 @@ final class TerminalView: ChatView {
     private func redraw() {
         guard !isDrawDue else { return }
         isDrawDue = true
-        Task {
+        _ = Task {
             try await Task.sleep(for: .milliseconds(10))
             isDrawDue = false
             if !isClosed { draw() }

@@ -2,6 +2,7 @@ import NIOCore
 import RoostControl
 import RoostCore
 import RoostNode
+import RoostServerCore
 import RoostTransport
 
 /// The settings of a node. Flags override the `ROOST_*` environment, which overrides the file, which overrides the

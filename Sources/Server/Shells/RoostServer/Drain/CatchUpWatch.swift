@@ -15,7 +15,7 @@ struct CatchUpWatch: Sendable {
     /// Call it before the node can become ready.
     static func start(shards: [ShardShell], health: NodeHealth, logger: Logger) {
         health.set(arrears: ["catching up: the node has not compared its slots with other nodes yet"])
-        Task { try await CatchUpWatch(health: health, logger: logger).run(shards) }
+        _ = Task { try await CatchUpWatch(health: health, logger: logger).run(shards) }
     }
 
     private func run(_ shards: [ShardShell]) async throws {

@@ -1,6 +1,7 @@
 import NIOCore
 import RoostACME
 import RoostCore
+import RoostServerCore
 import RoostTransport
 
 /// Gets a certificate for a new key from the authority, and checks that a port can use it.

@@ -1,5 +1,6 @@
 import RoostMembership
 import RoostRing
+import RoostServerCore
 
 /// The text that a node prints on standard output once clients can connect.
 struct NodeBanner {

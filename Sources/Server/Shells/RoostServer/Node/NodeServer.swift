@@ -191,7 +191,7 @@ public struct NodeServer: Sendable {
         let registers = ShardRegisters(shards: shards, control: control)
         let push = PushShell(pushServices, delay: settings.push.delay, registers: registers, logger: logger)
         for (shard, peers) in zip(shards, peers) {
-            try await shard.loop.submit {
+            try await shard.loop.submit { [control] in
                 shard.join(shards, repairs: repairs, push: push) { [weak control] slot, version in
                     control?.slotMerged(slot: slot, version: version)
                 }

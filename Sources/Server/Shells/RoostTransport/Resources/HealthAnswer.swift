@@ -1,6 +1,7 @@
 import Foundation
 import NIOCore
 import RoostCore
+import RoostServerCore
 
 /// The response to a health check: 200, or 503 with the reasons.
 struct HealthAnswer {
@@ -32,6 +33,7 @@ struct HealthAnswer {
     private init(obstacles: [String], cluster: ClusterID?, regions: [ClusterID]) {
         struct Readiness: Encodable {
             let cluster: String?
+            let draft: Bool? = RoostVersion.isDraft ? true : nil
             let ready: Bool
             let reasons: [String]
             let regions: [String]?
