@@ -2,13 +2,12 @@
 
 import PackageDescription
 
-/// Warnings are errors only in the builds of this repository's scripts. Xcode refuses the option in a dependency, and a
-/// newer compiler's warning must not stop an app's build.
-let strict: [SwiftSetting] =
-    [.enableUpcomingFeature("ExistentialAny"), .enableUpcomingFeature("MemberImportVisibility")]
-    + (Context.environment["ROOST_STRICT"] == nil ? [] : [.treatAllWarnings(as: .error)])
+/// Warnings stop no build, because a newer compiler has new ones. `./Tests/run` fails for those of the tested compiler.
+let strict: [SwiftSetting] = [
+    .enableUpcomingFeature("ExistentialAny"), .enableUpcomingFeature("MemberImportVisibility"),
+]
 
-/// For code whose speed does not matter: it compiles several times faster. Apps cannot depend on such a target.
+/// For code whose speed does not matter: it compiles several times faster.
 let unoptimized: [SwiftSetting] = strict + [.unsafeFlags(["-Onone"])]
 
 /// Set by `Tests/fuzz`: instruments our targets for coverage-guided fuzzing.
@@ -110,6 +109,7 @@ let package = Package(
         .executable(name: "roost-nemesis", targets: ["roost-nemesis"]),
         .executable(name: "roost-fuzz", targets: ["roost-fuzz"]),
     ],
+    // The scripts build with the exact versions of cluster/swift-packages.txt.
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),

@@ -1,14 +1,15 @@
 # shellcheck shell=bash
-# Shared functions of this repository's scripts: packages, toolchain, build, progress. Sourced, never run.
+# Shared functions of this repository's scripts: messages, progress, packages. Sourced, never run.
+
+# This comes first, because macOS has a bash that cannot read all of the rest.
+if [[ $(uname -s) != Linux ]]; then
+    echo "Roost's nodes and these scripts need Linux. Run them in a virtual machine or a container with Debian 12." >&2
+    exit 1
+fi
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-# The roost that the scripts run: the one built here, or ROOST_BIN.
-roost=${ROOST_BIN:-$root/.build/release/roost}
-# The oldest Swift that this package was tested with. Others may print warnings, which are errors here.
-swift_major=6
-swift_minor=3
-# Roost links lz4, libcrypto, SQLite, zlib and qrcodegen, and swift itself calls the rest.
-packages=(liblz4-dev libssl-dev libsqlite3-dev zlib1g-dev libqrcodegen-dev pkg-config git g++)
+# shellcheck source=cluster/building.sh
+source "$root/cluster/building.sh"
 
 say() {
     printf '%s\n' "$*"
@@ -30,9 +31,6 @@ elapsed_since() {
     if ((seconds < 60)); then printf '%d s' "$seconds"; else printf '%d min %02d s' $((seconds / 60)) $((seconds % 60)); fi
 }
 
-# The command with which with_progress shows the log of a failed command.
-show_failure="cat"
-
 # with_progress LABEL LOG COMMAND…: runs a command and writes its output to LOG. On a terminal it shows the time and
 # the last line of output, elsewhere a line every 15 s. If the command fails, it shows the whole output. Returns the
 # command's status.
@@ -45,8 +43,8 @@ with_progress() {
     "$@" >"$log" 2>&1 </dev/null &
     pid=$!
     # A background command does not receive Ctrl-C.
-    trap 'kill "$pid" 2>/dev/null; exit 130' INT
-    trap 'kill "$pid" 2>/dev/null; exit 143' TERM
+    trap 'kill_tree "$pid"; exit 130' INT
+    trap 'kill_tree "$pid"; exit 143' TERM
     while kill -0 "$pid" 2>/dev/null; do
         if [[ -t 1 ]]; then
             line="${spinner[tick++ % 4]} $label ($(elapsed_since "$started")) $(last_line "$log")"
@@ -63,14 +61,22 @@ with_progress() {
     if ((status == 0)); then
         say "✓ $label ($(elapsed_since "$started"))"
     else
-        "$show_failure" "$log"
+        cat "$log"
         say "✗ $label failed after $(elapsed_since "$started") with status $status. Full output: $log"
     fi
     return "$status"
 }
 
+# kill_tree PID: SwiftPM's compilers have process groups of their own, and would outlive it.
+kill_tree() {
+    local children child
+    children=$(cat /proc/"$1"/task/*/children 2>/dev/null) || true
+    kill "$1" 2>/dev/null || true
+    for child in $children; do kill_tree "$child"; done
+}
+
 last_line() {
-    tail -c 400 "$1" 2>/dev/null | tr '\r' '\n' | tr -d '\000-\010\013-\037' | grep -av '^[[:space:]]*$' | tail -n 1 || true
+    tail -c 800 "$1" 2>/dev/null | tr '\r' '\n' | tr -d '\000-\010\013-\037' | grep -avE '^(\s*$|remark: |warning: ignoring )' | tail -n 1 || true
 }
 
 terminal_columns() {
@@ -80,80 +86,13 @@ terminal_columns() {
     if ((size > 20)); then say "$size"; else say 80; fi
 }
 
-# Fails with one line if Swift is missing or too old.
-ensure_swift() {
-    local how="see https://www.swift.org/install/linux" version
-    command -v swift >/dev/null ||
-        fail "Roost needs Swift $swift_major.$swift_minor or later, and swift is not in the PATH: $how"
-    version=$(swift --version 2>/dev/null | sed -n 's/.*Swift version \([0-9]*\.[0-9]*\).*/\1/p' | head -n 1)
-    [[ $version =~ ^([0-9]+)\.([0-9]+)$ ]] ||
-        fail "Roost needs Swift $swift_major.$swift_minor or later, and $(command -v swift) prints no version: $how"
-    if ((BASH_REMATCH[1] < swift_major || BASH_REMATCH[1] == swift_major && BASH_REMATCH[2] < swift_minor)); then
-        fail "Roost needs Swift $swift_major.$swift_minor or later, and $(command -v swift) is $version: $how"
-    fi
-}
-
 is_installed() {
-    [[ $(dpkg-query -W -f='${db:Status-Abbrev}' "$1" 2>/dev/null) == ii* ]]
+    [[ $(dpkg-query -W -f='${db:Status-Abbrev}' "$1" 2>/dev/null) == ?i* ]]
 }
 
-# Installs missing Debian packages. Prints nothing if all are installed.
-ensure_packages() {
-    local missing=() name
-    if ! command -v dpkg-query >/dev/null; then
-        command -v pkg-config >/dev/null && pkg-config --exists liblz4 libcrypto && return
-        fail "This is not Debian: install pkg-config and the development files of liblz4, OpenSSL 3, zlib and qrcodegen"
-    fi
-    for name in "${packages[@]}"; do
-        is_installed "$name" || missing+=("$name")
-    done
-    ((${#missing[@]} > 0)) || return 0
-    ((EUID == 0)) || fail "Debian packages are missing. Install them: sudo apt-get install -y ${missing[*]}"
-    install_packages "${missing[@]}" || fail "Could not install ${missing[*]}"
-}
-
+# Prints nothing if all are installed.
 install_packages() {
-    with_progress "Installing $*" "$root/.build/roost-apt.log" apt_install "$@"
-}
-
-apt_install() {
-    local options=(-y -qq --no-install-recommends -o "DPkg::Lock::Timeout=120")
-    export DEBIAN_FRONTEND=noninteractive
-    apt-get install "${options[@]}" "$@" || { apt-get update -qq && apt-get install "${options[@]}" "$@"; }
-}
-
-# precompile_headers FILE: BoringSSL has hundreds of small C++ files, and a third of their build time goes to the same
-# standard headers. The result only fits the compiler and the options of SwiftPM, so this fails for untested versions.
-precompile_headers() {
-    [[ -z ${CC:-} && $(swift --version 2>/dev/null) == *"Swift version $swift_major.$swift_minor"[.\ ]* ]] &&
-        mkdir -p "$(dirname "$1")" &&
-        "$(dirname "$(readlink -f "$(command -v swift)")")/clang" -x c++-header -std=c++17 -O2 -fblocks -fPIC \
-            -fpch-instantiate-templates "$root/cluster/precompiled.h" -o "$1" 2>/dev/null
-}
-
-# build_release LABEL [OPTION…]: builds the release configuration, which everything here uses, tests included.
-build_release() {
-    local label=$1 headers=$root/.build/precompiled.pch cxx=(-Xcxx -g0)
-    shift
-    if precompile_headers "$headers"; then cxx+=(-Xcxx -include-pch -Xcxx "$headers"); fi
-    # Line tables are enough for backtraces and profiles. Full debug information makes the build an eighth longer.
-    # Builds from within the package: with --package-path, SwiftPM rebuilds files that a build from within has built,
-    # and the other way round.
-    with_progress "$label" "$root/.build/roost-build.log" \
-        env -C "$root" ROOST_STRICT=1 swift build --configuration release -Xswiftc -gline-tables-only \
-        "${cxx[@]}" "$@" || fail "The build failed: see the output above"
-}
-
-# Builds roost, unless ROOST_BIN names another one.
-ensure_roost() {
-    if [[ -n ${ROOST_BIN:-} ]]; then
-        [[ -f $roost && -x $roost ]] || fail "ROOST_BIN=$ROOST_BIN is not an executable file"
-        return
-    fi
-    ensure_swift
-    ensure_packages
-    [[ -e $roost ]] || say "The first build takes several minutes."
-    build_release "Building roost (release)" --product roost
+    "$root/cluster/apt-install" "$@"
 }
 
 # http_status HOST PORT PATH: prints the status of a GET request. Uses only bash, because a fresh machine has no curl.
@@ -167,15 +106,4 @@ http_status() {
     ) || return 1
     [[ $line =~ ^HTTP/1\.[01]\ ([0-9]{3}) ]] || return 1
     say "${BASH_REMATCH[1]}"
-}
-
-# init_single_node PORT: makes a cluster of the node that is starting on this port, as soon as the node answers.
-init_single_node() {
-    local output
-    for _ in {1..100}; do
-        if output=$("$roost" init --node "http://127.0.0.1:$1" 2>&1); then return; fi
-        sleep 0.2
-    done
-    say "The node on port $1 did not become ready. roost init said: $output" >&2
-    return 1
 }

@@ -14,6 +14,37 @@ network=""
 subnet=""
 if [[ -s $run_dir/network ]]; then read -r network subnet <"$run_dir/network"; fi
 
+# remember_program PROGRAM: the other scripts go on with it.
+remember_program() {
+    local kind=optimized
+    if is_draft "$1"; then kind=draft; fi
+    say "$kind $(realpath --no-symlinks --relative-base "$root" "$1")" >"$run_dir/program"
+}
+
+# Chooses the cluster's own kind of build, and its own roost unless ROOST_BIN names another.
+recall_program() {
+    local kind program
+    [[ -s $run_dir/program ]] || return 0
+    read -r kind program <"$run_dir/program"
+    [[ $program == /* ]] || program=$root/$program
+    choose_build "$kind"
+    roost=${ROOST_BIN:-$program}
+}
+
+# The same, for a script that needs the program. Builds it if it was deleted.
+require_program() {
+    recall_program
+    [[ ! -x $roost ]] || return 0
+    [[ -n ${ROOST_BIN:-} || $roost == "${built:?}/roost" ]] ||
+        fail "This cluster's program $roost is gone. Name another in ROOST_BIN, or build one: $(up_command)"
+    ensure_roost
+}
+
+# The command that starts a cluster of the chosen build.
+up_command() {
+    if [[ ${build_kind:?} == draft ]]; then say "./cluster/up --draft"; else say ./cluster/up; fi
+}
+
 client_port() {
     if [[ -n $network ]]; then say 7400; else say $((first_port + 10 * ($1 - 1))); fi
 }
@@ -96,7 +127,7 @@ write_numbers() {
 require_node() {
     local names
     read_numbers
-    ((${#numbers[@]} > 0)) || fail "There is no cluster yet. Start one: ./cluster/up"
+    ((${#numbers[@]} > 0)) || fail "There is no cluster yet. Start one: ./cluster/up --draft"
     names=("${numbers[@]/#/n}")
     [[ $# -eq 1 && -n $1 ]] || fail "Give the name of one node: ${names[*]}"
     [[ " ${names[*]} " == *" $1 "* ]] || fail "There is no node '$1'. The nodes are: ${names[*]}"
@@ -155,7 +186,7 @@ launch() {
         [[ -e /run/netns/$network-$number ]] || "$root/cluster/hosts" add "$network" "$number"
     fi
     [[ -n $network ]] || port_is_free "$(client_port "$number")" ||
-        fail "Another program uses port $(client_port "$number") of n$number. To use other ports: ROOST_CLUSTER_PORT=$((first_port + 1000)) ./cluster/up"
+        fail "Another program uses port $(client_port "$number") of n$number. To use other ports: ROOST_CLUSTER_PORT=$((first_port + 1000)) $(up_command)"
     [[ -e $run_dir/cluster.key ]] || "$roost" key new "$run_dir/cluster.key" >/dev/null
     detach "$directory" "${command[@]}" node --name "n$number" --data "$directory/data" \
         --listen "$listen:$(client_port "$number")" --peer-listen "$listen:$(($(client_port "$number") + 1))" \

@@ -31,6 +31,8 @@ jobs:
           apt-get install -y ./packages/roost.deb
           test "v$(roost --version)" = "$GITHUB_REF_NAME"
           test "$(stat -c %s packages/roost.deb)" -le 25000000
+      - name: Play the demonstration on three nodes of the package
+        run: ROOST_BIN=$(command -v roost) ./cluster/up && ./cluster/down --wipe
       - name: Keep the line numbers for crash reports
         run: objcopy --only-keep-debug --compress-debug-sections .build/release/roost packages/roost.debug
       - uses: actions/upload-artifact@v5

@@ -8,31 +8,6 @@ relay_port=19390
 mosquitto_port=11883
 ejabberd_port=15222
 
-# Installs missing packages. Their services are not started, neither now nor at the next boot.
-ensure_peers() {
-    local missing=() name
-    for name in mosquitto ejabberd; do is_installed "$name" || missing+=("$name"); done
-    ((${#missing[@]} > 0)) || return 0
-    ((EUID == 0)) ||
-        fail "Debian packages are missing. Type: sudo apt-get install -y ${missing[*]}; sudo systemctl disable --now ${missing[*]}"
-    with_progress "Installing ${missing[*]}" "$work/apt.log" install_without_starting "${missing[@]}" ||
-        fail "Could not install ${missing[*]}"
-}
-
-# Packages ask /usr/sbin/policy-rc.d whether they may start their service; 101 means no.
-install_without_starting() {
-    local policy=/usr/sbin/policy-rc.d made=false status=0
-    if [[ ! -e $policy ]]; then
-        printf '#!/bin/sh\nexit 101\n' >"$policy"
-        chmod +x "$policy"
-        made=true
-    fi
-    apt_install "$@" || status=$?
-    ! $made || rm -f "$policy"
-    ((status == 0)) || return "$status"
-    if command -v systemctl >/dev/null; then systemctl --quiet disable "$@"; fi
-}
-
 # The running process: the relay, Mosquitto or ejabberd.
 server=""
 

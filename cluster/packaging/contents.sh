@@ -8,11 +8,6 @@ crash_variable() {
     say "SWIFT_BACKTRACE=enable=yes,interactive=no,threads=crashed,registers=none,swift-backtrace=$crash_reporter"
 }
 
-# Prints the folder `usr` of Swift. The `swift` in the PATH may be a proxy, as with swiftly.
-toolchain() {
-    realpath "$(swift -print-target-info | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')/../.."
-}
-
 # add_programs TREE: roost keeps the names of its functions for crash reports, but not its line numbers.
 add_programs() {
     mkdir -p "$1/usr/bin" "$1${crash_reporter%/*}"
