@@ -47,7 +47,7 @@ enum Layering {
     static let untested: [String: String] = [
         "RoostTLS": "it needs servers with certificates: Tests/security and Tests/push have them",
         "RoostHTTP": "only settings: the tests of S3, ACME and single sign-on use them",
-        "RoostOIDC": "it needs a provider: Tests/operators/single-sign-on has one",
+        "RoostOIDC": "it needs a provider: Tests/operators/single_sign_on has one",
         "RoostFrames": "only values: RoostFrameCodecTests encode each of them",
         "roost": "a thin command: RoostConnectionTests and ClusterTests cover the code behind it",
         "roost-sim": "a thin command over RoostSimulator",

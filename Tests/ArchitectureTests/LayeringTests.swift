@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test func `every Swift file belongs to a target`() {
-        let known = Set(manifest.targets.flatMap(files(of:)).map(\.path))
+        let known = Set(manifest.targets.flatMap(files(of:)).map(\.path) + ["Tests/XCTMain.swift"])
         for file in Repository.sources + Repository.tests where !known.contains(file.path) {
             Issue.record("\(file.path) is never compiled: Package.swift has no target for its folder")
         }

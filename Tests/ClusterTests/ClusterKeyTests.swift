@@ -6,7 +6,7 @@ import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
-    /// `Tests/security/run` attacks the same ports with other programs.
+    /// `Tests/security` attacks the same ports with other programs.
     @Suite(.serialized) struct ClusterKeys {
         /// Runs `roost key` on the cluster's file, and waits until the nodes have followed. Returns the ids in it.
         @discardableResult private func key(

@@ -13,6 +13,12 @@ def roost():
     return build.ROOST
 
 
+@pytest.fixture(scope="module", autouse=True)
+def same_random_files():
+    """Whichever files this process has run before."""
+    nodes.RANDOM.seed(1)
+
+
 @pytest.fixture(scope="module")
 def port():
     """The first of 100 ports for the tests of one file."""
@@ -23,14 +29,15 @@ def port():
 @pytest.fixture(scope="module")
 def own_network():
     """For root, a network with only loopback. Chromium aborts its requests whenever an address of its machine changes,
-    and root's tests with simulated hosts add and remove addresses. Ask for it before any fixture that listens."""
+    and root's tests with simulated hosts add and remove addresses. Ask for it before any fixture that listens.
+    pip reaches nothing there, so install at import or in a fixture of the session."""
     with network.own_network():
         yield
 
 
 @pytest.fixture(scope="class")
 def for_unittest(request, roost, port):
-    """A class of unittest cannot take arguments. It gets `program` and `port` before its setUpClass."""
+    """A class of unittest cannot take arguments. It gets `program` and `port` for setUp, but not yet for setUpClass."""
     request.cls.program, request.cls.port = roost, port
 
 

@@ -12,6 +12,12 @@ from typing import Any
 from .waiting import PATIENCE
 
 
+class Refusal(OSError):
+    def __init__(self, status: int, body: bytes) -> None:
+        super().__init__(f"status {status}: {body[:2000]!r}")
+        self.status = status
+
+
 @dataclasses.dataclass(frozen=True)
 class Answer:
     status: int
@@ -27,7 +33,8 @@ class Answer:
         return json.loads(self.body) if self.body else None
 
     def ok(self) -> "Answer":
-        assert 200 <= self.status < 300, f"status {self.status}: {self.body[:2000]!r}"
+        if not 200 <= self.status < 300:
+            raise Refusal(self.status, self.body)
         return self
 
 

@@ -17,5 +17,5 @@ def run(bench: pathlib.Path, cluster: Cluster, arguments: Sequence[str]) -> Any:
         [bench, *arguments, "--nodes", urls, "--credentials", folder / "accounts", "--json", folder / "report"],
         capture_output=True, text=True)
     if result.returncode != 0:
-        raise SystemExit(f"The load has failed:\n{result.stderr}")
+        raise AssertionError(f"The load has failed:\n{result.stderr}")
     return json.loads((folder / "report").read_text())

@@ -9,7 +9,7 @@ import subprocess
 from collections.abc import Iterator
 
 BLOCK = 100
-# The samples of earlier releases have 18500 to 18699, and the Swift tests take theirs from 22000 on.
+# The samples of earlier releases have 18500 to 18599, and the Swift tests take theirs from 22000 on.
 BLOCKS = range(12_000, 18_000, BLOCK)
 CLONE_NEWNET = 0x40000000
 LIBC = ctypes.CDLL(None, use_errno=True)

@@ -13,10 +13,11 @@ import sys
 import tempfile
 import time
 
-from .build import ROOST, ROOT
+from . import build
 from .http_client import request
 from .waiting import PATIENCE
 
+ROOT = build.ROOT
 MIB = 1 << 20
 TICKS = os.sysconf("SC_CLK_TCK")
 # Contents differ from each other, but each run has the same ones.
@@ -53,10 +54,10 @@ class Node:
             try:
                 request("GET", self.url + path, timeout=2).ok()
                 return
-            except (OSError, AssertionError):
+            except OSError:
                 if time.monotonic() > deadline or self.process.poll() is not None:
                     log = (self.folder / "log").read_text()
-                    raise SystemExit(f"{self.url} is not ready. The end of its log:\n{log[-2000:]}")
+                    raise AssertionError(f"{self.url} is not ready. The end of its log:\n{log[-2000:]}")
                 time.sleep(0.05)
 
     def cpu_seconds(self):
@@ -135,9 +136,15 @@ def random_file(folder, count):
     return path
 
 
+def is_draft(path):
+    return subprocess.run([path, "--version"], capture_output=True).stdout.strip().endswith(b"-draft")
+
+
 def program(path):
     if not os.access(path, os.X_OK):
         raise argparse.ArgumentTypeError(f"cannot run {path}. Build it with ./cluster/build, or pass another path.")
+    if is_draft(pathlib.Path(path).resolve()):
+        print(f"DRAFT, not optimized: {path}. Its figures do not show Roost's speed.", flush=True)
     return pathlib.Path(path).resolve()
 
 
@@ -147,7 +154,7 @@ def argument_parser(description, port=18300):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument(
-        "roost", nargs="?", type=program, default=str(ROOST),
+        "roost", nargs="?", type=program, default=str(build.ROOST),
         help="the program to test (default: ROOST_BIN, or the release build)")
     if port is not None:
         parser.add_argument("--port", type=int, default=port, help=f"the first of 100 ports to use (default: {port})")

@@ -1,11 +1,10 @@
 """What an operator does: commands, and requests to the admin port."""
 
-import json
 import subprocess
 import urllib.parse
-import urllib.request
 from typing import Any
 
+from .http_client import request
 from .nodes import Node
 from .waiting import PATIENCE
 
@@ -34,11 +33,8 @@ def admin_token(node: Node) -> str:
 
 
 def fetch(url: str, token: str, body: object = None) -> str:
-    """The answer to a GET, or to a POST of the body as JSON. A refusal raises HTTPError."""
-    headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
-    data = None if body is None else json.dumps(body).encode()
-    with urllib.request.urlopen(urllib.request.Request(url, data, headers), timeout=PATIENCE) as answer:
-        return answer.read().decode()
+    """The answer to a GET, or to a POST of the body as JSON. A refusal raises Refusal."""
+    return request("GET" if body is None else "POST", url, body, token=token).ok().text
 
 
 def admin_request(node: Node, path: str, body: object = None) -> str:

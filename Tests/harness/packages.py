@@ -15,6 +15,10 @@ TOOLS = HERE.parents[1] / ".build/tools"
 PINS = tomllib.loads((HERE / "packages.toml").read_text())
 
 
+class NotInstalled(Exception):
+    pass
+
+
 def install_once(name, command, advice):
     """Returns the folder `name`. If it is incomplete, `command(folder)` gives the command that fills it.
 
@@ -30,7 +34,7 @@ def install_once(name, command, advice):
             try:
                 subprocess.run(command(folder), check=True, stdin=subprocess.DEVNULL, stdout=sys.stderr)
             except (OSError, subprocess.CalledProcessError) as error:
-                raise SystemExit(f"{error}\n{name} could not be installed. {advice}") from None
+                raise NotInstalled(f"{error}\n{name} could not be installed. {advice}") from None
             complete.touch()
     return folder
 
@@ -50,11 +54,11 @@ def conda_folder(name):
 
 
 def install_conda(name):
-    """Returns the folder of programs of a group from conda-forge."""
+    """Installs a group of programs from conda-forge."""
     create = ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]
     return install_once(
         conda_folder(name).name, lambda folder: [*create, "--prefix", str(folder), *PINS["conda"][name]],
-        "Install micromamba (https://mamba.readthedocs.io), which needs access to conda-forge.") / "bin"
+        "Install micromamba (https://mamba.readthedocs.io), which needs access to conda-forge.")
 
 
 def modules(group, *names):

@@ -31,7 +31,8 @@ class Chat:
 
     def __exit__(self, *_):
         self.process.kill()
-        self.process.communicate()
+        self.process.stdin.close()
+        self.process.wait()
 
     def enter(self, *lines):
         self.process.stdin.write("".join(f"{line}\n" for line in lines).encode())

@@ -1,8 +1,8 @@
 """Clusters as the regions of one service."""
 
-import urllib.error
 from collections.abc import Iterable
 
+from .http_client import Refusal
 from .nodes import Node
 from .operating import admin_port, admin_request
 from .waiting import wait_for
@@ -16,9 +16,8 @@ def reaches_all_regions(node: Node) -> bool:
     """Only all regions together can say that a name is free."""
     try:
         admin_request(node, "/admin/v1/user?user=nobody.at.all")
-    except urllib.error.HTTPError as error:
-        with error:
-            return error.code == 404
+    except Refusal as refusal:
+        return refusal.status == 404
     return False
 
 

@@ -12,11 +12,11 @@ import subprocess
 import tempfile
 import termios
 import unittest
-import urllib.error
 
 import pytest
 
 from harness import build, certificates, nodes, people
+from harness.http_client import Refusal
 from harness.operating import admin_request, finish
 from harness.waiting import PATIENCE, wait_for
 
@@ -91,7 +91,7 @@ class OverviewTests(unittest.TestCase):
         first, second, third = self.enterContext(self.cluster(3)).nodes
         problem(second, "no backup")
         admin_request(first, "/admin/v1/last-backup", {"target": "/srv/\x1b[31m", "bytes": 5})
-        with self.assertRaisesRegex(urllib.error.HTTPError, "400"):
+        with self.assertRaisesRegex(Refusal, "400"):
             admin_request(first, "/admin/v1/last-backup", {"bytes": -1})
         check(third, 0, "OK: All is well: 3 nodes")
 

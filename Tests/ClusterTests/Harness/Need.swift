@@ -26,10 +26,10 @@ struct Need: TestTrait, SuiteTrait, TestScoping {
         try await function()
     }
 
-    /// The path of a program in the `PATH`, in the system's folders or in these.
-    static func path(of program: String, in folders: [String] = []) -> String? {
+    /// The path of a program in the `PATH` or in the system's folders.
+    static func path(of program: String) -> String? {
         let path = (ProcessInfo.processInfo.environment["PATH"] ?? "") + ":/usr/sbin:/sbin"
-        return (folders + path.split(separator: ":").map(String.init)).map { "\($0)/\(program)" }
+        return path.split(separator: ":").map { "\($0)/\(program)" }
             .first { FileManager.default.isExecutableFile(atPath: $0) }
     }
 }
@@ -40,17 +40,17 @@ extension Trait where Self == Need {
     static func needs(_ program: String, from package: String? = nil) -> Need {
         Need(
             isMet: Need.path(of: program) != nil,
-            advice: "\(program) is missing: sudo apt-get install -y \(package ?? program)")
+            advice: "\(program) is missing: sudo ./cluster/apt-install \(package ?? program)")
     }
 
     static var needsHosts: Need {
         Need(
             isMet: Need.isRoot && Need.path(of: "ip") != nil,
-            advice: "network namespaces need root and iproute2: sudo apt-get install -y iproute2")
+            advice: "network namespaces need root and iproute2: sudo ./cluster/apt-install iproute2")
     }
 
     static var needsClocks: Need {
-        Need(isMet: Network.hasClocks, advice: "a wrong clock needs libfaketime: sudo apt-get install -y libfaketime")
+        Need(isMet: Network.hasClocks, advice: "libfaketime is missing: sudo ./cluster/apt-install libfaketime")
     }
 
     static var needsSeaweedFS: Need {

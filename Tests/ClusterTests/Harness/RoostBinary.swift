@@ -6,7 +6,7 @@ enum RoostBinary {
         let places: [String]
 
         var description: String {
-            "no roost program found: build it (swift build --product roost), or set ROOST_BIN. "
+            "no roost program found: build it (./cluster/build), or set ROOST_BIN. "
                 + "Searched \(places.joined(separator: ", "))"
         }
     }

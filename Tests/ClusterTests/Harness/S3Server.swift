@@ -9,10 +9,8 @@ struct S3Server {
         let printed: String
     }
 
-    /// The server's program, from the PATH or from the folder where `Tests/run` installs it; `nil` if it is missing.
-    static let program = Need.path(
-        of: "weed", in: [URL(filePath: #filePath).appending(path: "../../../../.build/seaweedfs/bin").standardized.path]
-    )
+    /// The server's program; `nil` if it is missing. `Tests/run` puts it into the PATH.
+    static let program = Need.path(of: "weed")
 
     private static let keys = (id: "roost", secret: "secret/with+signs")
     private static let bucket = "media"

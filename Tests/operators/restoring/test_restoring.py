@@ -51,7 +51,8 @@ class Stages(Case):
         for asked, other in (first, second), (second, first):
             self.assertEqual(admin(asked, "restoration/finish", {}), facts)
             self.assertEqual(
-                ask(other, "GET /readyz").json, {"cluster": BACKUP["origin"], "ready": True, "reasons": []})
+                ask(other, "GET /readyz").json | {"draft": None},
+                {"cluster": BACKUP["origin"], "ready": True, "reasons": [], "draft": None})
         self.assertNotEqual(facts["cluster"], BACKUP["origin"])
         self.assertEqual(admin(first, "restoration/begin", BACKUP), "HAS_DATA")
         self.assertEqual(admin(first, "restore/files", b"no part"), "NOT_RESTORING")

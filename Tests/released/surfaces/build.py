@@ -12,11 +12,10 @@ PASSWORD = "correct horse"
 class Build:
     def __init__(self, directory: pathlib.Path, scratch: pathlib.Path, port: int) -> None:
         self.directory, self.scratch, self.port = directory.resolve(), scratch, port
-        self.checkouts = (directory.parent / "checkouts").resolve()
         self.roost = self.directory / "roost"
         self.root = next((folder for folder in self.directory.parents if (folder / "Package.swift").exists()), None)
         if not os.access(self.roost, os.X_OK) or self.root is None:
-            raise SystemExit(f"{directory} is not a build of roost inside a checkout. Build it with ./Tests/run.")
+            raise AssertionError(f"{directory} is not a build of roost inside a checkout. Build it with ./Tests/run.")
 
     def run(self, *arguments: object, given: str = "", **environment: str) -> subprocess.CompletedProcess[str]:
         """Runs `roost` with the given input, and without the caller's settings."""
@@ -28,7 +27,7 @@ class Build:
         """Runs a command that must succeed."""
         result = self.run(*arguments, given=given, **environment)
         if result.returncode != 0:
-            raise SystemExit(f"roost {' '.join(map(str, arguments))} has failed:\n{result.stdout}{result.stderr}")
+            raise AssertionError(f"roost {' '.join(map(str, arguments))} has failed:\n{result.stdout}{result.stderr}")
         return result.stdout
 
     def source(self, *patterns: str) -> str:

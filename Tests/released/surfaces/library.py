@@ -5,7 +5,7 @@ import re
 import subprocess
 from collections.abc import Iterator
 
-from harness.build import REPORTS
+from harness.build import import_options
 
 from .build import Build
 
@@ -16,15 +16,9 @@ def graphs(build: Build) -> list[dict]:
     folder = build.scratch / "symbols"
     folder.mkdir()
     target = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))["target"]["triple"]
-    maps = [
-        *build.root.glob("Sources/**/module.modulemap"), *build.directory.glob("*.build/module.modulemap"),
-        *build.checkouts.glob("*/Sources/*/include/module.modulemap"),
-        *build.checkouts.glob("*/Sources/GRDBSQLite/module.modulemap")]
     subprocess.run(
-        ["swift", "symbolgraph-extract", "-module-name", MODULE, "-I", build.directory / "Modules", "-target", target,
-         "-output-dir", folder, "-skip-synthesized-members", "-skip-inherited-docs",
-         "-module-cache-path", REPORTS / "modules",
-         *(word for path in maps for word in ("-Xcc", f"-fmodule-map-file={path}"))], check=True)
+        ["swift", "symbolgraph-extract", "-module-name", MODULE, "-target", target, *import_options(build.directory),
+         "-output-dir", folder, "-skip-synthesized-members", "-skip-inherited-docs"], check=True)
     return [json.loads(path.read_text("utf-8")) for path in folder.glob("*.json")]
 
 

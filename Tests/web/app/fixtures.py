@@ -90,7 +90,7 @@ def pytest_runtest_call(item):
         yield
         errors = [error for world in worlds for error in world.page_errors()]
         assert not errors, "\n".join(["A page has reported errors:", *errors])
-    except (Exception, SystemExit, pytest.fail.Exception):
+    except (Exception, pytest.fail.Exception):
         item.add_report_section("call", "browser", "\n".join(evidence(item, worlds)))
         raise
 

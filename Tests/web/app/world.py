@@ -50,8 +50,7 @@ def catalog(language):
 def launch_chromium(is_short):
     """The short form prefers the headless shell, which builds no window for each person."""
     program = is_short and shutil.which("chromium-headless-shell") or LAUNCH["executable_path"]
-    if not program:
-        raise SystemExit("Chromium is missing. Type: sudo apt-get install -y chromium")
+    assert program, "Chromium is missing. Type: sudo ./cluster/apt-install chromium"
     with playwright.sync_playwright() as driver:
         with driver.chromium.launch(**{**LAUNCH, "executable_path": program}) as browser:
             yield browser

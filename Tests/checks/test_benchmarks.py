@@ -1,0 +1,48 @@
+"""Runs each benchmark for a second, so that none of them breaks unnoticed."""
+
+import shlex
+
+import pytest
+from harness import build, network, nodes
+
+from .running import check
+
+pytestmark = pytest.mark.builds("roost-bench")
+BENCH = build.DIRECTORY / "roost-bench"
+AT_NODE = "--nodes {url} --credentials credentials"
+SCENARIOS = {
+    "floor": "floor --pairs 4 --window 2 --seconds 1 --warmup 0",
+    "paced-floor": "floor --pairs 4 --rate 400 --seconds 1 --warmup 0",
+    "pairs": f"pairs {AT_NODE} --pairs 2 --window 2 --seconds 1 --warmup 0",
+    "idle": f"idle {AT_NODE} --sockets 4 --seconds 1",
+    "offline": f"offline {AT_NODE} --users 2 --messages 20 --writers 2 --cleaning-seconds 1",
+    "sweep": f"sweep {AT_NODE} --pairs 2 --seconds 1 --start 20 --most 20",
+    "mixed": f"mixed {AT_NODE} --people 4 --rate 20 --seconds 2 --leaving 20 --html mixed.html",
+    "client": "client --node {url} --messages 5 --history 100 --directory .",
+    # Two seconds are too short to compare latencies.
+    "hostile": f"hostile {AT_NODE} --people 4 --rate 20 --seconds 2 --leaving 0 --accounts 2 --strangers 4 "
+               "--only 'idle after,types to,slow head' --ratio-max 1000",
+}
+
+
+@pytest.fixture(scope="module")
+def node(roost, port):
+    with nodes.Cluster(roost, 1, port) as cluster:
+        yield cluster.nodes[0]
+
+
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_scenario(node, name):
+    output = check(BENCH, *shlex.split(SCENARIOS[name].format(url=node.url)), cwd=node.folder)
+    assert ("DRAFT" in output) == (build.DIRECTORY == build.DRAFT)
+
+
+@pytest.mark.needs("iproute2")
+def test_idle_accounts_are_whole_after_restarts_a_join_a_leave_and_the_cleaner(roost, tmp_path):
+    with network.free_ports() as port:
+        check(BENCH, "population", "--accounts", 500, "--people", 5, "--seconds", 1, "--rest", 0, "--sample", 5,
+              "--slots", 16, "--port", port, "--directory", tmp_path, "--phases", "restart,join,leave,check,cleaner")
+
+
+def test_the_table_of_results_is_that_of_the_saved_runs():
+    check(BENCH, "table", "--check")

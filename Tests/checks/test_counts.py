@@ -1,0 +1,26 @@
+"""Counts of work, which do not depend on the speed of the machine."""
+
+import pytest
+from harness import build
+
+from .running import check, computes
+
+pytestmark = [pytest.mark.optimized, computes]
+COUNTS = build.DIRECTORY / "roost-counts"
+
+
+@pytest.mark.builds("roost-counts")
+@pytest.mark.needs("valgrind", "tested-swift")
+def test_instructions_of_the_hot_path():
+    check("env", f"ROOST_COUNTS_BIN={COUNTS}", "bench/counts", "--check")
+
+
+@pytest.mark.builds("roost-counts")
+def test_more_idle_clients_than_the_default_cache_holds():
+    check(COUNTS, "--idle-clients", 25000)
+
+
+@pytest.mark.alone
+@pytest.mark.builds("roost-bench")
+def test_system_calls_for_a_message_at_full_speed(roost, port):
+    check("bench/calls", roost, "--port", port, "--bench", build.DIRECTORY / "roost-bench")

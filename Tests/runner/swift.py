@@ -1,0 +1,59 @@
+"""The targets of Package.swift, and the tests in them."""
+
+import dataclasses
+import functools
+import pathlib
+import re
+from collections.abc import Iterable, Iterator
+
+from harness.build import ROOT
+
+# Each declaration begins a line, with the indentation of the list of targets. Its further lines are indented more.
+DECLARATION = re.compile(r'\n {8}(library|program|tests|system|\.target)\(\s*(?:name: )?"([^"]+)"(.*(?:\n {9}.*)*)')
+
+
+@dataclasses.dataclass(frozen=True)
+class Target:
+    name: str
+    folder: str
+    is_test: bool
+    mentions: frozenset[str]
+
+    def files_with_tests(self) -> list[pathlib.Path]:
+        return sorted(path for path in (ROOT / self.folder).rglob("*.swift") if b"@Test" in path.read_bytes())
+
+
+@functools.cache
+def targets() -> dict[str, Target]:
+    """Read from the text, because SwiftPM takes seconds to answer."""
+    found = {}
+    for kind, folder, rest in DECLARATION.findall((ROOT / "Package.swift").read_text()):
+        name, path = folder.split("/")[-1], re.search(r'path: "([^"]+)"', rest)
+        usual = f"{'Tests' if kind == 'tests' else 'Sources'}/{folder}"
+        found[name] = Target(name, path[1] if path else usual, kind == "tests", frozenset(re.findall(r'"(\w+)"', rest)))
+    return found
+
+
+def test_targets() -> list[str]:
+    return [target.name for target in targets().values() if target.is_test]
+
+
+def depending_on(path: str) -> set[str]:
+    """The target that has this file, and all that depend on it."""
+    found = {target.name for target in targets().values() if path.startswith(target.folder + "/")}
+    while more := {target.name for target in targets().values() if target.mentions & found} - found:
+        found |= more
+    return found
+
+
+def possible_names(target: str, files: Iterable[pathlib.Path]) -> Iterator[str]:
+    """The names that Swift Testing may give to the tests in these files. With them, a filter needs no build to know
+    which targets it concerns."""
+    for path in files:
+        text = path.read_text()
+        types = re.findall(r"^(?:@.* |\) )?(?:final )?(?:struct|class|enum|actor|extension) (\w+)", text, re.M)
+        nested = re.findall(r"^ +(?:@.* |\) )?(?:final )?(?:struct|class) (\w+)", text, re.M)
+        suites = [f"{outer}/{inner}" for outer in types for inner in ["", *(f"{name}/" for name in nested)]] or [""]
+        for function, parameters in re.findall(r"@Test\b.*?\bfunc\s+(`[^`]+`|\w+)([^)]*)", text, re.S):
+            labels = "".join(f"{label}:" for label in re.findall(r"[(,]\s*(\w+)(?: \w+)?:", parameters))
+            yield from (f"{target}.{suite}{function}({labels})/{path.name}" for suite in suites)
