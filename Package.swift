@@ -260,6 +260,7 @@ let package = Package(
                 "RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice", "RoostConsensus", "RoostRegisters",
                 "RoostNode", "RoostSimulator",
             ]),
+        library("Testing/RoostTestSize", []),
         library("Testing/RoostPrograms", [subprocess, systemPackage]),
         library("Testing/RoostHostile", ["RoostCore", nioCore, nioPosix]),
         library(
@@ -303,7 +304,7 @@ let package = Package(
         tests("Base/RoostCoreTests", ["RoostCore"]),
         tests("Protocol/RoostTypingTests", ["RoostCore", "RoostTyping", "RoostConnection"]),
         tests("Protocol/RoostFilesTests", ["RoostCore", "RoostFiles"]),
-        tests("Protocol/RoostFrameCodecTests", ["RoostCore", "RoostFrames", "RoostFrameCodec"]),
+        tests("Protocol/RoostFrameCodecTests", ["RoostCore", "RoostFrames", "RoostFrameCodec", "RoostTestSize"]),
         tests("Client/RoostClientTests", ["RoostCore", "RoostEncryption", "RoostClient"]),
         tests(
             "Client/RoostConnectionTests",
@@ -312,13 +313,14 @@ let package = Package(
                 nioHTTP1, nioWebSocket,
             ]),
         tests("Client/RoostDeviceTests", ["RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice"]),
-        tests("Client/RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption"]),
+        tests("Client/RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption", "RoostTestSize"]),
         // These tests contain a simulation of their own, which is slow without optimization.
-        tests("Server/Machines/RoostConsensusTests", ["RoostCore", "RoostConsensus"], settings: strict),
+        tests(
+            "Server/Machines/RoostConsensusTests", ["RoostCore", "RoostConsensus", "RoostTestSize"], settings: strict),
         tests(
             "Server/Machines/RoostControlTests",
-            ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostControl"]),
-        tests("Server/Machines/RoostLogTests", ["RoostCore", "RoostServerCore", "RoostLog"]),
+            ["RoostCore", "RoostRing", "RoostMembership", "RoostConsensus", "RoostControl", "RoostTestSize"]),
+        tests("Server/Machines/RoostLogTests", ["RoostCore", "RoostServerCore", "RoostLog", "RoostTestSize"]),
         tests("Server/Machines/RoostMailboxTests", ["RoostCore", "RoostServerCore", "RoostMailbox"]),
         tests("Server/Machines/RoostMediaTests", ["RoostCore", "RoostFiles", "RoostMedia"]),
         tests("Server/Machines/RoostMembershipTests", ["RoostCore", "RoostMembership"]),
@@ -330,7 +332,7 @@ let package = Package(
             "Server/Machines/RoostNodeTests",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostMailbox",
-                "RoostRegisters", "RoostNode",
+                "RoostRegisters", "RoostNode", "RoostTestSize",
             ]),
         tests(
             "Server/Machines/RoostPeerCodecTests",
@@ -343,7 +345,7 @@ let package = Package(
         tests(
             "Server/Machines/RoostRegistersTests",
             ["RoostCore", "RoostServerCore", "RoostConsensus", "RoostRegisters"]),
-        tests("Server/Machines/RoostRingTests", ["RoostCore", "RoostRing"]),
+        tests("Server/Machines/RoostRingTests", ["RoostCore", "RoostRing", "RoostTestSize"]),
         tests("Server/Machines/RoostServerCoreTests", ["RoostCore", "RoostServerCore"]),
         tests("Server/Machines/RoostSessionTests", ["RoostCore", "RoostFrames", "RoostSession"]),
         tests(
@@ -375,13 +377,13 @@ let package = Package(
             "Testing/RoostFuzzingTests",
             ["RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing"], exclude: ["Corpus"]),
         tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
-        tests("Testing/RoostSimulatorTests", ["RoostSimulator"], exclude: ["Seeds"]),
+        tests("Testing/RoostSimulatorTests", ["RoostSimulator", "RoostTestSize"], exclude: ["Seeds"]),
         tests(
             "ClusterTests",
             [
                 "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostDevice", "RoostConnection",
                 "RoostClient", "RoostHostile", "RoostPrograms", "RoostNemesis", nioCore, nioPosix, nioHTTP1, grdb,
-                "RoostServerCore", "RoostConsensus", "RoostLog", "RoostNode", "RoostStorage", logging,
+                "RoostServerCore", "RoostConsensus", "RoostLog", "RoostNode", "RoostStorage", logging, "RoostTestSize",
             ]),
     ],
     swiftLanguageModes: [.v6]

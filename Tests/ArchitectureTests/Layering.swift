@@ -55,6 +55,7 @@ enum Layering {
         "roost-counts": "a benchmark tool: Tests/run compares its counts",
         "RoostHostile": "hostile clients: ClusterTests run them against real nodes",
         "RoostPrograms": "it starts processes: ClusterTests have its tests",
+        "RoostTestSize": "only sizes for other tests",
         "roost-nemesis": "a thin command over RoostNemesis",
         "roost-fuzz": "a thin command over RoostFuzzing",
     ]

@@ -150,7 +150,7 @@ class Run:
             print("The run has ended early.")
         elif not passed and not failed:
             print("No test has run.")
-        tested = self.given_roost or ("the draft" if self.is_draft else "the optimized build")
+        tested = self.given_roost or ("the draft and fewer seeds" if self.is_draft else "the optimized build")
         print(f"Took {summary.minutes(time.monotonic() - self.begun)} minutes, with {tested}.")
         for line in summary.left_out(self.collected, self.results, bool(self.options.filter)):
             print(line)

@@ -2,6 +2,7 @@ import Foundation
 import RoostCore
 import RoostFrameCodec
 import RoostFrames
+import RoostTestSize
 import Testing
 
 /// Invalid input from untrusted clients: each gives a specific error, and none traps.
@@ -116,7 +117,7 @@ import Testing
         }
     }
 
-    static let damageSeeds: Range<UInt64> = ProcessInfo.processInfo.environment["ROOST_LONG"] == nil ? 0..<2 : 0..<10
+    static let damageSeeds: Range<UInt64> = TestSize.isLong ? 0..<10 : 0..<2
 
     @Test(arguments: ClientEncoding.allCases, damageSeeds)
     func `truncated and damaged frames never trap, and never report a false body size`(

@@ -1,12 +1,13 @@
 import Foundation
 import RoostSimulator
+import RoostTestSize
 import Testing
 
 /// Typical flows of a messenger under all kinds of faults. The same flows run on real nodes in `ClusterTests`.
 @Suite("Scenarios")
 struct ScenarioTests {
     private static let seeds: ClosedRange<UInt64> =
-        ProcessInfo.processInfo.environment["ROOST_LONG"] == nil ? 1...20 : 1...80
+        TestSize.isLong ? 1...80 : 1...20
     private static let seedsOfMutant: UInt64 = 200
 
     @Test(arguments: Scenario.all.map(\.name)) func `a scenario without faults ends as planned`(name: String) throws {

@@ -1,6 +1,7 @@
 import Foundation
 import RoostCore
 import RoostEncryption
+import RoostTestSize
 import Testing
 
 /// Feeds every parser with random bytes, and with genuine bytes that were damaged. Nothing may trap.
@@ -41,7 +42,7 @@ import Testing
         genuine += vectors.prekeys.map(\.prekey.bytes) + [Array(Self.answer.utf8), Array(Self.members.utf8)]
         var random = GeneratedRandomness(dice)
         let party = try OwnDevice(user: .test("bob"), device: 11, random: &random).party
-        for round in 0..<(ProcessInfo.processInfo.environment["ROOST_LONG"] == nil ? 600 : 4000) {
+        for round in 0..<(TestSize.isLong ? 4000 : 600) {
             var bytes = round % 2 == 0 ? (0..<dice.below(400)).map { _ in UInt8(dice.below(256)) } : []
             if round % 2 == 1 {
                 bytes = genuine[dice.below(genuine.count)]

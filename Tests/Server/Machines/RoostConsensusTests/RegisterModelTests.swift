@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostTestSize
 import Testing
 
 /// Appends one byte, but only once.
@@ -23,7 +24,7 @@ struct RegisterModelTests {
         case conflict(Int, Ballot, promised: Ballot)
     }
 
-    @Test(arguments: 1...(isLongRun ? 120 : 30))
+    @Test(arguments: TestSize.seeds(1...(TestSize.isLong ? 120 : 30)))
     func `every decided append is in all later values, in a single order`(seed: Int) {
         var random = SeededRandom(seed: UInt64(seed))
         let nodes = (0..<(seed % 2 == 0 ? 3 : 5)).map { UniqueID(high: 9, low: UInt64($0)) }

@@ -1,17 +1,15 @@
-import Foundation
 import RoostConsensus
 import RoostCore
+import RoostTestSize
 import Testing
-
-/// Whether `Tests/run --long` asks for all seeds.
-let isLongRun = ProcessInfo.processInfo.environment["ROOST_LONG"] != nil
 
 @Suite struct RegisterSimulationTests {
     static let seedsEach: UInt64 = 100
     /// The batches for each of the rarer quorums. Three acceptors get four times as many.
-    static let batches: UInt64 = isLongRun ? 4 : 1
+    static let batches: UInt64 = TestSize.isLong ? 4 : 1
 
-    @Test(arguments: 0..<4 * batches) func `registers with three acceptors are linearizable`(batch: UInt64) {
+    @Test(arguments: TestSize.seeds(0..<4 * batches))
+    func `registers with three acceptors are linearizable`(batch: UInt64) {
         Self.expectLinearizable(batch, Quorum(current: nodes(1, 2, 3)))
     }
 

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostLog
 import RoostServerCore
+import RoostTestSize
 import Testing
 
 /// Damage of every kind: nothing crashes, no wrong record is read, and every missing record is reported.
@@ -44,7 +45,8 @@ import Testing
     }
 
     /// Damages every byte of eight segments with 64 KiB in total.
-    @Test(arguments: 0..<8 as Range<UInt64>) func `every damaged byte is detected`(seed: UInt64) throws {
+    @Test(arguments: TestSize.seeds(0..<8 as Range<UInt64>))
+    func `every damaged byte is detected`(seed: UInt64) throws {
         let fixture = SegmentFixture(
             seed: 100 + seed, bytesMin: 8 * 1024, isSealed: seed % 2 == 0, bodyBytesMax: 2_000, isEncrypted: seed >= 6)
         var bytes = fixture.bytes
@@ -57,7 +59,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 0..<200 as Range<UInt64>)
+    @Test(arguments: TestSize.seeds(0..<200 as Range<UInt64>))
     func `overwritten, missing and repeated ranges are detected`(seed: UInt64) throws {
         let fixture = SegmentFixture(seed: seed, bytesMin: 8_000, isSealed: seed % 2 == 0, isEncrypted: seed >= 100)
         var random = SeededRandom(seed: seed)

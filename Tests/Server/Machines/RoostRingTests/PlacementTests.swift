@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRing
+import RoostTestSize
 import Testing
 
 /// The numbered requirements of ``Placement`` on rings of one zone and one weight.
@@ -56,7 +57,7 @@ import Testing
         }
     }
 
-    @Test(arguments: UInt64(1)...4) func `a leave moves only the leaving member's slots`(seed: UInt64) {
+    @Test(arguments: TestSize.seeds(UInt64(1)...4)) func `a leave moves only the leaving member's slots`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var all = members(100)
         var table = firstTable(of: all)
@@ -76,7 +77,8 @@ import Testing
         }
     }
 
-    @Test(arguments: UInt64(1)...20) func `the ring stays balanced after joins and leaves in any order`(seed: UInt64) {
+    @Test(arguments: TestSize.seeds(UInt64(1)...20))
+    func `the ring stays balanced after joins and leaves in any order`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var number = 3 + random.below(20)
         var all = members(number)

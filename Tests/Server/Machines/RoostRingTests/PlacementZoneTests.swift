@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRing
+import RoostTestSize
 import Testing
 
 /// The requirements of ``Placement`` where zones and weights conflict.
@@ -42,7 +43,7 @@ import Testing
         }
     }
 
-    @Test(arguments: UInt64(1)...40)
+    @Test(arguments: TestSize.seeds(UInt64(1)...40))
     func `shares stay fair with any zones and weights, through joins and leaves`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         let zones = 1 + random.below(6)
@@ -67,7 +68,8 @@ import Testing
         }
     }
 
-    @Test(arguments: UInt64(1)...12) func `a join with zones moves little more than necessary`(seed: UInt64) {
+    @Test(arguments: TestSize.seeds(UInt64(1)...12))
+    func `a join with zones moves little more than necessary`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         let zones = 3 + random.below(3)
         var number = 2 * zones

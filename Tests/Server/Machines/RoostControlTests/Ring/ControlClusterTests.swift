@@ -2,11 +2,13 @@ import RoostControl
 import RoostCore
 import RoostMembership
 import RoostRing
+import RoostTestSize
 import Testing
 
 /// Whole clusters of control machines, determined by a seed.
 @Suite struct ControlClusterTests {
-    @Test(arguments: UInt64(1)...3) func `eight joins requested at once all succeed`(seed: UInt64) throws {
+    @Test(arguments: TestSize.seeds(UInt64(1)...3))
+    func `eight joins requested at once all succeed`(seed: UInt64) throws {
         var cluster = ControlCluster(nodes: 11, seed: seed)
         try cluster.begin(members: 3)
         cluster.run(milliseconds: 3000)
@@ -30,7 +32,8 @@ import Testing
         #expect(most - least <= 1)
     }
 
-    @Test(arguments: UInt64(1)...12) func `each epoch has one record under any faults`(seed: UInt64) throws {
+    @Test(arguments: TestSize.seeds(UInt64(1)...12))
+    func `each epoch has one record under any faults`(seed: UInt64) throws {
         var cluster = ControlCluster(nodes: 7, seed: seed)
         try cluster.begin(members: 4)
         cluster.run(milliseconds: 3000)
@@ -73,7 +76,8 @@ import Testing
         }
     }
 
-    @Test(arguments: UInt64(1)...3) func `a handoff continues when the node that drives it dies`(seed: UInt64) throws {
+    @Test(arguments: TestSize.seeds(UInt64(1)...3))
+    func `a handoff continues when the node that drives it dies`(seed: UInt64) throws {
         var cluster = ControlCluster(nodes: 6, seed: seed)
         try cluster.begin(members: 5)
         cluster.run(milliseconds: 3000)

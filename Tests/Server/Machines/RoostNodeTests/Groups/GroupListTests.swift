@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostRegisters
+import RoostTestSize
 import Testing
 
 /// A group's member list and its changes.
@@ -114,7 +115,7 @@ struct GroupListTests {
     }
 
     /// A model of the member list: the members by version.
-    @Test(arguments: UInt64(1)...60)
+    @Test(arguments: TestSize.seeds(UInt64(1)...60))
     func `the list knows the members of every version that is not published yet`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var group = try Self.group(with: 1..<3)
