@@ -20,12 +20,13 @@ extension ClusterProcessTests {
 
                 // With the other nodes stopped there is no majority: messages that the gateway has accepted cannot
                 // become `sent`.
-                cluster[2].signal(SIGSTOP)
-                cluster[3].signal(SIGSTOP)
+                try await cluster[2].freeze()
+                try await cluster[3].freeze()
                 for number in 1...100 { await alice.say("\(number)", to: bob) }
                 try await wait(for: "all messages to be accepted") {
                     await alice.count(.accepted) == 101
                 }
+                try #require(await alice.count(.sent) == 1)
                 try await cluster[1].kill()
                 cluster[2].signal(SIGCONT)
                 cluster[3].signal(SIGCONT)
@@ -105,7 +106,7 @@ extension ClusterProcessTests {
                 for number in 1...800 { await alice.say("\(number)", to: bob) }
                 try await wait(for: "some messages to be sent") { await alice.count(.sent) >= 200 }
                 // So some messages are on their way even if the nodes have been fast.
-                for node in cluster.nodes { node.signal(SIGSTOP) }
+                for node in cluster.nodes { try await node.freeze() }
                 for number in 801...900 { await alice.say("\(number)", to: bob) }
                 try await cluster.killAll()
                 try #require(await alice.count(.sent) < 900)

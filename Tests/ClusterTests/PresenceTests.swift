@@ -24,7 +24,7 @@ extension ClusterProcessTests {
                 try await bob.connect(to: cluster[3])
                 try await alice.sees(bob, online: true)
                 // The node does not return, and no other one reports the end of bob's connection.
-                cluster[3].signal(SIGSTOP)
+                try await cluster[3].freeze()
                 await bob.disconnect()
                 try await alice.sees(bob, online: false)
                 let before = await alice.presences[bob.name]

@@ -48,6 +48,11 @@ class Node:
             self.process.wait()
             self.process = None
 
+    def freeze(self):
+        """Sends SIGSTOP, and waits until all threads have stopped: on a busy machine they work on for a moment."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
     def wait_until_ready(self, path="/readyz", seconds=PATIENCE):
         deadline = time.monotonic() + seconds
         while True:

@@ -128,7 +128,7 @@ class OverviewTests(unittest.TestCase):
     def test_nodes_hang_die_and_return(self):
         first, second, third = self.enterContext(self.cluster(3)).nodes
         admin_request(first, "/admin/v1/last-backup", {})
-        third.process.send_signal(signal.SIGSTOP)
+        third.freeze()
         check(first, 1, "n2 hangs")
         third.kill()
         since = problem(first, "n2 is not running")["sinceMs"]

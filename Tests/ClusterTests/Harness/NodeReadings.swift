@@ -10,6 +10,17 @@ extension ClusterNode {
         get throws { try #require(program).id }
     }
 
+    /// Sends SIGSTOP, and waits for its effect. Until one thread gets a core and takes the signal, the others work on.
+    func freeze() async throws {
+        signal(SIGSTOP)
+        let threads = "/proc/\(try processID)/task"
+        try await wait(for: "all threads of \(name) to stop") {
+            try FileManager.default.contentsOfDirectory(atPath: threads).allSatisfy {
+                (try? String(contentsOfFile: "\(threads)/\($0)/stat", encoding: .utf8))?.contains(") T ") == true
+            }
+        }
+    }
+
     /// The sum of a metric over all its labels.
     func metric(_ name: String) async throws -> Double {
         let lines = String(decoding: try await operators().get("/metrics"), as: UTF8.self).split(separator: "\n")

@@ -123,7 +123,7 @@ class RegionLinks(unittest.TestCase):
         carol.send("far", 1)
         with ThreadPoolExecutor() as pool, contextlib.ExitStack() as pause:
             for node in self.asia:
-                node.process.send_signal(signal.SIGSTOP)
+                node.freeze()
                 pause.callback(node.process.send_signal, signal.SIGCONT)
             sending = pool.submit(carol.send, "far", 2)
             wait_for("a request waits", lambda: other_region(gateway)["waiting"], 0.5)

@@ -57,7 +57,7 @@ class Talking(Globe):
 
     @contextlib.contextmanager
     def without_asia(self) -> Iterator[None]:
-        self.asia.process.send_signal(signal.SIGSTOP)
+        self.asia.freeze()
         try:
             yield
         finally:

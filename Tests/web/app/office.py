@@ -25,7 +25,7 @@ def ask(port, path, token="", body=None, headers=None):
 @contextlib.contextmanager
 def frozen(*chosen):
     for node in chosen:
-        node.process.send_signal(signal.SIGSTOP)
+        node.freeze()
     try:
         yield
     finally:
