@@ -39,6 +39,8 @@ class Sequel:
                 device.quit()
 
     def wake_by_push(self) -> None:
+        # The process that finishes Bob's spool would receive the message, which then needs no push.
+        wait_for("Bob's device to go offline", lambda: not self.stage.sends_in_background("bob"))
         # The nodes send no second push before the device has connected, which Bob's has done since the earlier ones.
         if self.mira:
             self.mira.write("bob", "Wake up")

@@ -93,6 +93,15 @@ class Stage(contextlib.ExitStack):
         assert result.returncode == code, f"roost {words} has exited with {result.returncode}:\n{result.stdout}"
         return result.stdout
 
+    def sends_in_background(self, device: str) -> bool:
+        """Whether `roost send-kept` finishes what a command of the device has left."""
+        wanted = f"send-kept\0--\0{self.folder / 'terminals' / device}/".encode()
+        for process in pathlib.Path("/proc").iterdir():
+            with contextlib.suppress(OSError):
+                if process.name.isdigit() and wanted in (process / "cmdline").read_bytes():
+                    return True
+        return False
+
     def operate(self, *arguments: object) -> str:
         """Runs a command of operators at the first node."""
         return self.run(*arguments, "--data", data_of(self.nodes[0]))
