@@ -120,6 +120,9 @@ swift_build() {
     done
     # SwiftPM passes a package's traits in the order of a hash table, and compiles it again when that changes.
     environment+=(SWIFT_DETERMINISTIC_HASHING=1)
+    # If another user owns this folder, the compiler writes the expansions of macros into the checkout.
+    name=${TMPDIR:-/tmp}/swift-generated-sources
+    if [[ -e $name && ! -w $name ]]; then mkdir -p "$root/.build/tmp" && environment+=("TMPDIR=$root/.build/tmp"); fi
     # Huge pages save the compilers about 7 % of their time.
     environment+=("GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}")
     # Builds from within the package: with --package-path, SwiftPM rebuilds files that a build from within has built,
@@ -129,9 +132,19 @@ swift_build() {
 
 # build WHAT OPTION…
 build() {
+    local scratch=${built%/*} folder lock
     ensure_toolchain
-    with_progress "Building $1 ($build_kind)" "${built%/*}/roost-build.log" swift_build "${@:2}" ||
+    for folder in "$root/.build" "$scratch"; do
+        [[ ! -e $folder || -w $folder ]] || fail "Another user has built in $folder. Use a clone of your own"
+    done
+    mkdir -p "$scratch"
+    # SwiftPM would wait too, but silently, and both would write one log.
+    exec {lock}>"$scratch/roost-build.lock"
+    flock -n "$lock" || { say "Waiting for another build in $scratch …" && flock "$lock"; }
+    with_progress "Building $1 ($build_kind)" "$scratch/roost-build.log" swift_build "${@:2}" ||
         fail "The build failed: see the output above"
+    flock -u "$lock"
+    exec {lock}>&-
 }
 
 # build_program NAME
@@ -146,6 +159,6 @@ ensure_roost() {
         return
     fi
     roost=$built/roost
-    [[ -e $roost ]] || say "On two cores, the first build takes about 8 minutes as a draft, and 18 optimized."
+    [[ -e $roost ]] || say "On two cores, the first build takes about 7 minutes as a draft, and 20 optimized."
     build_program roost
 }

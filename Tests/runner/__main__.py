@@ -147,9 +147,9 @@ class Run:
             sum(getattr(result, name) for result in self.results) for name in ("passed", "failed", "skipped"))
         print("", *summary.table(self.results), "", *summary.troubles(self.results), sep="\n")
         if not is_complete:
-            print("The run has ended early.")
+            print("The run has ended early, which counts as a failure.")
         elif not passed and not failed:
-            print("No test has run.")
+            print("No test has run, which counts as a failure.")
         tested = self.given_roost or ("the draft and fewer seeds" if self.is_draft else "the optimized build")
         print(f"Took {summary.minutes(time.monotonic() - self.begun)} minutes, with {tested}.")
         for line in summary.left_out(self.collected, self.results, bool(self.options.filter)):

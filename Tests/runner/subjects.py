@@ -104,7 +104,7 @@ def named(word: str) -> set[str]:
 
 def changed_files(revision: str) -> list[str]:
     def git(*words: str) -> list[str]:
-        result = subprocess.run(["git", *words], cwd=ROOT, capture_output=True, text=True)
+        result = subprocess.run(["git", *words], cwd=ROOT, capture_output=True, errors="replace")
         if result.returncode != 0:
             raise SystemExit(f"--changed cannot compare with '{revision}': {result.stderr.splitlines()[0]}")
         return result.stdout.split("\0")[:-1]

@@ -1,5 +1,6 @@
 """The end of a run. A long output is often cut in the middle, so it repeats what has failed."""
 
+import collections
 import re
 import textwrap
 from collections.abc import Iterable, Iterator, Sequence
@@ -24,7 +25,8 @@ def troubles(results: Sequence[Result]) -> Iterator[str]:
     skipped = [result for result in results if result.skipped and not result.failed]
     for note in dict.fromkeys(result.note for result in skipped):
         yield f"Skipped. {note}"
-        yield from (f"  {result.place}" for result in skipped if result.note == note)
+        files = collections.Counter(result.place.split("::")[0] for result in skipped if result.note == note)
+        yield from (f"  {count} in {file}" for file, count in files.items())
     for result in results:
         if result.failed:
             yield f"Failed: {result.place}"

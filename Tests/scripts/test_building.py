@@ -1,8 +1,10 @@
 """What the scripts ask of SwiftPM, in a copy of them and with a stand-in for a later Swift."""
 
+import fcntl
 import json
 import re
 import shutil
+import subprocess
 
 import pytest
 from harness.build import ROOT
@@ -48,6 +50,16 @@ def test_all_callers_build_with_the_same_environment(copy):
     first = (copy / "variables").read_text()
     run("env", "ROOST_LONG=1", "SHLVL=7", "PYTHONPATH=x", "SSH_TTY=y", copy / "cluster/build", cwd="/")
     assert set((copy / "variables").read_text().splitlines()) ^ set(first.splitlines()) == set()
+
+
+def test_a_second_build_says_that_it_waits(copy):
+    (copy / ".build").mkdir()
+    with open(copy / ".build/roost-build.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        second = subprocess.Popen([copy / "cluster/build"], stdout=subprocess.PIPE, text=True)
+        assert "Waiting for another build" in second.stdout.readline()
+        assert not (copy / ".build/roost-build.log").exists()
+    assert "✓ Building roost" in second.communicate()[0]
 
 
 def test_a_failed_look_at_the_packages_is_not_kept(copy, stand_in):
