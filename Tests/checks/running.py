@@ -1,6 +1,7 @@
 """Runs programs that check something by themselves, such as those with Swift's tests."""
 
 import contextlib
+import os
 import re
 import subprocess
 import xml.etree.ElementTree as ElementTree
@@ -48,7 +49,11 @@ def swift_tests(request, scope, program=SWIFT_TESTS):
     report = request.getfixturevalue("tmp_path") / "report.xml"
     filters = request.getfixturevalue("plan")["filters"]
     pattern = f"^(?={scope})" + (f".*(?:{'|'.join(filters)})" if filters else "")
-    result = outcome([program, "--testing-library", "swift-testing", "--xunit-output", report, "--filter", pattern])
+    # All tests would start at once. In a draft on a busy machine, they then wait for a thread beyond their deadlines.
+    width = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "8"} if build.DIRECTORY == build.DRAFT else {}
+    result = outcome(
+        [program, "--testing-library", "swift-testing", "--xunit-output", report, "--filter", pattern],
+        env={**width, **os.environ})
     if not report.exists() or b"</testsuites>" not in report.read_bytes():
         print(result.stdout)
         pytest.fail(f"The tests have crashed, with status {result.returncode}", pytrace=False)
