@@ -1,3 +1,4 @@
+import Glibc
 import NIOCore
 import NIOEmbedded
 import NIOPosix
@@ -36,7 +37,7 @@ struct FloodTests {
         return busy
     }
 
-    @Test(arguments: ["127.0.0.1", "::1"])
+    @Test(.enabled(if: geteuid() == 0, "some kernels let only root filter a socket"), arguments: ["127.0.0.1", "::1"])
     func `an address that drops waiting connections is blocked, and no other is`(host: String) async throws {
         var configuration = Self.configuration
         configuration.addressBlockDuration = .seconds(600)
