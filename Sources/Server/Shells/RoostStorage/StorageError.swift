@@ -32,6 +32,13 @@ public enum StorageError: Error, Equatable, Sendable {
     /// The caller rejected a replayed record.
     case replayRefused(at: LogLocation, reason: String)
 
+    /// Whether the system says that stored bytes are gone. A lack of descriptors, memory or rights may pass.
+    var isLossOfBytes: Bool {
+        guard case .system(_, _, let code) = self else { return false }
+        // File systems report their own wrong checksums and structures with the last two.
+        return [EIO, ENOENT, EBADMSG, EUCLEAN].contains(code)
+    }
+
     /// The error of a failed system call, from `errno`. Call it right after the failure.
     static func last(_ call: String, _ path: String) -> StorageError {
         let code = errno

@@ -16,11 +16,14 @@ public struct LogCorruption: Equatable, Sendable {
     public let range: Range<Int>
     /// The slots that may have lost data.
     public let slots: Slots
+    /// Whether the start could not replay the records there, so that nobody knows what they were.
+    public let hasLostHeads: Bool
 
     /// Creates an entry.
-    public init(segment: UInt32, range: Range<Int>, slots: Slots) {
+    public init(segment: UInt32, range: Range<Int>, slots: Slots, hasLostHeads: Bool = false) {
         self.segment = segment
         self.range = range
         self.slots = slots
+        self.hasLostHeads = hasLostHeads
     }
 }

@@ -31,7 +31,7 @@ enum MetricHelp {
         "roost_disk_full": "1 while the disk is too full for new messages, else 0.",
         "roost_disk_reserve_bytes": "The node refuses new data while a disk has less free space.",
         "roost_disk_size_bytes": "The size of the disk of the log, or of media.",
-        "roost_disk_wait_seconds": "How long the log has waited for its current write or sync.",
+        "roost_disk_wait_seconds": "How long the node has waited for its oldest read, write or sync.",
         "roost_draining": "1 while this node is drained or stopping, else 0.",
         "roost_gossip_datagrams_dropped_total": "Gossip datagrams that were dropped, by reason.",
         "roost_highest_supported_version": "The highest cluster version that this program supports.",

@@ -15,7 +15,7 @@ final class NodeHealth: HealthService {
         case restore
         /// It cannot reach the nodes that its clients need.
         case reach
-        /// A write or sync of its log does not return.
+        /// A read, write or sync does not return.
         case disk
         /// An operator drains it.
         case drain

@@ -149,7 +149,7 @@ final class ControlShell: @unchecked Sendable {
         let seconds = ControlShell.diskWaitSecondsMax
         guard (log.diskWait > .seconds(seconds)) != isDiskHanging else { return }
         isDiskHanging.toggle()
-        let reason = "the disk hangs: a write or sync has not returned for more than \(seconds) seconds"
+        let reason = "the disk hangs: a read, write or sync has not returned for more than \(seconds) seconds"
         health.set(.disk, isDiskHanging ? reason : nil)
         if isDiskHanging {
             logger.error("\(reason); check the disk and the kernel's log", metadata: ["path": "\(directory.path)"])

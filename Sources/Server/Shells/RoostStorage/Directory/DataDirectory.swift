@@ -10,6 +10,8 @@ public final class DataDirectory: Sendable {
     public let nodeID: NodeID
     /// The number of times that the directory was opened, including this one.
     public let boot: BootCounter
+    /// Times all reads of the directory's files, for ``LogService/diskWait``.
+    public let diskWatch = DiskWatch()
     let files: any FileSystem
     private let lock: Mutex<DirectoryLock?>
     private let isStartRecorded = Mutex(false)
@@ -93,7 +95,7 @@ public final class DataDirectory: Sendable {
         self.path = path
         self.nodeID = nodeID
         self.boot = boot
-        self.files = files
+        self.files = TimedFiles(base: files, watch: diskWatch)
         self.lock = Mutex(lock)
     }
 

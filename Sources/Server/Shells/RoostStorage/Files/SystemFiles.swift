@@ -153,6 +153,13 @@ public struct SystemFiles: FileSystem {
     }
 }
 
+extension OpenFile {
+    /// Drops the file from the system's cache, so that the next read asks the disk. Unwritten pages stay.
+    func dropFromCache() {
+        _ = posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
+    }
+}
+
 /// Whether all users have some right to a file or folder.
 func isPublic(_ path: String) -> Bool {
     var status = stat()

@@ -17,6 +17,7 @@ public final class LogService: Sendable {
     public let recoveredPosition: UInt64
     private let options: LogOptions
     private let status: LogStatus
+    private let diskWatch: DiskWatch
     private let keys: LogKeys
     private let writing: CommandQueue<LogCommand>
     private let reading: ReaderPool
@@ -93,6 +94,7 @@ public final class LogService: Sendable {
         self.keys = keys
         self.writing = writing
         self.reading = reading
+        diskWatch = directory.diskWatch
         report = recovered.report
         recoveredPosition = recovered.nextLSN
         try reading.start()
@@ -144,9 +146,9 @@ public final class LogService: Sendable {
         writing.finish()
     }
 
-    /// How long the current group of writes and its sync have taken so far; zero if the log is idle. Waiting for free
-    /// space does not count.
-    public var diskWait: TimeSpan { MonotonicClock.now.since(status.busySince) }
+    /// How long the current group of writes and its sync, or the oldest read in the data directory, have taken so far;
+    /// zero if nothing waits. Waiting for free space does not count.
+    public var diskWait: TimeSpan { max(MonotonicClock.now.since(status.busySince), diskWatch.longestWait) }
 
     /// Whether a segment is being cleaned.
     package var isCleaning: Bool { status.isCleaning.load(ordering: .relaxed) }
