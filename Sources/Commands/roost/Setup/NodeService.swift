@@ -12,8 +12,8 @@ struct NodeService {
     private static let unit = "roost.service"
 
     var isManaged: Bool { files.isStandard && files.exists("/run/systemd/system") }
-    var hasData: Bool { files.exists("\(data)/identity") }
-    var hasRing: Bool { files.exists("\(data)/ring") }
+    var hasData: Bool { files.exists("\(data)/identity") || files.exists("\(data)/identity.copy") }
+    var hasRing: Bool { files.exists("\(data)/ring") || files.exists("\(data)/ring.copy") }
     var startCommand: String { isManaged ? "systemctl start roost" : "roost node --config \(files.settings)" }
 
     /// The options with which operators' commands ask this node.

@@ -47,7 +47,10 @@ public enum StorageError: Error, Equatable, Sendable {
 }
 
 extension StorageError: CustomStringConvertible {
-    private static let remedy = "restore the file, or replace this node with one that has an empty data directory"
+    private static let remedy = """
+        restore the file, or replace this node with one that has an empty data directory. If it is the only node, move \
+        the directory aside, start the node, and bring back a backup with roost restore
+        """
 
     /// The error message for people.
     public var description: String {
@@ -57,7 +60,7 @@ extension StorageError: CustomStringConvertible {
         case .directoryInUse(let path, let process):
             "\(path) is in use by \(process.map { "process \($0)" } ?? "another process"): stop it first"
         case .identityMissing(let path):
-            "\(path) is missing, but the directory contains data: restore the file, or use an empty data directory"
+            "\(path) is missing, but the directory contains data: \(StorageError.remedy)"
         case .identityDamaged(let path):
             "\(path) is damaged: \(StorageError.remedy)"
         case .controlFileDamaged(let path): "\(path) is damaged: \(StorageError.remedy)"

@@ -1,3 +1,5 @@
+import RoostCore
+
 /// Chooses the next segment to clean. It is pure and reads no clock: a segment's age is the number of newer segments.
 ///
 /// Fully dead segments come first, because deleting them needs no copying. After that, while too much of the log is
@@ -96,6 +98,12 @@ public struct CleanerPolicy: Equatable, Sendable {
             return leftGain == rightGain ? left.segment > right.segment : leftGain < rightGain
         }
         return best?.segment
+    }
+
+    /// Whether a segment must be cleaned however live it is, so that deleted data leaves the disk: after six to seven
+    /// days. Its random tag sets the time, because the owners of a slot begin their segments together.
+    public static func isOverdue(_ name: SegmentName, age: TimeSpan) -> Bool {
+        age >= .seconds(6 * 86_400 + name.tag % 86_400)
     }
 
     /// The sizes of the parts in which a segment is cleaned, in bytes of its file.

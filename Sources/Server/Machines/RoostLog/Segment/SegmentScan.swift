@@ -4,7 +4,7 @@ import RoostCore
 /// usable footer.
 ///
 /// Invalid bytes at the very end of the newest segment, with no valid block after them, are torn: no client was told
-/// that they are stored. All other invalid bytes are corruption.
+/// that they are stored. All other invalid bytes are corruption, and so are those that are known to have been synced.
 public struct SegmentScan: Equatable, Sendable {
     /// The segment's header; `nil` when it is damaged.
     public private(set) var header: SegmentHeader?
@@ -48,12 +48,13 @@ public struct SegmentScan: Equatable, Sendable {
     ///   - name: the segment, from the file name.
     ///   - key: the result of ``SegmentKey/find(for:of:in:)``.
     ///   - isLast: whether it is the newest segment, whose end may be torn.
+    ///   - synced: the part that cannot be torn. If the file is shorter, `bytes` must be filled up to this length.
     ///   - visit: called with each record block, in order.
     /// - Throws: ``LogError/versionUnknown(_:)``, ``LogError/segmentMisnamed(header:file:)`` and
     ///   ``LogError/keyMissing(_:)``. Damage is not an error.
     public init(
         _ bytes: UnsafeRawBufferPointer, of name: SegmentName, key: SegmentKey? = nil, isLast: Bool,
-        visit: (RecordBlock) -> Void
+        synced: SegmentExtent? = nil, visit: (RecordBlock) -> Void
     ) throws(LogError) {
         let headerEnd = min(bytes.count, LogFormat.segmentHeaderBytes)
         do throws(LogError) {
@@ -68,7 +69,7 @@ public struct SegmentScan: Equatable, Sendable {
         let body = UnsafeRawBufferPointer(rebasing: bytes[headerEnd...])
         var walk = BlockWalk(body, at: headerEnd, of: name, key: key, isLastPiece: true)
         walkBlocks(&walk, visit)
-        findEnd(fileBytes: bytes.count, name: name, isLast: isLast)
+        findEnd(fileBytes: bytes.count, name: name, isLast: isLast, synced: synced)
     }
 
     private mutating func walkBlocks(_ walk: inout BlockWalk, _ visit: (RecordBlock) -> Void) {
@@ -120,12 +121,16 @@ public struct SegmentScan: Equatable, Sendable {
         bad[bad.count - 1].isWithoutRecords = isNextKnown && header.lsn == nextLSN
     }
 
-    private mutating func findEnd(fileBytes: Int, name: SegmentName, isLast: Bool) {
+    private mutating func findEnd(fileBytes: Int, name: SegmentName, isLast: Bool, synced: SegmentExtent?) {
         validBytes = fileBytes
         if isLast, let last = bad.last?.range, last.upperBound == fileBytes {
             bad.removeLast()
-            validBytes = last.lowerBound
-            tornBytes = last.count
+            validBytes = max(last.lowerBound, min(synced?.bytes ?? 0, fileBytes))
+            tornBytes = fileBytes - validBytes
+            if validBytes > last.lowerBound { bad.append(BadRange(range: last.lowerBound..<validBytes)) }
+        }
+        if synced == SegmentExtent(bytes: validBytes, records: records) {
+            for place in bad.indices { bad[place].isWithoutRecords = true }
         }
         corruptions = bad.map { LogCorruption(segment: name.number, range: $0.range, slots: slots(of: $0)) }
     }

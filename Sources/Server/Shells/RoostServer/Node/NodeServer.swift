@@ -135,11 +135,13 @@ public struct NodeServer: Sendable {
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, logger: logger)
         var options = LogOptions(shardCount: loops.count, freeBytesMin: settings.freeBytesMin)
         options.syncInterval = settings.syncInterval
+        options.wallTime = { Clock.wallTime }
         options.keyring = dataKey?.keyring
         options.onCorruption = { logRouter.damaged(repairs.damaged($0)) }
         options.onSync = Timer(label: "roost_log_sync_seconds").record(span:)
         options.onProgress = { health.replayed(records: $0) }
         let log = try machines.openLog(in: directory, options: options, router: logRouter, logger: logger)
+        if record == nil, log.report.records > 0 { logger.error("\(RingFile.lossText)") }
         let address = Array(local.address.utf8)
         if try directory.read(AddressFile.name) != address { try directory.write(AddressFile.name, address) }
         let identityGuard = SharedIdentityGuard(

@@ -18,7 +18,7 @@ final class SharedIdentityGuard: Sendable {
         self.log = log
         machine = Mutex(
             IdentityGuard(
-                node: node, own: own, isLogDamaged: !log.report.corruptions.isEmpty, memory: memory, offer: offer,
+                node: node, own: own, isLogDamaged: log.report.isEndUnknown, memory: memory, offer: offer,
                 now: Clock.now))
     }
 

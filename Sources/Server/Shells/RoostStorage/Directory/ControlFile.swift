@@ -15,10 +15,11 @@ struct ControlFile {
 
     var path: String { directory + "/" + name }
 
-    /// Reads the file; `nil` when it was never written.
-    func read() throws(StorageError) -> [UInt8]? {
+    /// Reads the file; `nil` when it was never written. `fromDisk` passes by the system's cache.
+    func read(fromDisk: Bool = false) throws(StorageError) -> [UInt8]? {
         guard files.exists(path) else { return nil }
         let bytes = try files.withFile(path, .read) { file throws(StorageError) in
+            if fromDisk { file.dropFromCache() }
             let length = try files.size(of: file)
             guard length <= ControlFile.bytesMax + ControlFile.headerBytes else {
                 throw .controlFileTooLong(path: path, bytes: length, limit: ControlFile.bytesMax)

@@ -1,3 +1,4 @@
+import Logging
 import RoostCore
 import RoostLog
 import Synchronization
@@ -13,16 +14,24 @@ public final class DataDirectory: Sendable {
     /// Times all reads of the directory's files, for ``LogService/diskWait``.
     public let diskWatch = DiskWatch()
     let files: any FileSystem
+    private let controlFiles: ControlFiles
     private let lock: Mutex<DirectoryLock?>
     private let isStartRecorded = Mutex(false)
 
-    private static let identityName = "identity"
+    private static let identityName = ControlFiles.identityName
     private static let lockName = "lock"
 
     /// The directory of the log's segments.
     var logPath: String { DataDirectory.logPath(in: path) }
 
     static func logPath(in path: String) -> String { path + "/log" }
+
+    /// Creates the log's folder if it is missing, but never the data directory: its disk may be gone.
+    static func makeLogFolder(in path: String, _ files: any FileSystem) throws(StorageError) {
+        guard !files.exists(logPath(in: path)), files.exists(path) else { return }
+        try files.makeDirectory(logPath(in: path))
+        try files.syncDirectory(path)
+    }
 
     /// Disk space reserved for a start on a full disk. A start writes the boot counter, a segment header and some
     /// control files; the rest is for acknowledgements, with which readers free space.
@@ -53,7 +62,7 @@ public final class DataDirectory: Sendable {
             try files.makeDirectory(path)
             if isNew { try files.syncDirectory(parentDirectory(of: path) ?? ".") }
             let lock = try DirectoryLock.take(path: path + "/" + lockName, directory: path)
-            let (id, boots) = try identity(ControlFile(directory: path, name: identityName, files: files))
+            let (id, boots) = try identity(ControlFilePair(directory: path, name: identityName, files: files))
             return DataDirectory(path: path, nodeID: id, boot: boots.next, files: files, lock: lock)
         }
         // A new identity must be stored before any other file.
@@ -61,20 +70,27 @@ public final class DataDirectory: Sendable {
         return directory
     }
 
-    /// Stores the boot counter, once, and closes the directory to other users.
-    func recordStart() throws(StorageError) {
+    /// Heals the control files and stores the boot counter, once, and closes the directory to other users.
+    func recordStart(_ logger: Logger? = nil) throws(StorageError) {
         guard !isStartRecorded.withLock({ $0 }) else { return }
         var writer = ByteWriter()
         writer.write(nodeID)
         writer.writeFixed(boot.rawValue)
-        let file = ControlFile(directory: path, name: DataDirectory.identityName, files: files)
-        try DataDirectory.usingReserve(of: path, files) { () throws(StorageError) in try file.write(writer.bytes) }
+        try DataDirectory.usingReserve(of: path, files) { () throws(StorageError) in
+            try controlFiles.heal(logger)
+            try controlFiles.write(DataDirectory.identityName, writer.bytes)
+        }
         isStartRecorded.withLock { $0 = true }
         // No release has opened a folder to everybody. An operator has, and may keep other things in it.
         for folder in isPublic(path) ? [logPath] : [path, logPath] where files.exists(folder) {
             makePrivate(folder + "/.")
             for name in try files.names(in: folder) { makePrivate(folder + "/" + name) }
         }
+    }
+
+    /// Reads the control files from the disk, and writes those again that are damaged, missing or older.
+    func healControlFiles(_ logger: Logger) throws(StorageError) {
+        try controlFiles.heal(logger)
     }
 
     private static func usingReserve<Value>(
@@ -96,14 +112,16 @@ public final class DataDirectory: Sendable {
         self.nodeID = nodeID
         self.boot = boot
         self.files = TimedFiles(base: files, watch: diskWatch)
+        controlFiles = ControlFiles(directory: path, files: self.files)
         self.lock = Mutex(lock)
     }
 
-    private static func identity(_ file: ControlFile) throws(StorageError) -> (NodeID, boots: BootCounter) {
+    private static func identity(_ pair: ControlFilePair) throws(StorageError) -> (NodeID, boots: BootCounter) {
+        let file: ControlFile = pair.first
         let content: [UInt8]?
         do throws(StorageError) {
-            content = try file.read()
-        } catch .controlFileDamaged(_), .controlFileTooLong {
+            content = try pair.read()
+        } catch .controlFileDamaged {
             throw .identityDamaged(path: file.path)
         }
         guard let content else {
@@ -126,23 +144,23 @@ public final class DataDirectory: Sendable {
         }
     }
 
-    /// Reads a control file; `nil` when it was never written.
+    /// Reads a control file or its copy, whichever is whole and newer; `nil` when it was never written.
     /// - Throws: ``StorageError/controlFileDamaged(path:)``, or the system's error.
     /// - Parameter name: the file's name, without a slash.
     /// - Returns: the bytes last written.
     public func read(_ name: String) throws(StorageError) -> [UInt8]? {
-        try controlFile(name).read()
+        try controlFiles.read(checked(name))
     }
 
     /// Reads a control file of a directory that need not be open; `nil` when it was never written.
     public static func read(_ name: String, in path: String) throws(StorageError) -> [UInt8]? {
-        try ControlFile(directory: path, name: name, files: SystemFiles()).read()
+        try ControlFiles(directory: path, files: SystemFiles()).read(name)
     }
 
     /// Replaces a control file. Returns when the bytes are on stable storage. After a crash, the file has the old or
     /// the new bytes.
     public func write(_ name: String, _ content: [UInt8]) throws(StorageError) {
-        try controlFile(name).write(content)
+        try controlFiles.write(checked(name), content)
     }
 
     /// Releases the directory for other processes.
@@ -150,10 +168,10 @@ public final class DataDirectory: Sendable {
         lock.withLock { $0 = nil }
     }
 
-    private func controlFile(_ name: String) -> ControlFile {
+    private func checked(_ name: String) -> String {
         precondition(
             !name.contains("/") && name != DataDirectory.identityName && name != DataDirectory.lockName,
             "'\(name)' is not a valid control file name")
-        return ControlFile(directory: path, name: name, files: files)
+        return name
     }
 }

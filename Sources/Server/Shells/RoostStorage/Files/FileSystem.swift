@@ -1,3 +1,4 @@
+import Glibc
 import RoostCore
 
 /// The file system calls of the storage code, so that tests can observe their order and inject failures.
@@ -99,6 +100,15 @@ extension FileSystem {
         }
         if let failure { throw failure }
         return bytes
+    }
+
+    /// Deletes a file, unless somebody else has.
+    func deleteIfPresent(_ path: String) throws(StorageError) {
+        do throws(StorageError) {
+            try delete(path)
+        } catch .system(_, _, ENOENT) {
+            return
+        }
     }
 
     /// Opens a file, runs `body` and closes the file again.

@@ -40,6 +40,7 @@ extension LogInspection {
     }
 
     private static func state(of segment: Segment) -> String {
+        if segment.file.isEmpty { return "missing" }
         if !segment.damage.isEmpty { return "damaged" }
         if segment.tornBytes > 0 { return "open, \(segment.tornBytes) bytes torn" }
         return segment.isSealed ? "sealed" : "open"

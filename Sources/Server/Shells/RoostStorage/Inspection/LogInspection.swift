@@ -8,7 +8,7 @@ public struct LogInspection: Codable, Equatable, Sendable {
     public struct Segment: Codable, Equatable, Sendable {
         /// The segment's number.
         public var number: UInt32
-        /// The name of the segment's file.
+        /// The name of the segment's file; empty if it is missing.
         public var file: String
         /// The length of the file.
         public var fileBytes: Int
@@ -85,15 +85,17 @@ public struct LogInspection: Codable, Equatable, Sendable {
     ) throws(StorageError) {
         let directory = DataDirectory.logPath(in: dataDirectory)
         guard files.exists(directory) else { throw .system(call: "open", path: directory, code: 2) }
-        let names = try LogRecovery.names(in: directory, files)
+        let inventory = try LogInventory(of: dataDirectory, files)
+        let names = inventory.names
         var kinds = [(records: Int, bytes: Int)](repeating: (0, 0), count: 256)
         for name in names {
-            // A running node may have deleted the segment in the meantime.
-            guard files.exists(directory + "/" + name.fileName) else { continue }
             var segment = try SegmentFile(name, key: nil, in: directory, files)
             defer { segment.close() }
+            // A running node may have deleted the segment in the meantime.
+            guard segment.exists else { continue }
+            let synced: SegmentExtent? = inventory.lengths[name]?.extent
             var slots: Set<Slot> = []
-            let scan = try segment.scan(with: keyring, isLast: name == names.last) { block in
+            let scan = try segment.scan(with: keyring, isLast: name == names.last, synced: synced) { block in
                 for place in 0..<block.count {
                     let entry = block.entry(at: place)
                     kinds[Int(entry.kind)].records += 1
@@ -104,13 +106,22 @@ public struct LogInspection: Codable, Equatable, Sendable {
             }
             segments.append(
                 Segment(
-                    number: name.number, file: name.fileName, fileBytes: try files.size(of: segment.file),
+                    number: name.number, file: name.fileName, fileBytes: try segment.size(),
                     isSealed: scan.isSealed, key: segment.key?.id.description, blocks: scan.blocks,
                     records: scan.records,
                     decodedBytes: scan.decodedBytes, storedBytes: scan.storedBytes, accountedBytes: scan.accountedBytes,
                     slots: slots.count,
                     tornBytes: scan.tornBytes, damage: scan.corruptions.map(Damage.init)))
         }
+        // A running node may have deleted a segment just after its lists were read.
+        for number in try LogInventory(of: dataDirectory, files).missing where inventory.missing.contains(number) {
+            segments.append(
+                Segment(
+                    number: number, file: "", fileBytes: 0, isSealed: false, blocks: 0, records: 0, decodedBytes: 0,
+                    storedBytes: 0, accountedBytes: 0, slots: 0, tornBytes: 0,
+                    damage: [Damage(LogInventory.loss(of: number))]))
+        }
+        segments.sort { $0.number < $1.number }
         recordsByKind = kinds.indices.filter { kinds[$0].records > 0 }.map {
             KindCount(kind: UInt8($0), records: kinds[$0].records, bytes: kinds[$0].bytes)
         }
@@ -124,7 +135,7 @@ public struct LogInspection: Codable, Equatable, Sendable {
         var segments: [SegmentState] = []
         for name in try LogRecovery.names(in: directory, files) where files.exists(directory + "/" + name.fileName) {
             let keys = try LogRecovery.keys(of: [name], in: directory, keyring, files)
-            segments.append(SegmentState(name: name, key: keys[0]))
+            segments.append(SegmentState(name: name, key: keys[0], extent: SegmentExtent(bytes: 0, records: nil)))
         }
         return ReplayBodies(directory: directory, segments: segments, files: files)
     }

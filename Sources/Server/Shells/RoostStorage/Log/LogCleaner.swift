@@ -54,11 +54,9 @@ struct LogCleaner {
         return advance()
     }
 
-    mutating func damaged(_ segment: UInt32) {
-        switch state {
-        case .offering(segment), .waiting(segment, _, _, _): state = .idle
-        case .idle, .offering, .waiting: break
-        }
+    /// Gives a segment up between two parts. While shards have a part, their answers could be taken for later ones.
+    mutating func stop(_ segment: UInt32) {
+        if case .offering(segment) = state { state = .idle }
     }
 
     mutating func timerFired(now: Instant) -> Step? {

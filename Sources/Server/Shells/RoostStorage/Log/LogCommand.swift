@@ -9,10 +9,14 @@ enum LogCommand: Sendable {
     case cleaned(segment: UInt32, shard: Int)
     /// A part of a segment was offered to these shards. The next part, if any, begins at `next`.
     case offered(segment: UInt32, to: [Int], next: Int?)
-    /// A part of the segment is unreadable.
-    case damaged(segment: UInt32)
-    /// The data that was unreadable in this segment has been restored.
-    case repaired(segment: UInt32)
+    /// The next part of a segment could not be read.
+    case notOffered(segment: UInt32)
+    /// These further parts of the segment are unreadable.
+    case damaged(segment: UInt32, [Range<Int>])
+    /// The data of the segment's first `parts` unreadable parts has been restored.
+    case repaired(segment: UInt32, parts: Int)
+    /// Seal the segment if it is still open.
+    case seal(segment: UInt32)
     /// The active key may have changed.
     case keysChanged
     /// The shards are ready for results that they did not ask for.

@@ -25,6 +25,12 @@ public struct LogOptions: Sendable {
     public var lazySyncDelay = TimeSpan.seconds(1)
     /// The shortest time before a segment is sealed because of its dead records: under load, all of them are dead soon.
     public var sealPause = TimeSpan.seconds(15)
+    /// The time from ``LogService/begin()`` to the first slow pass over the log.
+    public var firstCheckDelay = TimeSpan.seconds(3)
+    /// The time from the begin of one pass to that of the next.
+    public var checkInterval = TimeSpan.days(1)
+    /// The clock for the age of segments, and for ``LogService/lastCheck``.
+    public var wallTime: @Sendable () -> WallTime = { WallTime(clamping: UInt64(clamping: time(nil)) * 1000) }
     /// The master keys at the start. Without them the log is plain.
     public var keyring: Keyring?
     /// Whether to reserve disk space.
@@ -35,7 +41,7 @@ public struct LogOptions: Sendable {
     public var onProgress: @Sendable (Int) -> Void = { _ in }
     /// Told on the log's thread how long each sync has taken.
     public var onSync: @Sendable (TimeSpan) -> Void = { _ in }
-    /// Receives unreadable parts of a segment, all that are known at once, on a thread of the log.
+    /// Receives the newly found unreadable parts of a segment, all at once, on a thread of the log.
     public var onCorruption: (@Sendable ([LogCorruption]) -> Void)?
     /// Called on the log's thread when the log cannot continue. By default, the process logs the error and exits with
     /// status 74: after a failed sync the state of the disk is unknown until the next start reads it.
@@ -123,6 +129,8 @@ public struct LogReplayReport: Equatable, Sendable {
     public var tornBytes = 0
     /// The unreadable parts.
     public var corruptions: [LogCorruption] = []
+    /// Whether damage may have lowered ``LogService/recoveredPosition``.
+    public var isEndUnknown = false
 
     /// The slots whose copy on this node may be incomplete. They accept writes, but answer no reads until they are
     /// merged again.

@@ -21,8 +21,9 @@ public final class LogService: Sendable {
     private let keys: LogKeys
     private let writing: CommandQueue<LogCommand>
     private let reading: ReaderPool
+    private let checking: CommandQueue<LogChecker.Request>
     private let logger: Logger
-    private let writerThread: Mutex<SystemThread?>
+    private let threads: Mutex<(writer: SystemThread, checker: SystemThread)?>
 
     /// Reads the log of `directory` and begins a new segment.
     /// - Parameters:
@@ -58,17 +59,11 @@ public final class LogService: Sendable {
         _ completions: @escaping @Sendable (Int, [LogCompletion]) -> Void,
         replay: (LogReplay) throws(StorageError) -> LogReplay.Unreadable
     ) throws(StorageError) -> LogService {
-        let files = directory.files
-        let path = directory.logPath
-        if !files.exists(path) {
-            try files.makeDirectory(path)
-            try files.syncDirectory(directory.path)
-        }
-        let recovery = try LogRecovery(
-            directory: path, node: directory.nodeID, options: options, files: files, replay: replay)
-        try directory.recordStart()
+        let recovery = try LogRecovery(directory, options: options, replay: replay)
+        try directory.recordStart(logger)
+        try DataDirectory.makeLogFolder(in: directory.path, directory.files)
         return try LogService(
-            path: path, directory: directory, recovered: recovery.log, options: options, logger: logger,
+            path: directory.logPath, directory: directory, recovered: recovery.log, options: options, logger: logger,
             completions: completions)
     }
 
@@ -79,15 +74,19 @@ public final class LogService: Sendable {
         let writing = CommandQueue<LogCommand>(deferralMax: options.lazyWriteDelay, bytesMax: Limits.logQueueBytesMax)
         let reading = ReaderPool(
             log: writing, reader: LogReader(directory: path, segments: recovered.segments, files: directory.files),
-            options: options, logger: logger, deliver: completions)
+            segments: recovered.segments, options: options, logger: logger, deliver: completions)
         let status = LogStatus()
         let keys = LogKeys(options.keyring, segments: recovered.segments)
         let writer = try LogWriterThread(
-            directory: path,
+            dataDirectory: directory.path,
             startReserve: SpaceReserve(
                 directory: directory.path, bytes: DataDirectory.startReserveBytes, files: directory.files),
             node: directory.nodeID, recovered: recovered, files: directory.files, options: options,
             logger: logger, status: status, keys: keys, queue: writing, reading: reading, deliver: completions)
+        let checking = CommandQueue<LogChecker.Request>(deferralMax: LogChecker.gatherSpan, bytesMax: 0)
+        let checker = LogChecker(
+            directory: directory, reading: reading, queue: checking, status: status, options: options, logger: logger)
+        self.checking = checking
         self.options = options
         self.logger = logger
         self.status = status
@@ -98,12 +97,15 @@ public final class LogService: Sendable {
         report = recovered.report
         recoveredPosition = recovered.nextLSN
         try reading.start()
-        writerThread = Mutex(try SystemThread { writer.run() })
+        let writerThread = try SystemThread { writer.run() }
+        let checkerThread = try SystemThread { checker.run() }
+        threads = Mutex((writerThread, checkerThread))
     }
 
-    /// A first call for a node that may have nothing to write: the log then watches the free space.
+    /// A first call for a node that may have nothing to write: the log then watches the free space, and checks itself.
     public func begin() {
         writing.push(.begin, .urgent)
+        checking.push(.begin, .urgent)
     }
 
     // MARK: Writing
@@ -166,6 +168,16 @@ public final class LogService: Sendable {
         reading.read(locations, shard: shard, token: token)
     }
 
+    /// Reads all that has been written from the disk, at full speed. It reports new damage through
+    /// ``LogOptions/onCorruption``, then calls `done` on a thread of the log; never, if the log closes first. Requests
+    /// that arrive together, or during a pass, share the next one.
+    public func check(_ done: @escaping @Sendable () -> Void) {
+        checking.push(.check(done: done), .deferred)
+    }
+
+    /// When this process last finished reading the whole log, slowly or on request.
+    public var lastCheck: WallTime? { status.lastCheck.withLock { $0 } }
+
     // MARK: Space
 
     /// Reports records of a segment as dead: pass the sum of their `LogFormat.accountedBytes`. This is only a hint.
@@ -182,8 +194,10 @@ public final class LogService: Sendable {
 
     /// Every slot with lost data in a damaged segment has been merged again. The log moves the readable records and
     /// deletes the file, so that the next start finds no damage.
-    public func repaired(segment: UInt32) {
-        writing.push(.repaired(segment: segment), .urgent)
+    ///
+    /// `parts` counts the segment's corruptions that the caller has received. If another is on its way, the file stays.
+    public func repaired(segment: UInt32, parts: Int = .max) {
+        writing.push(.repaired(segment: segment, parts: parts), .urgent)
     }
 
     /// Whether the disk is too full for new messages.
@@ -229,9 +243,11 @@ public final class LogService: Sendable {
     /// Writes and syncs all appended records, seals the segment and ends the threads. Blocks; a second call does
     /// nothing.
     public func close() {
-        guard let writer = writerThread.withLock({ $0.take() }) else { return }
+        guard let (writer, checker) = threads.withLock({ $0.take() }) else { return }
+        checking.close()
         writing.close()
         writer.join()
+        checker.join()
         reading.close()
     }
 }

@@ -10,6 +10,8 @@ final class LogStatus: Sendable {
     let bytesWritten = Atomic<UInt64>(0)
     /// The sequence number after the last record on stable storage.
     let durableLSN = Atomic<UInt64>(0)
+    /// When the last complete pass of the ``LogChecker`` ended.
+    let lastCheck = Mutex<WallTime?>(nil)
     let hasFailed = Atomic(false)
     /// Whether shards are asked to append the live records of a segment again.
     let isCleaning = Atomic(false)

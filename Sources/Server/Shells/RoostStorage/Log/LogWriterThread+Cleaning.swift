@@ -6,6 +6,8 @@ import Synchronization
 extension LogWriterThread {
     /// The shortest time between two searches for a victim: every acknowledgement reports dead bytes.
     private static let cleanerLookInterval = TimeSpan.milliseconds(100)
+    /// The time between two searches for segments that are overdue, or that could not be read.
+    private static let reviewInterval = TimeSpan.seconds(10)
 
     /// Carries out any command except an append.
     func carryOut(_ command: LogCommand, now: Instant) throws(StorageError) {
@@ -19,16 +21,20 @@ extension LogWriterThread {
             follow(cleaner.cleaned(segment, by: shard))
         case .offered(let segment, let shards, let next):
             follow(cleaner.offered(segment, to: shards, next: next, now: now))
-        case .damaged(let segment):
-            table.update(segment) { $0.isDamaged = true }
-            cleaner.damaged(segment)
+        case .notOffered(let segment):
+            table.update(segment) { $0.isPostponed = $0.isCleanable }
+            cleaner.stop(segment)
             isCleanerDue = true
-        case .repaired(let segment) where lost.contains(segment):
+        case .damaged(let segment, let parts):
+            table.update(segment) { $0.damage += parts }
+        case .seal(let segment):
+            damagedOpenSegment = segment
+        case .repaired(let segment, _) where lost.contains(segment):
             lost.removeAll { $0 == segment }
             isListDue = true
-        case .repaired(let segment):
+        case .repaired(let segment, let parts):
             table.update(segment) {
-                $0.isRepaired = true
+                $0.repairedParts = max($0.repairedParts, min(parts, $0.damage.count))
                 $0.deadBytes = $0.accountedBytes
             }
             isCleanerDue = true
@@ -40,23 +46,32 @@ extension LogWriterThread {
         }
     }
 
-    /// Starts to clean a segment if that pays off, or if the segment does not use the active key.
+    /// Starts to clean a segment if that pays off, or if the segment is overdue or does not use the active key.
     func clean(now: Instant) throws(StorageError) {
         follow(cleaner.timerFired(now: now))
         if now >= nextSealLook {
             nextSealLook = .distantFuture
             isCleanerDue = true
         }
+        if now >= nextReview {
+            nextReview = now + LogWriterThread.reviewInterval
+            let time: WallTime = options.wallTime()
+            if table.states.contains(where: { $0.isPostponed || $0.isOverdue(at: time) }) { isCleanerDue = true }
+            table.review(at: time)
+        }
         guard isCleanerDue, cleaner.isIdle, deletions.isEmpty, now >= nextCleanerLook else { return }
         isCleanerDue = false
         nextCleanerLook = now + LogWriterThread.cleanerLookInterval
         let isShort = status.isDiskFull.load(ordering: .relaxed)
         let usages = table.usages
+        let time: WallTime = options.wallTime()
         if let victim = options.policy.victim(among: usages, newest: newest, isSpaceShort: isShort) {
             follow(cleaner.begin(victim))
-        } else if !isShort, let outdated = table.oldest(notUsing: newestKey) {
+        } else if !isShort, let outdated = table.oldest(notUsing: newestKey, orOverdueAt: time) {
             // A rewrite needs space for the copies and gains none.
             follow(cleaner.begin(outdated))
+        } else if !isShort, openUsage.accountedBytes > 0, table[newest]?.isOverdue(at: time) == true {
+            try roll()
         } else if exchange(&hasCleaned, with: false), options.policy.isWorthSealingCopies(in: openUsage, beside: usages)
         {
             try roll()
@@ -69,15 +84,18 @@ extension LogWriterThread {
         defer { status.isCleaning.store(!cleaner.isIdle, ordering: .relaxed) }
         switch step {
         case .offer(let segment, let offset):
-            guard let state = table[segment] else { return cleaner.damaged(segment) }
+            guard let state = table[segment], state.isCleanable else {
+                isCleanerDue = true
+                return cleaner.stop(segment)
+            }
             let written = status.bytesWritten.load(ordering: .relaxed)
             if offset == 0 { writtenBeforeCleaning = written }
             let bytes = CleanerPolicy.partBytes(
                 at: offset, writtenBytes: Int(written - writtenBeforeCleaning),
                 segmentBytesMax: options.segmentBytesMax)
-            reading.offer(state.name, from: offset, bytes: bytes, skipsDamage: state.isRepaired)
+            reading.offer(state, from: offset, bytes: bytes)
         case .delete(let segment):
-            deletions.append(segment)
+            if table[segment]?.isCleanable == true { deletions.append(segment) }
             hasCleaned = true
             isCleanerDue = true
         case .abandon(let segment):

@@ -29,6 +29,9 @@ final class LogWriterThread {
     var hasCleaned = false
     var isCleanerDue = false
     var nextCleanerLook = Instant.zero
+    var nextReview = Instant.zero
+    /// It is sealed after the group's answers, so that the shards know its records before they hear of the damage.
+    var damagedOpenSegment: UInt32?
     /// The earliest time to seal the open segment although it is not full.
     var nextSeal = Instant.zero
     /// When to check again whether that pays off; never, if it does not.
@@ -36,6 +39,8 @@ final class LogWriterThread {
     /// Cleaned segments, deleted once everything written so far is synced.
     var deletions: [UInt32] = []
     private let list: SegmentList
+    private let lengths: LogLengthsWriter
+    private let dataDirectory: String
     /// Segments whose files were missing at the start, and whose data is not restored yet.
     var lost: [UInt32]
     /// Whether the list of segments must be written again.
@@ -62,11 +67,13 @@ final class LogWriterThread {
     private static let noSpacePauseMicroseconds: UInt32 = 100_000
 
     init(
-        directory: String, startReserve: SpaceReserve, node: NodeID, recovered: RecoveredLog, files: any FileSystem,
+        dataDirectory: String, startReserve: SpaceReserve, node: NodeID, recovered: RecoveredLog, files: any FileSystem,
         options: LogOptions, logger: Logger, status: LogStatus, keys: LogKeys, queue: CommandQueue<LogCommand>,
         reading: ReaderPool, deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) throws(StorageError) {
+        let directory: String = DataDirectory.logPath(in: dataDirectory)
         self.directory = directory
+        self.dataDirectory = dataDirectory
         self.startReserve = startReserve
         self.node = node
         self.files = files
@@ -81,6 +88,9 @@ final class LogWriterThread {
         pacer = SyncPacer(interval: options.syncInterval)
         table = SegmentTable(recovered.segments)
         list = SegmentList(directory: directory, files: files)
+        lengths = LogLengthsWriter(directory: dataDirectory, files: files) { error in
+            logger.warning("cannot note the lengths of the log", metadata: ["error": "\(error)"])
+        }
         lost = recovered.lost
         reserve = SpaceReserve(directory: directory, bytes: options.reservedBytes, files: files)
         segment = LogWriterThread.newSegment(recovered.nextNumber, firstLSN: recovered.nextLSN, node: node, keys: keys)
@@ -93,7 +103,7 @@ final class LogWriterThread {
 
     private func delete(_ paths: [String]) throws(StorageError) {
         guard !paths.isEmpty else { return }
-        for path in paths { try files.delete(path) }
+        for path in paths { try files.deleteIfPresent(path) }
         try files.syncDirectory(directory)
     }
 
@@ -143,11 +153,13 @@ final class LogWriterThread {
         }
         segment.finishBlock()
         try write(now: now)
+        reading.reader.extend(newest, to: extent)
         if durableAppends > 0, unsyncedSince != nil { pacer.synced(appends: durableAppends, begun: now) }
         let isOverdue = unsyncedSince.map { now >= $0 + options.lazySyncDelay } ?? false
         if durableAppends > 0 || isOverdue || !deletions.isEmpty { try sync() }
         answer()
         if releasedBytes > 0 { queue.release(bytes: releasedBytes) }
+        if damagedOpenSegment.take() == newest { try roll() }
         try deleteEmptied()
         if isListDue { try writeList() }
         if now >= nextSpaceLook { lookAtSpace(now: now) }
@@ -226,6 +238,10 @@ final class LogWriterThread {
         unsyncedSince = nil
         reportSlowSync(begun: begun)
         // All appended records have been written by now.
+        table.update(newest) { $0.extent = extent }
+        if let open = table[newest] {
+            lengths.write(open: LogLengths.Entry(open), position: segment.nextLSN)
+        }
         status.durableLSN.store(segment.nextLSN, ordering: .relaxed)
     }
 
@@ -256,19 +272,24 @@ final class LogWriterThread {
         try write(now: MonotonicClock.now)
         try sync()
         try files.syncDirectory(directory)
-        table.append(SegmentState(name: segment.header.name, key: segment.key, isOpen: true))
+        let state = SegmentState(
+            name: segment.header.name, key: segment.key, extent: extent, begun: options.wallTime(), isOpen: true)
+        table.append(state)
         try writeList()
         // The owners of a slot get the same records. Without jitter they would all clean at the same moment.
         let jitter = TimeSpan(nanoseconds: .random(in: 0...options.sealPause.nanoseconds / 2))
         nextSeal = MonotonicClock.now + options.sealPause + jitter
-        reading.reader.add(segment.header.name, key: segment.key)
+        reading.reader.add(state)
     }
 
-    /// Writes the list of segments, without those that are about to be deleted. On a full disk it retries later. If a
-    /// deleted segment is still listed at the next start, its data is copied from other owners needlessly.
+    /// Writes both lists of segments, without those that are about to be deleted. On a full disk it retries later.
     private func writeList(without gone: [UInt32] = []) throws(StorageError) {
+        let all: [LogLengths.Entry] = lost.map(LogLengths.Entry.init(lost:)) + table.states.map { LogLengths.Entry($0) }
+        let kept: [LogLengths.Entry] = all.filter { !gone.contains($0.name.number) }
+        if let open = all.last { lengths.write(kept, open: open, position: status.durableLSN.load(ordering: .relaxed)) }
         do throws(StorageError) {
-            try list.write((lost + table.states.map(\.name.number)).filter { !gone.contains($0) })
+            try DataDirectory.makeLogFolder(in: dataDirectory, files)
+            try list.write(kept.map(\.name.number))
             isListDue = false
         } catch .noSpace {
             isListDue = true
@@ -279,7 +300,10 @@ final class LogWriterThread {
         try seal()
         segment = LogWriterThread.newSegment(newest + 1, firstLSN: segment.nextLSN, node: node, keys: keys)
         let path = directory + "/" + segment.header.name.fileName
-        file = try waitingForSpace { () throws(StorageError) in try files.open(path, .create) }
+        file = try waitingForSpace { () throws(StorageError) in
+            try DataDirectory.makeLogFolder(in: dataDirectory, files)
+            return try files.open(path, .create)
+        }
         try beginSegment()
         isCleanerDue = true
     }
@@ -289,9 +313,9 @@ final class LogWriterThread {
         try write(now: MonotonicClock.now)
         try sync()
         files.close(file)
+        reading.reader.extend(newest, to: extent)
         table.update(segment.header.number) {
             $0.isOpen = false
-            $0.fileBytes = segment.length
             $0.accountedBytes = segment.accountedBytes
         }
     }
@@ -316,11 +340,11 @@ final class LogWriterThread {
         for number in deletions {
             guard let state = table[number] else { continue }
             try reading.reader.remove(number)
-            try files.delete(directory + "/" + state.name.fileName)
-            status.bytesOnDisk.subtract(state.fileBytes, ordering: .relaxed)
+            try files.deleteIfPresent(directory + "/" + state.name.fileName)
+            status.bytesOnDisk.subtract(state.extent.bytes, ordering: .relaxed)
             table.remove(number)
             released.append(state.key?.id)
-            logger.debug("deleted a segment", metadata: ["segment": "\(number)", "bytes": "\(state.fileBytes)"])
+            logger.debug("deleted a segment", metadata: ["segment": "\(number)", "bytes": "\(state.extent.bytes)"])
         }
         deletions.removeAll()
         try files.syncDirectory(directory)
@@ -333,6 +357,9 @@ final class LogWriterThread {
 
     /// The number of the open segment.
     var newest: UInt32 { segment.header.number }
+
+    /// What the open segment has, once everything is written.
+    private var extent: SegmentExtent { SegmentExtent(bytes: segment.writtenBytes, records: segment.records) }
 
     /// The master key of the open segment.
     var newestKey: MasterKey.ID? { segment.header.key }

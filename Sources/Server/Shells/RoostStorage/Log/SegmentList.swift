@@ -1,7 +1,7 @@
 import RoostCore
 
 /// The list of a log's segments, in a file next to them. Gaps in the numbers are normal, because cleaned segments are
-/// deleted. So only this list reveals that the file of a segment in use is missing, and with it this node's only copy
+/// deleted. So only a list reveals that the file of a segment in use is missing, and with it this node's only copy
 /// of some messages.
 struct SegmentList {
     /// The name of the file.
@@ -14,13 +14,15 @@ struct SegmentList {
         file = ControlFile(directory: directory, name: SegmentList.fileName, files: files)
     }
 
-    /// Reads the listed numbers. Returns none if the file is missing or damaged: then no segment is known to be
-    /// missing.
+    /// Reads the listed numbers. Returns none if the file is missing or damaged.
     func read() throws(StorageError) -> [UInt32] {
         do throws(StorageError) {
             guard let bytes = try file.read() else { return [] }
             return try decode(bytes)
-        } catch .controlFileDamaged {
+        } catch .controlFileDamaged(_), .controlFileTooLong {
+            return []
+        } catch {
+            guard error.isLossOfBytes else { throw error }
             return []
         }
     }

@@ -6,20 +6,27 @@ struct SegmentState {
     let name: SegmentName
     /// `nil` for a plain segment.
     let key: SegmentKey?
-    var fileBytes = 0
+    /// What is on stable storage.
+    var extent: SegmentExtent
+    /// When it was begun, or first seen by a release that notes this.
+    var begun = WallTime(unchecked: 0)
     /// The accounted size of its records; final once the segment is sealed.
     var accountedBytes = 0
     var deadBytes = 0
     /// Whether it is still written, and must not be cleaned.
     var isOpen = false
-    /// Whether a part is unreadable. The segment then stays, because the next start must find the affected slots again.
-    var isDamaged = false
-    /// Whether the unreadable data has been restored. The rest can then be moved and the file deleted.
-    var isRepaired = false
+    /// The unreadable parts. The segment then stays, because the next start must find the affected slots again.
+    var damage: [Range<Int>] = []
+    /// How many of them have been restored. After the last, the rest can be moved and the file deleted.
+    var repairedParts = 0
+    /// Whether the cleaner has lately failed to read it.
+    var isPostponed = false
     /// Whether a shard failed to answer during cleaning. A late answer could be mistaken for a newer one.
     var isUnanswered = false
 
-    var isCleanable: Bool { !isOpen && (!isDamaged || isRepaired) && !isUnanswered }
+    var isCleanable: Bool { !isOpen && repairedParts == damage.count && !isUnanswered && !isPostponed }
+
+    func isOverdue(at now: WallTime) -> Bool { CleanerPolicy.isOverdue(name, age: now.since(begun)) }
 }
 
 /// The segments of a log, by number.
@@ -30,7 +37,7 @@ struct SegmentTable {
         self.states = states
     }
 
-    var fileBytes: Int { states.reduce(0) { $0 + $1.fileBytes } }
+    var fileBytes: Int { states.reduce(0) { $0 + $1.extent.bytes } }
 
     var usages: [CleanerPolicy.Usage] {
         states.filter(\.isCleanable).map {
@@ -38,9 +45,17 @@ struct SegmentTable {
         }
     }
 
-    /// The oldest segment that can be cleaned and has another key than this one.
-    func oldest(notUsing key: MasterKey.ID?) -> UInt32? {
-        states.first { $0.isCleanable && $0.key?.id != key }?.name.number
+    /// The oldest segment that can be cleaned, and is overdue or has another key than this one.
+    func oldest(notUsing key: MasterKey.ID?, orOverdueAt now: WallTime) -> UInt32? {
+        states.first { $0.isCleanable && ($0.key?.id != key || $0.isOverdue(at: now)) }?.name.number
+    }
+
+    /// Ends all postponements, and corrects the times of a clock that was ahead.
+    mutating func review(at now: WallTime) {
+        for place in states.indices {
+            states[place].isPostponed = false
+            states[place].begun = min(states[place].begun, now)
+        }
     }
 
     subscript(number: UInt32) -> SegmentState? {

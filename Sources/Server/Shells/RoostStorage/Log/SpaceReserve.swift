@@ -33,7 +33,7 @@ struct SpaceReserve {
     mutating func release() throws(StorageError) -> Bool {
         guard isHeld else { return false }
         isHeld = false
-        try files.delete(path)
+        try files.deleteIfPresent(path)
         return true
     }
 }

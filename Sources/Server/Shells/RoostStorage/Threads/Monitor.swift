@@ -50,9 +50,14 @@ final class Monitor: @unchecked Sendable {
 
 /// The machine's monotonic clock.
 package enum MonotonicClock {
-    package static var now: Instant {
+    package static var now: Instant { Instant(clock: CLOCK_MONOTONIC) }
+}
+
+extension Instant {
+    /// Reads one of the system's clocks.
+    init(clock: clockid_t) {
         var time = timespec()
-        clock_gettime(CLOCK_MONOTONIC, &time)
-        return Instant(nanoseconds: UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec))
+        clock_gettime(clock, &time)
+        self.init(nanoseconds: UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec))
     }
 }

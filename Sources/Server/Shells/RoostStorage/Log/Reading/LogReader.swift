@@ -13,10 +13,13 @@ final class LogReader: Sendable {
         fileprivate let name: SegmentName
         fileprivate let key: SegmentKey?
         fileprivate let state = Mutex<(handle: Handle?, isDeleted: Bool)>((nil, false))
+        /// What has been written. Nobody holds this lock during I/O.
+        fileprivate let extent: Mutex<SegmentExtent>
 
-        fileprivate init(_ name: SegmentName, key: SegmentKey?) {
-            self.name = name
-            self.key = key
+        fileprivate init(_ state: SegmentState) {
+            name = state.name
+            key = state.key
+            extent = Mutex(state.extent)
         }
     }
 
@@ -44,13 +47,27 @@ final class LogReader: Sendable {
     init(directory: String, segments: [SegmentState], files: any FileSystem) {
         self.directory = directory
         self.files = files
-        for segment in segments { add(segment.name, key: segment.key) }
+        for segment in segments { add(segment) }
     }
 
     var snapshot: Snapshot { segments.withLock { $0 } }
 
-    func add(_ name: SegmentName, key: SegmentKey?) {
-        segments.withLock { $0[name.number] = Segment(name, key: key) }
+    /// The highest number, which in a running log is that of the open segment.
+    var newest: UInt32? { snapshot.keys.max() }
+
+    func add(_ state: SegmentState) {
+        segments.withLock { $0[state.name.number] = Segment(state) }
+    }
+
+    /// Notes a write to the open segment.
+    func extend(_ number: UInt32, to extent: SegmentExtent) {
+        snapshot[number]?.extent.withLock { $0 = extent }
+    }
+
+    /// Opens the file that has the segment's path now; `nil` for a deleted segment. The caller closes it.
+    func openAgain(_ number: UInt32) throws(StorageError) -> (SegmentFile, SegmentExtent)? {
+        guard let segment = snapshot[number] else { return nil }
+        return (try SegmentFile(segment.name, key: segment.key, in: directory, files), segment.extent.withLock { $0 })
     }
 
     /// Forgets a segment before its file is deleted. The file stays open until the last earlier snapshot is gone. If it
@@ -87,18 +104,13 @@ final class LogReader: Sendable {
         }
     }
 
-    /// Scans a segment for all its damage after a read has failed. If that does not explain the failure, any slot may
-    /// have lost data at `offset`.
-    func corruptions(of number: UInt32, unreadableAt offset: Int) -> [LogCorruption] {
-        let anybodys = LogCorruption(segment: number, range: offset..<offset + LogFormat.blockHeaderBytes, slots: .all)
-        do throws(StorageError) {
-            let scan = try withFile(of: number, in: snapshot) { file throws(StorageError) in
-                try file.scan(isLast: false) { _ in }
-            }
-            return scan.isSealed && !scan.corruptions.isEmpty ? scan.corruptions : [anybodys]
-        } catch {
-            return [anybodys]
-        }
+    /// Scans a segment for all its damage. Later reads open it again too, so that they see the same file.
+    func corruptions(of number: UInt32) throws(StorageError) -> [LogCorruption] {
+        guard let (file, extent) = try openAgain(number) else { return [] }
+        defer { file.close() }
+        opened.withLock { $0.removeAll { $0 == number } }
+        closeFile(of: number)
+        return try file.corruptions(within: extent)
     }
 
     func withFile<Output>(
@@ -122,11 +134,13 @@ final class LogReader: Sendable {
             opened.append(segment.name.number)
             return opened.count > Limits.logOpenSegmentsMax ? opened.removeFirst() : nil
         }
-        if let oldest, let surplus = snapshot[oldest] {
-            surplus.state.withLock { state in
-                if !state.isDeleted { state.handle = nil }
-            }
-        }
+        if let oldest { closeFile(of: oldest) }
         return handle
+    }
+
+    private func closeFile(of number: UInt32) {
+        snapshot[number]?.state.withLock { state in
+            if !state.isDeleted { state.handle = nil }
+        }
     }
 }

@@ -9,23 +9,18 @@ import Synchronization
 final class ReaderPool: Sendable {
     private enum Job: Sendable {
         case read([LogLocation], LogReader.Snapshot, shard: Int, token: UInt64)
-        case clean(SegmentName, from: Int, bytes: Int, skipsDamage: Bool)
-    }
-
-    /// A block that could not be read.
-    private struct Failure: Hashable {
-        let block: BlockCache.Key
-        let isDamage: Bool
+        case clean(SegmentState, from: Int, bytes: Int)
     }
 
     /// A read of at most this many records is small.
     private static let smallReadMax = 4
     /// The most small reads that share one delivery.
     private static let smallBatchMax = 16
-    /// Beyond this many, failures are forgotten and may be reported again.
+    /// Beyond this many, failures are forgotten and may be logged again.
     private static let failuresMax = 65_536
 
     let reader: LogReader
+    let reporter: DamageReporter
     private let small: PoolQueue<Job>
     private let bulk: PoolQueue<Job>
     private let log: CommandQueue<LogCommand>
@@ -33,11 +28,11 @@ final class ReaderPool: Sendable {
     private let logger: Logger
     private let deliver: @Sendable (Int, [LogCompletion]) -> Void
     private let queuedLocations = Atomic(0)
-    private let reported = Mutex<Set<Failure>>([])
+    private let logged = Mutex<Set<BlockCache.Key>>([])
     private let threads = Mutex<[SystemThread]>([])
 
     init(
-        log: CommandQueue<LogCommand>, reader: LogReader, options: LogOptions, logger: Logger,
+        log: CommandQueue<LogCommand>, reader: LogReader, segments: [SegmentState], options: LogOptions, logger: Logger,
         deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) {
         precondition(options.readersPerLane > 0, "a log needs readers, not \(options.readersPerLane)")
@@ -46,6 +41,7 @@ final class ReaderPool: Sendable {
         self.options = options
         self.logger = logger
         self.deliver = deliver
+        reporter = DamageReporter(reader: reader, segments: segments, log: log, options: options)
         small = PoolQueue(threads: options.readersPerLane, batchMax: ReaderPool.smallBatchMax)
         bulk = PoolQueue(threads: options.readersPerLane, batchMax: 1)
     }
@@ -80,8 +76,8 @@ final class ReaderPool: Sendable {
     }
 
     /// Queues the offer of a part of a segment to the shards.
-    func offer(_ name: SegmentName, from offset: Int, bytes: Int, skipsDamage: Bool) {
-        _ = bulk.push(.clean(name, from: offset, bytes: bytes, skipsDamage: skipsDamage))
+    func offer(_ state: SegmentState, from offset: Int, bytes: Int) {
+        _ = bulk.push(.clean(state, from: offset, bytes: bytes))
     }
 
     private func carryOut(_ jobs: [Job]) {
@@ -91,8 +87,8 @@ final class ReaderPool: Sendable {
             case .read(let locations, let snapshot, let shard, let token):
                 completions[shard].append(.read(token: token, bodies: locations.map { body(at: $0, in: snapshot) }))
                 queuedLocations.subtract(locations.count, ordering: .relaxed)
-            case .clean(let name, let offset, let bytes, let skipsDamage):
-                clean(name, from: offset, bytes: bytes, skipsDamage: skipsDamage)
+            case .clean(let state, let offset, let bytes):
+                clean(state, from: offset, bytes: bytes)
             }
         }
         for shard in completions.indices where !completions[shard].isEmpty { deliver(shard, completions[shard]) }
@@ -102,15 +98,13 @@ final class ReaderPool: Sendable {
         do throws(StorageError) {
             return try reader.body(at: location, in: snapshot)
         } catch {
-            let isDamage = if case .log = error { true } else { false }
             let block = BlockCache.Key(segment: location.segment, offset: location.blockOffset)
-            // The lock covers the report, so that no other thread answers for this block before it.
-            reported.withLock { reported in
-                if reported.count >= ReaderPool.failuresMax { reported.removeAll() }
-                guard reported.insert(Failure(block: block, isDamage: isDamage)).inserted else { return }
+            logged.withLock { logged in
+                if logged.count >= ReaderPool.failuresMax { logged.removeAll() }
+                guard logged.insert(block).inserted else { return }
                 logger.error("a record cannot be read", metadata: ["location": "\(location)", "error": "\(error)"])
-                report(error, offset: Int(location.blockOffset))
             }
+            report(error, offset: Int(location.blockOffset))
             return nil
         }
     }
@@ -119,10 +113,11 @@ final class ReaderPool: Sendable {
 
     /// Offers the next part of a segment to the shards. The writer thread is told first, so that it knows which shards
     /// to wait for.
-    private func clean(_ name: SegmentName, from offset: Int, bytes: Int, skipsDamage: Bool) {
+    private func clean(_ state: SegmentState, from offset: Int, bytes: Int) {
+        let name = state.name
         do throws(StorageError) {
             let part = try reader.withFile(of: name.number, in: reader.snapshot) { file throws(StorageError) in
-                try CleaningPart(of: file, from: offset, bytes: bytes, skipsDamage: skipsDamage)
+                try CleaningPart(of: file, state, from: offset, bytes: bytes)
             }
             var shares = Array(repeating: [StoredRecord](), count: options.shardCount)
             for record in part.records {
@@ -139,17 +134,22 @@ final class ReaderPool: Sendable {
             }
         } catch {
             logger.error("cannot clean a segment", metadata: ["segment": "\(name)", "error": "\(error)"])
-            log.push(.damaged(segment: name.number), .urgent)
-            reported.withLock { _ in report(error, offset: offset) }
+            report(error, offset: nil)
+            log.push(.notOffered(segment: name.number), .urgent)
         }
     }
 
     // MARK: Damage
 
     /// Finds the slots affected by damage that is discovered while the node runs. A deleted segment has none.
-    private func report(_ error: StorageError, offset: Int) {
-        guard case .log(let name, _) = error, reader.snapshot[name.number] != nil else { return }
-        log.push(.damaged(segment: name.number), .deferred)
-        options.onCorruption?(reader.corruptions(of: name.number, unreadableAt: offset))
+    private func report(_ failure: StorageError, offset: Int?) {
+        guard case .log(let name, let reason) = failure else { return }
+        if case .noSuchRecord = reason { return }
+        do throws(StorageError) {
+            try reporter.examine(name.number, unreadableAt: offset)
+        } catch {
+            // The next read tries again.
+            logger.debug("cannot examine a segment", metadata: ["segment": "\(name)", "error": "\(error)"])
+        }
     }
 }

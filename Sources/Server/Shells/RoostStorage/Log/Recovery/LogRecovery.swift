@@ -22,49 +22,49 @@ struct LogRecovery {
     private let directory: String
     private let node: NodeID
     private let files: any FileSystem
+    private let inventory: LogInventory
+    private let now: WallTime
     /// The recovered log.
     private(set) var log = RecoveredLog()
 
-    /// Reads the log in `directory` and lets `replay` run through it. Files change only after that has succeeded.
+    /// Reads the log of `data` and lets `replay` run through it. Files change only after that has succeeded.
     init(
-        directory: String, node: NodeID, options: LogOptions, files: any FileSystem,
+        _ data: DataDirectory, options: LogOptions,
         replay: (LogReplay) throws(StorageError) -> LogReplay.Unreadable
     ) throws(StorageError) {
-        self.directory = directory
-        self.node = node
-        self.files = files
-        let names = try LogRecovery.names(in: directory, files)
+        directory = data.logPath
+        node = data.nodeID
+        files = data.files
+        now = options.wallTime()
+        inventory = try LogInventory(of: data.path, data.files)
+        let names = inventory.names
         for (name, next) in zip(names, names.dropFirst()) where name.number == next.number {
             throw .segmentTwice(number: name.number)
         }
-        noteLost(try SegmentList(directory: directory, files: files).read(), beside: names)
+        noteLost()
         let surveys = try survey(names, options)
         let bodies = ReplayBodies(
-            directory: directory, segments: surveys.map { SegmentState(name: $0.name, key: $0.key) }, files: files)
+            directory: directory, segments: surveys.map { SegmentState(name: $0.name, key: $0.key, extent: $0.extent) },
+            files: files)
         let unreadable = try replay(
             LogReplay(
                 directory: directory, files: files, pieces: surveys.flatMap(\.pieces), bodies: bodies,
                 onProgress: options.onProgress))
         var damage = try bodies.damage()
         for (location, slots) in unreadable.sorted(by: { $0.key < $1.key }) {
-            let start = Int(location.blockOffset)
-            let range = start..<start + LogFormat.blockHeaderBytes
-            let corruption = LogCorruption(segment: location.segment, range: range, slots: slots)
-            damage[location.segment, default: []].append(corruption)
+            damage[location.segment, default: []].append(LogCorruption(skipping: location, slots: slots))
         }
         for survey in surveys {
             try adopt(survey, unreadable: damage[survey.name.number] ?? [], isLast: survey.name == names.last)
         }
     }
 
-    /// Compares the existing files with the list of segments. A missing file may have held data of any slot.
-    private mutating func noteLost(_ listed: [UInt32], beside names: [SegmentName]) {
-        let found = Set(names.map(\.number))
-        log.lost = listed.filter { !found.contains($0) }
-        log.nextNumber = (listed.max() ?? 0) + 1
-        log.report.corruptions += log.lost.map {
-            LogCorruption(segment: $0, range: 0..<Limits.segmentBytesMax, slots: .all)
-        }
+    private mutating func noteLost() {
+        log.lost = inventory.missing
+        log.nextNumber = inventory.highestNumber + 1
+        log.nextLSN = inventory.lengths.position
+        log.report.corruptions += log.lost.map(LogInventory.loss)
+        log.report.isEndUnknown = !inventory.listed.isDisjoint(with: log.lost)
     }
 
     /// The names of a log's segments, the oldest first.
@@ -102,7 +102,8 @@ struct LogRecovery {
             let (name, key) = keyed[place]
             let segment = try SegmentFile(name, key: key, in: directory, files)
             defer { segment.close() }
-            let survey = try SegmentSurvey.scanned(segment, of: node, isLast: name == names.last)
+            let survey = try SegmentSurvey.scanned(
+                segment, of: node, isLast: name == names.last, synced: inventory.lengths[name]?.extent)
             options.onProgress(survey.records)
             return survey
         }
@@ -111,7 +112,13 @@ struct LogRecovery {
     private mutating func adopt(
         _ survey: SegmentSurvey, unreadable: [LogCorruption], isLast: Bool
     ) throws(StorageError) {
-        let corruptions = unreadable + survey.corruptions
+        let corruptions = unreadable.filter { !survey.corruptions.map(\.range).cover($0.range) } + survey.corruptions
+        let noted: LogLengths.Entry? = inventory.lengths[survey.name]
+        // The lengths know the position at the end that they name. So a copy of a running node's directory, whose
+        // segment is shorter than they say, is still compared with the memory of its peers.
+        if corruptions.contains(where: { $0.range.upperBound != noted?.extent.bytes }) {
+            log.report.isEndUnknown = true
+        }
         log.nextNumber = max(log.nextNumber, survey.name.number + 1)
         log.nextLSN = max(log.nextLSN, survey.nextLSN)
         log.report.records += survey.records
@@ -120,13 +127,14 @@ struct LogRecovery {
         if survey.records == 0, corruptions.isEmpty, isLast || !survey.isScanned {
             return log.obsoleteFiles.append(directory + "/" + survey.name.fileName)
         }
-        let fileBytes = try isLast && survey.isScanned ? repairEnd(of: survey) : survey.validBytes
+        var extent: SegmentExtent = survey.extent
+        if isLast, survey.isScanned { extent.bytes = try repairEnd(of: survey) }
         log.report.segments += 1
         if survey.isScanned { log.report.segmentsScanned += 1 }
         log.segments.append(
             SegmentState(
-                name: survey.name, key: survey.key, fileBytes: fileBytes, accountedBytes: survey.accountedBytes,
-                isDamaged: !corruptions.isEmpty))
+                name: survey.name, key: survey.key, extent: extent, begun: min(noted?.begun ?? now, now),
+                accountedBytes: survey.accountedBytes, damage: corruptions.map(\.range)))
     }
 
     /// Cuts and seals the newest segment of the previous run, and returns its length. A full disk leaves it unsealed.

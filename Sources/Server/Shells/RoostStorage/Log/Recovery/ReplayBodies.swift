@@ -27,8 +27,15 @@ public final class ReplayBodies: Sendable {
             findings.withLock { findings in
                 let known = findings.damage[location.segment] ?? []
                 guard !known.contains(where: { $0.range.contains(offset) }) else { return }
-                let found = reader.corruptions(of: location.segment, unreadableAt: offset)
-                findings.damage[location.segment] = known + found.filter { !known.contains($0) }
+                do throws(StorageError) {
+                    let found = try reader.corruptions(of: location.segment).filter { !known.contains($0) }
+                    // The replay goes on without this body, even if a second read has succeeded.
+                    let isExplained = found.contains { $0.range.contains(offset) }
+                    let others = isExplained ? [] : [LogCorruption(skipping: location, slots: .all)]
+                    findings.damage[location.segment] = known + found + others.filter { !known.contains($0) }
+                } catch {
+                    findings.failure = error
+                }
             }
         } catch {
             findings.withLock { $0.failure = error }
@@ -41,5 +48,15 @@ public final class ReplayBodies: Sendable {
         let findings = findings.withLock { $0 }
         if let failure = findings.failure { throw failure }
         return findings.damage
+    }
+}
+
+extension LogCorruption {
+    /// A record that the replay has left out. The range begins after its block's offset: the others there are whole.
+    init(skipping location: LogLocation, slots: Slots) {
+        let start = Int(location.blockOffset)
+        self.init(
+            segment: location.segment, range: start + 1..<start + LogFormat.blockHeaderBytes, slots: slots,
+            hasLostHeads: true)
     }
 }

@@ -19,6 +19,11 @@ struct SegmentSurvey: Sendable {
     /// The bytes that seal the newest segment of a run that has crashed.
     private(set) var ending: [UInt8] = []
 
+    /// What the segment had before any damage.
+    var extent: SegmentExtent {
+        SegmentExtent(bytes: validBytes, records: corruptions.contains(where: \.hasLostHeads) ? nil : records)
+    }
+
     /// Verifies the footer and the indexes of a sealed segment; `nil` if any part is missing or damaged.
     static func sealed(_ segment: SegmentFile, of node: NodeID) throws(StorageError) -> SegmentSurvey? {
         var survey = SegmentSurvey(name: segment.name, key: segment.key)
@@ -27,7 +32,7 @@ struct SegmentSurvey: Sendable {
             let footer = try segment.footer()
             for offset in footer.indexOffsets { survey.add(try segment.index(at: offset), from: .file(offset: offset)) }
             survey.nextLSN = footer.nextLSN
-            survey.validBytes = try segment.files.size(of: segment.file)
+            survey.validBytes = try segment.size()
             return survey.records == footer.records ? survey : nil
         } catch .log(_, .versionUnknown(let version)) {
             throw .log(segment.name, .versionUnknown(version))
@@ -37,13 +42,18 @@ struct SegmentSurvey: Sendable {
     }
 
     /// Reads a segment block by block, and keeps its heads.
-    static func scanned(_ segment: SegmentFile, of node: NodeID, isLast: Bool) throws(StorageError) -> SegmentSurvey {
+    static func scanned(_ segment: SegmentFile, of node: NodeID, isLast: Bool, synced: SegmentExtent?)
+        throws(StorageError) -> SegmentSurvey
+    {
         var blocks: [RecordBlock] = []
-        let scan = try segment.scan(isLast: isLast) { blocks.append($0) }
+        let scan = try segment.scan(isLast: isLast, synced: synced) { blocks.append($0) }
         if let header = scan.header { try check(header, isOf: node) }
+        let corruptions = scan.corruptions.map {
+            LogCorruption(segment: $0.segment, range: $0.range, slots: $0.slots, hasLostHeads: $0.slots != .these([]))
+        }
         var survey = SegmentSurvey(
             name: segment.name, key: segment.key, validBytes: scan.validBytes, tornBytes: scan.tornBytes,
-            nextLSN: max(scan.nextLSN, scan.footer?.nextLSN ?? 0), corruptions: scan.corruptions, isScanned: true)
+            nextLSN: max(scan.nextLSN, scan.footer?.nextLSN ?? 0), corruptions: corruptions, isScanned: true)
         let index = SegmentIndex(of: blocks)
         survey.add(index, from: .memory(index))
         if isLast, let header = scan.header, scan.corruptions.isEmpty {
