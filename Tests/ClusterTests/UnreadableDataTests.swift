@@ -32,7 +32,9 @@ extension ClusterProcessTests {
                 directory.close()
                 try await refuses(cluster, saying: "too old", writing: [])
 
-                try Data([1, 2, 3]).write(to: node.dataDirectory.appending(path: "ring"))
+                for name in ["ring", "ring.copy"] {
+                    try Data([1, 2, 3]).write(to: node.dataDirectory.appending(path: name))
+                }
                 try await refuses(cluster, saying: "restore the file", writing: [])
             }
         }

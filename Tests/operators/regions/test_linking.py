@@ -91,7 +91,8 @@ class Linking(Globe):
         # As if the node had died before it stored the list.
         asia.kill()
         ring.write_bytes(before)
-        (asia.folder / "data/vote").unlink()
+        for name in ("ring.copy", "vote", "vote.copy"):
+            (asia.folder / "data" / name).unlink()
         asia.start()
         asia.wait_until_ready()
         self.assertIn("repeat the last link", self.operate(self.europe, "region", "list"))

@@ -83,9 +83,10 @@ import Testing
         #expect(try DataDirectory.open(scratch.data).boot == 2)
     }
 
-    @Test func `a damaged identity is refused, not replaced`() throws {
+    @Test func `a damaged identity without a copy is refused, not replaced`() throws {
         let scratch = try ScratchDirectory()
         try DataDirectory.open(scratch.data).close()
+        try scratch.remove("data/identity.copy")
         let path = scratch.data + "/identity"
         let bytes = try scratch.bytes(path)
         for place in bytes.indices {
@@ -122,6 +123,7 @@ import Testing
         let scratch = try ScratchDirectory()
         let directory = try DataDirectory.open(scratch.data)
         try directory.write("ring", Array("a ring record".utf8))
+        try scratch.remove("data/ring.copy")
         let path = scratch.data + "/ring"
         let bytes = try scratch.bytes(path)
         for bit in 0..<bytes.count * 8 {

@@ -38,6 +38,14 @@ struct OpenLog {
         directory.close()
     }
 
+    /// Waits for a pass over the whole log.
+    func check() {
+        let isDone = Atomic(false)
+        service.check { isDone.store(true, ordering: .releasing) }
+        let hasEnded = eventually { isDone.load(ordering: .acquiring) }
+        #expect(hasEnded)
+    }
+
     /// Appends records and waits for the result.
     func append(_ records: [LogRecord], token: UInt64 = 1, durability: LogDurability = .durable) throws -> [LogLocation]
     {

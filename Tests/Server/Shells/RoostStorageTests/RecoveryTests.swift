@@ -88,6 +88,8 @@ import Testing
         let segment = try #require(scratch.segments("crash/log").last)
         for length in stride(from: 0, through: whole.count, by: 1499) {
             try scratch.write(Array(whole[..<length]), to: segment)
+            // A tail can be torn only if it is not known as synced.
+            try scratch.remove("crash/log-lengths")
             let again = try OpenLog(scratch.path + "/crash")
             let kept = ends.filter { $0 <= length }.count
             #expect(again.replayed.compactMap { LogRecord.number(ofHead: $0.head) } == Array(0..<kept))
@@ -214,6 +216,7 @@ import Testing
                 }
                 #expect(taken == [1, 3])
                 #expect(service.report.quarantined == .these([Slot(2)]))
+                #expect(service.report.corruptions.map(\.hasLostHeads) == [true])
                 service.close()
                 directory.close()
             }

@@ -35,6 +35,7 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
     private var fakeSpace: DiskSpace?
     private var bytesRead = 0
     private var heldPath: String?
+    private var badByte: (path: String, offset: Int, code: Int32)?
     private var waitingReads = 0
     private var openFiles: Set<OpenFile> = []
 
@@ -74,6 +75,9 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
             condition.broadcast()
         }
     }
+
+    /// Each read that includes this byte fails.
+    func failReads(of path: String, at offset: Int, code: Int32) { locked { badByte = (path, offset, code) } }
 
     var heldReads: Int { locked { waitingReads } }
 
@@ -136,6 +140,9 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
             while heldPath == file.path { condition.wait() }
             waitingReads -= 1
         }
+        if let bad = locked({ badByte }), bad.path == file.path, (offset..<offset + buffer.count).contains(bad.offset) {
+            throw .system(call: "pread", path: file.path, code: bad.code)
+        }
         let count = try system.read(file, at: offset, into: buffer)
         locked { bytesRead += count }
         return count
@@ -150,6 +157,8 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
                 throw .noSpace(path: file.path)
             }
             try system.write(file, at: offset, bytes)
+            // This note is never synced, and nothing depends on its arrival.
+            guard !file.path.hasSuffix("/log-lengths") else { return }
             lengths[file.path] = max(lengths[file.path] ?? 0, offset + bytes.count)
             log.append(.wrote(file.path, offset..<offset + bytes.count))
         }
