@@ -53,6 +53,16 @@ tests:
       - {eval_time: 1m, expr: *firing, exp_samples: [{labels: '{alertname="RoostLogDamaged"}', value: 1}]}
       - {eval_time: 2m, expr: *firing, exp_samples: []}
 
+  - name: a loss raises one alert until it is accepted
+    interval: 1m
+    input_series:
+      - {series: 'roost_losses{job="roost", instance="n1"}', values: 1 1 1 0}
+      - {series: 'roost_losses{job="roost", instance="n2"}', values: 0 1 1 0}
+    promql_expr_test:
+      - {eval_time: 0m, expr: *firing, exp_samples: []}
+      - {eval_time: 1m, expr: *firing, exp_samples: [{labels: '{alertname="RoostDataLost"}', value: 1}]}
+      - {eval_time: 3m, expr: *firing, exp_samples: []}
+
   - name: a dead node raises one alert
     interval: 1m
     input_series:

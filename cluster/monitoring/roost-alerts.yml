@@ -166,6 +166,14 @@ groups:
           summary: The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} for a sync.
           command: iostat -x 1
 
+      - alert: RoostDataLost
+        expr: max by (job) (roost_losses) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Data is lost, because no node has a whole copy. Restore a backup, or accept the loss.
+          command: roost losses
+
       - alert: RoostLogDamaged
         expr: max by (job) (roost_problem{kind="damage"})
         for: 1m

@@ -38,7 +38,7 @@ struct Roost: AsyncParsableCommand {
             UpgradeCommand.self, ConfigCommand.self, CertificateCommand.self, SignUpCommand.self, InviteCommand.self,
             AuditCommand.self, ReportsCommand.self, NewPasswordCommand.self, RecoveryCommand.self,
             QueueCommand.self, GroupCommand.self, ChatCommand.self, SendCommand.self, ListenCommand.self,
-            MediaCommand.self, LogCommand.self,
+            MediaCommand.self, LogCommand.self, LossesCommand.self,
             KeyCommand.self, DemoCommand.self, SendKeptCommand.self, RegionCommand.self,
         ])
 

@@ -29,11 +29,14 @@ export interface Member {
     zone: string;
     sessions: number;
     memoryBytes?: number;
+    slotsQuarantined?: number;
     safeToStop?: boolean;
     stopReason?: string;
     figures?: {
         logDisk?: Disk;
         mediaDisk?: Disk;
+        logCheckedAtMs?: number;
+        mediaCheckedAtMs?: number;
         certificates: { port: string; daysLeft: number }[];
     };
 }
@@ -60,6 +63,7 @@ export interface Overview {
     severity: Severity;
     headline: string;
     problems: Problem[];
+    losses?: { id: string; whose?: string }[];
     silent: string[];
     nodes: Member[];
     region?: string;
@@ -76,6 +80,6 @@ export interface Overview {
     waiting: { messages: number; oldestAtMs?: number; fullest?: { user: string; messages: number }[] };
     ring?: Ring;
     changes: { atMs: number; text: string }[];
-    services: { name: string; failingOn: string[]; failingSinceMs?: number; reason?: string }[];
+    services: { name: string; failingOn: string[]; failingSinceMs?: number; reason?: string; hasWorked?: boolean }[];
     history: Point[];
 }

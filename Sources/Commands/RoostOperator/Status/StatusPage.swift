@@ -9,6 +9,8 @@ public struct StatusPage: Equatable, Sendable {
     public var progress: MoveProgress?
     /// The options that make suggested commands ask the same node: empty, or ` --node NAME`.
     public var suffix: String
+    /// The losses that nobody has accepted, in words.
+    public var lossLines: [String] = []
 
     /// Creates a page.
     public init(nodes: [NodeReport], ring: RingReport?, progress: MoveProgress?, suffix: String = "") {
@@ -24,11 +26,12 @@ public struct StatusPage: Equatable, Sendable {
     /// Whether every slot can serve its users.
     public var hasMajorities: Bool { ring.map { missedOwners($0).isEmpty } ?? false }
 
-    /// Whether every slot has all its copies, and no disk, memory or clock needs an operator.
+    /// Whether every slot has all its copies, nothing is lost, and no disk, memory or clock needs an operator.
     public var isHealthy: Bool {
-        guard let ring, slotLines(ring).isEmpty else { return false }
+        guard let ring, slotLines(ring).isEmpty, lossLines.isEmpty else { return false }
         return !nodes.contains {
             $0.diskFull || $0.memoryFull == true || $0.state == "cutOff" || ($0.clockAheadMs ?? 0) != 0
+                || ($0.slotsQuarantined ?? 0) > 0
         }
     }
 
@@ -76,7 +79,7 @@ public struct StatusPage: Equatable, Sendable {
     /// What the state means and what to do, the worst problem first.
     public var advice: [String] {
         guard let ring else { return adviceWithoutRing }
-        let lines = slotLines(ring) + nodeLines(ring) + moveLines
+        let lines = slotLines(ring) + lossLines + nodeLines(ring) + moveLines
         guard lines.isEmpty else { return lines }
         let copies: String =
             switch ring.slots.map(\.count).min() {
@@ -182,7 +185,7 @@ public struct StatusPage: Equatable, Sendable {
             }
             if let count = node.slotsQuarantined, count > 0 {
                 lines.append(
-                    "\(node.name) found damage in its log and is restoring \(count) slots from the other owners. No action is needed."
+                    "\(node.name) found damage in its log and is restoring \(count) slots from the other owners. Check its disk."
                 )
             }
             if let ahead = node.clockAheadMs, ahead != 0 {

@@ -13,7 +13,8 @@ struct StatusCommand: AsyncParsableCommand {
             the table it says what the state means for users, and which command to run.
 
             With --check it prints one sentence for each problem, the worst first. It exits with 0 if nothing has \
-            failed, 1 for a warning, 2 if users are or will soon be without service, and 3 if the node gives no answer.
+            failed, 1 for a warning, 2 if data is lost or users are or will soon be without service, and 3 \
+            if the node gives no answer.
 
             From another machine: roost status --node http://10.0.0.1:7402 --token-file FILE. The node must listen \
             there (--admin-listen), and FILE is a copy of admin-token from its data directory.
@@ -28,10 +29,14 @@ struct StatusCommand: AsyncParsableCommand {
     func run() async throws {
         if check { return try await runCheck() }
         if json { return try printJSON(try await node.get("/admin/v1/status", as: [NodeStatusAnswer].self)) }
-        let page: StatusPage = try await StatusCommand.page(of: node)
+        var page: StatusPage = try await StatusCommand.page(of: node)
+        let overview: OverviewChecks = await OverviewChecks(node: node)
+        page.lossLines = overview.lossLines
         for line in page.lines { print(line) }
         for finding in await FeatureChecks(node: node, page: page).run() { print(finding.text) }
-        for line in await furtherLines() { print(line) }
+        for finding in overview.findings { Output.line(finding.text) }
+        guard let view = overview.view else { return }
+        for line in view.draftLines + (view.regionLines.isEmpty ? [] : [""] + view.regionLines) { print(line) }
     }
 
     private func runCheck() async throws {
@@ -48,22 +53,6 @@ struct StatusCommand: AsyncParsableCommand {
         }
         if json { try printJSON(view) } else { view.problemLines(withHints: true).forEach(Output.line) }
         if view.severity >= .warning { throw ExitCode(view.severity == .critical ? 2 : 1) }
-    }
-
-    /// The regions, the drafts, and the problems that the page cannot derive from the nodes' statuses.
-    private func furtherLines() async -> [String] {
-        let shown: Set<String> = [
-            "noCluster", "noMajority", "nodeAway", "slowNode", "diskFull", "memoryFull", "wrongClock", "certificate",
-            "damage", "move", "settings", "fewCopies",
-        ]
-        do {
-            let view: Overview = try await Overview.fetch(from: node)
-            let problems: [String] = view.problems.filter { !shown.contains($0.kind) }.map(\.sentence)
-            return problems + view.draftLines + (view.regionLines.isEmpty ? [] : [""] + view.regionLines)
-        } catch {
-            // An older node has no overview, and the page is complete without it.
-            return []
-        }
     }
 
     static func page(of node: NodeOption) async throws -> StatusPage {

@@ -33,6 +33,9 @@ struct DoctorCommand: AsyncParsableCommand {
         guard let settings = check.settings else { return findings }
         let service = NodeService(files: files, data: settings.dataDirectory)
         findings += await HostChecks(settings: settings, names: host.names, service: service).run()
+        if !findings.contains(where: { $0.check == "clock" }), service.isClockSynchronized == nil {
+            findings.append(Finding(.warning, "clock", "not checked against a time service. Make sure that one runs."))
+        }
         if files.exists(files.clusterID), !service.hasRing {
             return findings + [Finding(.failed, "node", "its data is not in \(service.data). For advice: roost setup")]
         }
@@ -43,10 +46,13 @@ struct DoctorCommand: AsyncParsableCommand {
             let node: NodeOption = try service.option()
             var page: StatusPage = try await StatusCommand.page(of: node)
             if files.isStandard { page.suffix = "" }
+            let overview: OverviewChecks = await OverviewChecks(node: node)
+            page.lossLines = overview.lossLines
             let level: Finding.Level = page.isHealthy ? .ok : .failed
             findings += page.advice.map { Finding(level, "cluster", $0) }
             findings += page.sizeLines.map { Finding(.warning, "cluster", $0) }
             findings += await FeatureChecks(node: node, page: page).run()
+            findings += overview.findings
         } catch {
             findings.append(Finding(.failed, "node", "\(error)"))
         }

@@ -19,8 +19,8 @@ struct FeatureChecks {
         }
         guard page.ring != nil else { return findings }
         findings += await ask(CertificateReport.path, about: "certificate", certificate)
-        if page.hasMajorities { findings += await ask("/admin/v1/sign-up", about: "sign-up", signUp) }
-        return findings
+        guard page.hasMajorities else { return findings + [Finding(.warning, "sign-up", "Sign-up was not checked.")] }
+        return findings + (await ask("/admin/v1/sign-up", about: "sign-up", signUp))
     }
 
     private func certificate(_ report: CertificateReport) -> [Finding] {

@@ -61,7 +61,9 @@ struct HostChecks {
     }
 
     private func ports() async -> [Finding] {
-        if await service.isRunning() { return [Finding(.ok, "ports", "the node is listening")] }
+        if await service.isRunning() {
+            return [Finding(.ok, "ports", "the node answers on its admin port. Not checked: access from outside")]
+        }
         let all: [(key: String, address: String)] = [
             ("listen", settings.listen), ("http-listen", settings.acme.httpListen),
             ("peer-listen", settings.peerListen), ("admin-listen", settings.access.adminListen),

@@ -36,6 +36,7 @@ extension SetupCommand {
         try await awaitCertificate(node)
         if !settings.servesHTTPS { print("Let your proxy forward to \(settings.listen), with WebSockets.") }
         print("Roost runs at \(settings.publicURL). To add a host: roost join-token")
+        await printReservations(node)
         guard domain != nil, !restore, try await node.get("/admin/v1/sign-up", as: SignUpState.self).mode != "closed"
         else {
             return

@@ -42,7 +42,7 @@ extension SetupCommand {
     func check(_ settings: NodeSettings, _ service: NodeService, leadOverCluster: TimeInterval? = nil) async throws {
         try service.checkUnit()
         if calls { try RelayService(node: service).check() }
-        guard !skipChecks else { return }
+        guard !skipChecks else { return print("Not checked: DNS, ports and clock.") }
         let checks = HostChecks(
             settings: settings, names: host.names, service: service, leadOverCluster: leadOverCluster)
         let findings: [Finding] = await checks.run()
@@ -70,6 +70,13 @@ extension SetupCommand {
         let mistakes: [String] = SettingsCheck(flags: [:], file: files.settings).mistakes
         guard mistakes.isEmpty else { throw Refused(mistakes.joined(separator: "\n")) }
         try await service.start(within: .seconds(wait))
+    }
+
+    /// A later run may meet a cluster in trouble, and no run sees the host from outside.
+    func printReservations(_ node: NodeOption) async {
+        print("Not checked: whether people reach this host. Try it from another network.")
+        // The overview learns of a new certificate only after some seconds.
+        for finding in await OverviewChecks(node: node).troubles(except: "certificate") { Output.line(finding.line) }
     }
 
     /// Notes that this host is a member.

@@ -109,5 +109,6 @@ extension SetupCommand {
             "For clients to use this host too, add it to \(settings.servesHTTPS ? "the domain's DNS records" : "your proxy")."
         )
         if !settings.tls.certificate.isEmpty { print("\(settings.tls.certificate) is a copy: renew it on each host.") }
+        await printReservations(node)
     }
 }

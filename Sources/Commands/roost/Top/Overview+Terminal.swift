@@ -34,6 +34,11 @@ extension Overview {
         return ["A draft runs on \(names.joined(separator: ", ")). It is not optimized, and only for trying Roost."]
     }
 
+    /// Whose data is lost, as far as that is known.
+    var lossLines: [String] {
+        (losses ?? []).compactMap { loss in loss.whose.map { "  The loss \(loss.id) concerns \($0)." } }
+    }
+
     /// A table of all regions; empty if there is no other.
     var regionLines: [String] {
         guard let region, let regions else { return [] }
@@ -55,7 +60,7 @@ extension Overview {
             + problems.flatMap { problem -> [String] in
                 let line: String = "\(problem.severity.rawValue.uppercased()): \(problem.sentence)"
                 guard withHints, let hint = problem.hint else { return [line] }
-                return [line, "  \(hint)"]
+                return [line] + (problem.kind == "dataLost" ? lossLines : []) + ["  \(hint)"]
             }
     }
 }

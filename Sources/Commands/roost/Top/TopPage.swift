@@ -66,7 +66,7 @@ struct TopPage {
             "Fullest": view.waiting.fullest.map { "\($0.user) \($0.messages)" },
             "Backup": [view.backup.map { "\(age($0.atMs)) ago" } ?? (view.backupKnown ? "none" : "unknown")],
             "Time left": timeLeft,
-            "Services": view.services.map { "\($0.name) \($0.failingOn.isEmpty ? "without failures" : "FAILS")" },
+            "Services": view.services.map { "\($0.name) \($0.word)" },
         ]
         return rows.compactMap { name, parts in
             let text: String = parts.compactMap { $0 }.joined(separator: ", ")
@@ -109,5 +109,12 @@ struct TopPage {
 
     private func age(_ time: WallTime) -> String {
         TimeLeft.text(seconds: view.atMs.since(time).inSeconds) ?? "over a year"
+    }
+}
+
+extension Overview.Service {
+    fileprivate var word: String {
+        guard failingOn.isEmpty else { return "FAILS" }
+        return hasWorked.map { $0 ? "works" : "failed last time" } ?? "not used yet"
     }
 }

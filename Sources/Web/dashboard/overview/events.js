@@ -18,9 +18,11 @@ export function changesPanel({ changes, atMs }) {
 
 /** @param {Overview} view */
 export function servicesPanel({ services, atMs }) {
-    const rows = services.map(({ name, failingOn, failingSinceMs = atMs, reason = "no reason is known" }) => {
+    const rows = services.map(({ name, failingOn, hasWorked, failingSinceMs = atMs, reason = "no reason is known" }) => {
         const fails = failingOn.length > 0;
-        const state = fails ? badge(`Fails since ${moment(failingSinceMs, atMs)}`, "warning") : badge("Works", "ok");
+        const state = fails ? badge(`Fails since ${moment(failingSinceMs, atMs)}`, "warning")
+            : hasWorked === undefined ? "Not used yet"
+            : hasWorked ? badge("Works", "ok") : badge("Failed last time", "notice");
         return make("div", {}, facts([[titles[name] ?? name, state]]),
             fails && make("p", { class: "hint" }, `On ${list(failingOn)}: ${reason}`));
     });

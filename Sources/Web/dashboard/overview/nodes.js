@@ -67,18 +67,21 @@ export function stopPanel({ nodes }) {
 }
 
 /** @param {Overview} view */
-export function copiesPanel({ slots, accounts, ring }) {
+export function copiesPanel({ slots, accounts, ring, nodes, losses = [] }) {
     if (!ring) return panel("Copies", "third", hint("There is no cluster yet."));
     /** @param {number} count @param {number} users @param {string} severity */
     const share = (count, users, severity) => (count === 0 ? ["nobody"] : [
         make("span", { class: "soft" }, plural(count, "slot", "slots")),
         badge(plural(users, "user", "users"), severity),
     ]);
+    const damaged = nodes.filter(({ slotsQuarantined }) => slotsQuarantined).map(({ name }) => name);
     return panel("Copies", "third", make("p", { class: "figure" }, plural(accounts, "account", "accounts")),
         facts([
             ["No majority", ...share(slots.withoutMajority, slots.usersWithoutMajority, "critical")],
             ["Only one copy", ...share(slots.oneCopy, slots.usersOneCopy, slots.copies > 1 ? "warning" : "notice")],
             ["A copy is missing", ...share(slots.missingCopies, slots.usersMissingCopies, "warning")],
+            ...(damaged.length > 0 ? [["Damaged", badge(`on ${list(damaged)}`, "warning")]] : []),
+            ...(losses.length > 0 ? [["No copy", badge(plural(losses.length, "loss", "losses"), "critical")]] : []),
         ]),
         slots.missingCopies > 0 && hint("Numbers of users are estimates."));
 }
@@ -107,9 +110,13 @@ export function diskPanel({ nodes, backup, backupKnown, atMs }) {
     const days = Math.min(...nodes.flatMap(({ figures }) => figures?.certificates ?? [])
         .map(({ daysLeft }) => daysLeft));
     const left = days > 0 ? `${duration(days * 86_400_000)} left` : badge("expired", "critical");
+    const readAtMs = Math.min(...nodes.filter(({ standing }) => standing)
+        .flatMap(({ figures }) => [figures?.logCheckedAtMs ?? 0, figures?.mediaCheckedAtMs ?? 0]));
+    const isRead = readAtMs > 0 && readAtMs < Infinity;
     return panel("Disks and backup", "third", facts([
         tightestDisk("Messages", nodes, "logDisk"), tightestDisk("Media", nodes, "mediaDisk"),
         ["Last backup", backup ? `${duration(atMs - backup.atMs)} ago` : backupKnown ? "never" : "not known"],
+        ["Read in full", isRead ? `${duration(Math.max(0, atMs - readAtMs))} ago` : "not on every node"],
         ["Certificates", days === Infinity ? "none" : left],
     ]));
 }

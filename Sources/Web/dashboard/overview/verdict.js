@@ -38,6 +38,7 @@ export function verdict(view, isStale) {
     return make("section", { id: "verdict", "data-severity": view.severity },
         make("div", { class: "stack" }, state,
             make("h1", {}, prose(view.headline)), first?.hint && hint(first.hint),
+            view.losses?.map(({ id, whose }) => whose && hint(`The loss ${id} concerns ${whose}.`)),
             first?.command && copyButton(first.command, "Copy the command")),
         wire(view), others.length > 0 && make("ul", {}, others));
 }

@@ -10,6 +10,7 @@ struct Scene {
     var nodes: [OverviewNode] = []
     var parts: [NodeContribution] = Array(repeating: NodeContribution(), count: 5)
     var move: RingFigures.Move?
+    var book = LossBook()
     var restoringSince: WallTime?
 
     init() {
@@ -19,6 +20,7 @@ struct Scene {
             (node.slots, node.accounts, node.sessions, node.boot) = (6, 30_000, 1000, 1)
             nodes.append(node)
             parts[place].figures.uptimeMs = 3_600_000
+            (parts[place].figures.logCheckedAtMs, parts[place].figures.mediaCheckedAtMs) = (Self.start, Self.start)
             parts[place].figures.logDisk = DiskFigures(
                 path: "/srv/my data", freeBytes: 9, totalBytes: 9, reserveBytes: 1)
         }
@@ -60,6 +62,7 @@ struct Scene {
             epoch: 1, version: 8, members: nodes.map(\.name),
             slots: sets.filter { $0.count == 3 }.map { RingFigures.Arc(owners: $0) })
         view.ring?.move = move
+        view.losses = book.open.map(LossNote.init)
         (view.nodes, view.backupKnown, view.restoringSinceMs) = (nodes, true, restoringSince)
         let byID = Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), parts))
         return machine.complete(view, with: byID, now: .zero + .seconds(seconds))

@@ -46,6 +46,7 @@ extension Overview {
     private mutating func note(_ state: ServiceHealth.State, of name: String, on node: String) {
         let place: Int = services.firstIndex { $0.name == name } ?? services.count
         if place == services.count { services.append(Service(name: name)) }
+        if services[place].hasWorked != false, let worked = state.hasWorked { services[place].hasWorked = worked }
         guard let seconds = state.failingForSeconds else { return }
         let since: WallTime = atMs - .seconds(UInt64(seconds))
         services[place].failingOn.append(node)

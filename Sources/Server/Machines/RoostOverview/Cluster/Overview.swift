@@ -8,6 +8,8 @@ package struct Overview: Codable, Sendable {
         package var failingOn: [String] = []
         package var failingSinceMs: WallTime?
         package var reason: String?
+        /// Whether the latest request of each node that has made one succeeded; `nil` if none is known.
+        package var hasWorked: Bool?
     }
 
     package let atMs: WallTime
@@ -22,6 +24,10 @@ package struct Overview: Codable, Sendable {
     package var headline: String = ""
     /// The worst first, and causes before their symptoms.
     package var problems: [Problem] = []
+    /// The losses that nobody has accepted; `nil` from an older release.
+    package var losses: [LossNote]?
+    /// False if a member that answers has not told its losses.
+    package var lossesKnown: Bool?
     /// The nodes that did not answer.
     package var silent: [String] = []
     /// The troubled ones first.
@@ -63,6 +69,7 @@ package struct Overview: Codable, Sendable {
 
     package mutating func removeUserNames() {
         waiting.fullest = []
+        for place in (losses ?? []).indices { losses?[place].whose = nil }
     }
 }
 

@@ -57,6 +57,8 @@ package struct OverviewNode: Codable, Sendable {
 
     package var isMember: Bool { standing != nil && standing != "removed" }
 
+    package var hasReadDisks: Bool { figures?.logCheckedAtMs != nil && figures?.mediaCheckedAtMs != nil }
+
     var hasHangingDisk: Bool { figures?.diskWaitMs ?? 0 > 5000 }
 
     /// The address without its port.

@@ -77,6 +77,26 @@ extension Diagnosis {
             hint: "`sudo dmesg` shows errors of the device.")
     }
 
+    /// It names no user, because the token that only reads sees it too.
+    var dataLost: Finding? {
+        let losses: [LossNote] = view.losses ?? []
+        guard
+            let worst = losses.first(where: \.mayUndoChanges) ?? losses.first(where: { !$0.isOnlyFiles })
+                ?? losses.first
+        else { return nil }
+        let others: String = losses.count > 1 ? " (one of \(losses.count) losses)" : ""
+        return Finding(
+            kind: .dataLost, severity: worst.isOnlyFiles ? .warning : .critical,
+            nodes: members.filter { node in losses.contains { $0.node == node.name } },
+            cause: "\(worst.node) has lost \(worst.summary)\(others)",
+            effect: worst.mayUndoChanges
+                ? "users may miss data, changes may be undone, and sign-up refuses names that may be lost"
+                : "some users do not get what was sent to them",
+            advice: "see whose it was, and what to do, with", command: "roost losses",
+            hint: "This stays until you accept it. Meanwhile the damaged files and all backups are kept.",
+            since: worst.foundAtMs)
+    }
+
     var damage: Finding? {
         let damaged: [OverviewNode] = members.filter { $0.slotsQuarantined > 0 }
         guard !damaged.isEmpty else { return nil }

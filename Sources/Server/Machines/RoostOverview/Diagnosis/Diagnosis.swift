@@ -19,14 +19,24 @@ struct Diagnosis {
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
             regionAway, regionLink,
         ]
-        let all: [Finding] = singles.compactMap { $0 } + services
+        let all: [Finding] = (singles + [dataLost]).compactMap { $0 } + services
         return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
             .sorted { $0.severity > $1.severity }
     }
 
     var allIsWell: String {
         "All is well: \(Words.count(members.count, "node")), \(Words.count(view.accounts, "account")), "
-            + "\(Words.count(view.sessions, "connection"))."
+            + "\(Words.count(view.sessions, "connection"))." + unchecked
+    }
+
+    private var unchecked: String {
+        let unread: [OverviewNode] = members.filter { !$0.hasReadDisks }
+        let parts: [String?] = [
+            unread.isEmpty ? nil : "the stored data of \(unread.names)",
+            view.lossesKnown == false ? "the losses of other nodes" : nil, view.backupKnown ? nil : "the last backup",
+        ]
+        let text: String = parts.compactMap { $0 }.joined(separator: "; ")
+        return text.isEmpty ? "" : " Not checked yet: \(text)."
     }
 
     /// The users of this many slots, like `30 % of users (about 15,000)`.

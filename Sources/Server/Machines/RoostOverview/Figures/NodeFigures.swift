@@ -29,6 +29,9 @@ package struct NodeFigures: Codable, Sendable {
     package var isDrained: Bool = false
     package var logDisk: DiskFigures?
     package var mediaDisk: DiskFigures?
+    /// When it last ended a reading of its whole log, and of all its files, by its own clock.
+    package var logCheckedAtMs: WallTime?
+    package var mediaCheckedAtMs: WallTime?
     package var certificates: [Certificate] = []
     package var traffic = Traffic()
     package var sent = Latency()

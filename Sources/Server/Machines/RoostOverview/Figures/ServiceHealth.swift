@@ -4,9 +4,11 @@ import RoostCore
 package struct ServiceHealth: Sendable {
     /// The verdict.
     package struct State: Codable, Equatable, Sendable {
-        /// `nil` while the service works.
+        /// `nil` unless the service fails.
         package let failingForSeconds: UInt32?
         package let reason: String?
+        /// Whether the latest request succeeded; `nil` before the first.
+        package let hasWorked: Bool?
     }
 
     /// Without new requests, nobody can tell whether the service still fails.
@@ -14,6 +16,7 @@ package struct ServiceHealth: Sendable {
 
     private let failuresMin: Int
     private var failures: Int = 0
+    private var hasWorked: Bool?
     private var first = Instant.zero
     private var last = Instant.zero
     private var reason: String = ""
@@ -24,18 +27,18 @@ package struct ServiceHealth: Sendable {
     }
 
     package mutating func succeeded() {
-        failures = 0
+        (failures, hasWorked) = (0, true)
     }
 
     package mutating func failed(_ reason: String, now: Instant) {
         if failures == 0 || now.since(last) > Self.failureLifetime { (failures, first) = (0, now) }
-        (failures, last, self.reason) = (failures + 1, now, reason)
+        (failures, last, self.reason, hasWorked) = (failures + 1, now, reason, false)
     }
 
     package func state(now: Instant) -> State {
         guard failures >= failuresMin, now.since(last) <= Self.failureLifetime else {
-            return State(failingForSeconds: nil, reason: nil)
+            return State(failingForSeconds: nil, reason: nil, hasWorked: hasWorked)
         }
-        return State(failingForSeconds: UInt32(now.since(first).inSeconds), reason: reason)
+        return State(failingForSeconds: UInt32(now.since(first).inSeconds), reason: reason, hasWorked: false)
     }
 }

@@ -1,5 +1,6 @@
 import RoostControl
 import RoostCore
+import RoostOverview
 import RoostRing
 
 /// One node in the answer of `GET /admin/v1/status` and in `roost status --json`.
@@ -58,8 +59,13 @@ public struct NodeStatusAnswer: Codable, Equatable, Sendable {
     public var memoryLimitBytes: Int?
     /// Whether it has no memory for new accounts.
     public var memoryFull: Bool?
+    /// When it last ended a reading of its whole log, by its own clock; absent if it has not yet.
+    public var logCheckedAtMs: WallTime?
+    /// The same for its files.
+    public var mediaCheckedAtMs: WallTime?
 
-    init(_ status: NodeStatus) {
+    init(_ status: NodeStatus, figures: NodeFigures?) {
+        (logCheckedAtMs, mediaCheckedAtMs) = (figures?.logCheckedAtMs, figures?.mediaCheckedAtMs)
         name = status.name
         id = status.id.description
         boot = status.boot

@@ -5,6 +5,7 @@ import NIOCore
 import RoostControl
 import RoostCore
 import RoostMembership
+import RoostOverview
 import RoostRing
 import RoostTransport
 
@@ -15,7 +16,10 @@ struct AdminResources: Sendable {
 
     func add(to router: Router<ResourceContext>) {
         router.get("/admin/v1/status") { _, _ in
-            AdminResources.json(await control.statuses().map(NodeStatusAnswer.init))
+            let statuses: [NodeStatus] = await control.statuses()
+            let figures: [NodeID: NodeFigures] = await ClusterSurveyor.figures(
+                of: statuses.filter(\.isAnswer).map(\.id), asking: control.questions)
+            return AdminResources.json(statuses.map { NodeStatusAnswer($0, figures: figures[$0.id]) })
         }
         router.get("/admin/v1/ring") { _, _ in
             guard let record = await control.record() else {
@@ -150,6 +154,7 @@ struct AdminResources: Sendable {
             node: name, StopSafety(of: member.id, in: RingTable(record), dead: dead.filter { $0 != member.id }),
             dead: away, members: record.members.count
         ).considering(drained: running.filter { drained.contains($0.id) }.map(\.name), running: running.map(\.name))
+            .considering(repairsIn: await control.statuses(isExact: false))
     }
 
     static func answer(_ body: () async throws(AdminRefusal) -> Response) async -> Response {

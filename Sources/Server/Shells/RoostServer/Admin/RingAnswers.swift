@@ -125,4 +125,14 @@ struct SafeToStopAnswer: Encodable {
                 "each of its \(safety.slots) slots keeps a majority\(away)"
             }
     }
+
+    /// A damaged copy counts for no majority, and its repair needs the other owners.
+    func considering(repairsIn statuses: [NodeStatus]) -> SafeToStopAnswer {
+        guard safe, let other = statuses.first(where: { $0.slotsQuarantined > 0 && $0.name != node }) else {
+            return self
+        }
+        var answer: SafeToStopAnswer = self
+        (answer.safe, answer.reason) = (false, "\(other.name) repairs a damaged log, and may need its copies")
+        return answer
+    }
 }

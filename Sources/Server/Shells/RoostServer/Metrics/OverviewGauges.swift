@@ -20,6 +20,9 @@ struct OverviewGauges {
             set("roost_disk_size_bytes", Double(disk.totalBytes), [("disk", name)])
             set("roost_disk_reserve_bytes", Double(disk.reserveBytes), [("disk", name)])
         }
+        for (name, time) in [("log", own.figures.logCheckedAtMs), ("media", own.figures.mediaCheckedAtMs)] {
+            set("roost_disk_checked_timestamp_seconds", Double(time?.seconds ?? 0), [("disk", name)])
+        }
         for (name, state) in own.services {
             set("roost_service_failing", state.failingForSeconds == nil ? 0 : 1, [("service", name)])
         }

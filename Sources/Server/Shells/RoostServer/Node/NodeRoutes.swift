@@ -12,11 +12,12 @@ struct NodeRoutes {
     let drain: ClientDrain
     private let auditing: Task<Void, any Error>
     private let seeding: Task<Void, any Error>
+    private let sharingLosses: [Task<Void, any Error>]
     private let measuring: RepeatedTask
 
     init(
         _ settings: NodeSettings, registers: ShardRegisters, media: MediaGateway, push: PushShell, health: NodeHealth,
-        counters: NodeCounters, metrics: NodeMetrics, operators: AdminPort, logger: Logger
+        counters: NodeCounters, metrics: NodeMetrics, operators: AdminPort, losses: LossExchange, logger: Logger
     ) throws {
         let control: ControlShell = registers.control
         let mailboxes = ShardMailboxes(shards: registers.shards)
@@ -34,6 +35,8 @@ struct NodeRoutes {
             publicURL: settings.publicURL, groupMembersMax: settings.conversations.groupMembers)
         admission.onCreated = accounts.noteCreation
         admission.hasRoom = { await control.hasRoomForAccounts() }
+        admission.isLost = LostNames(losses).contains
+        sharingLosses = losses.start()
         measuring = control.watchMemory(limitBytes: settings.memoryLimitBytes)
 
         let files = RegionalMedia(media, control: control)
@@ -61,6 +64,7 @@ struct NodeRoutes {
             control: control, shards: registers.shards
         ).add(to: admin)
         GroupAdminResources(registers: registers).add(to: admin)
+        LossResources(exchange: losses).add(to: admin)
         SettingsResources(settings: settings).add(to: admin)
         AdmissionAdminResources(
             admission: admission, members: KnownReleases(control: control), directory: accounts,
@@ -77,5 +81,6 @@ struct NodeRoutes {
         auditing.cancel()
         seeding.cancel()
         measuring.cancel()
+        for task in sharingLosses { task.cancel() }
     }
 }

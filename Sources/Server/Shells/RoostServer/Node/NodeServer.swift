@@ -132,6 +132,7 @@ public struct NodeServer: Sendable {
 
         let machines = ReplayedShards(count: loops.count) { makeMachine(shard: $0, of: loops.count, on: local) }
         let logRouter = LogCompletionRouter()
+        let losses = LossLedger(directory: directory, node: local.name, logger: logger)
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, logger: logger)
         var options = LogOptions(shardCount: loops.count, freeBytesMin: settings.freeBytesMin)
         options.syncInterval = settings.syncInterval
@@ -153,7 +154,7 @@ public struct NodeServer: Sendable {
             group: group, controlLoop: controlLoop, machines: machines, logRouter: logRouter, log: log,
             repairs: repairs, keys: keys, dataKey: dataKey,
             identityGuard: identityGuard, directory: directory, local: local, record: record, vote: vote,
-            health: health,
+            health: health, losses: losses,
             operators: operators, registry: registry)
     }
 
@@ -175,7 +176,7 @@ public struct NodeServer: Sendable {
         group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop, machines: ReplayedShards,
         logRouter: LogCompletionRouter, log: LogService, repairs: LogRepairs, keys: TransportKeys, dataKey: DataKey?,
         identityGuard: SharedIdentityGuard, directory: DataDirectory, local: MemberDescription,
-        record: EpochRecord?, vote: EpochVote?, health: NodeHealth, operators: AdminPort,
+        record: EpochRecord?, vote: EpochVote?, health: NodeHealth, losses: LossLedger, operators: AdminPort,
         registry: PrometheusRegistry
     ) async throws {
         let loops = Array(group.makeIterator())
@@ -190,6 +191,7 @@ public struct NodeServer: Sendable {
         let control = ControlShell(
             machine: machine, loop: controlLoop, directory: directory, health: health, log: log, shards: shards,
             peers: peers, media: media, identityGuard: identityGuard, keys: keys, counters: counters, logger: logger)
+        let lossExchange = LossExchange(ledger: losses, control: control)
         let registers = ShardRegisters(shards: shards, control: control)
         let push = PushShell(pushServices, delay: settings.push.delay, registers: registers, logger: logger)
         for (shard, peers) in zip(shards, peers) {
@@ -211,7 +213,8 @@ public struct NodeServer: Sendable {
         media.registers = registers
         let routes = try NodeRoutes(
             settings, registers: registers, media: media, push: push, health: health, counters: counters,
-            metrics: NodeMetrics(control: control, registry: registry), operators: operators, logger: logger)
+            metrics: NodeMetrics(control: control, registry: registry), operators: operators, losses: lossExchange,
+            logger: logger)
         let https = try HTTPSService(
             settings, keys: keys, registers: registers, directory: directory, health: health, admin: routes.admin,
             logger: logger)
@@ -219,8 +222,9 @@ public struct NodeServer: Sendable {
         let meter = NodeMeter(
             settings, control: control, registry: registry, https: https, drain: routes.drain,
             services: [push.serviceMonitor, media.bucket?.monitor].compactMap { $0 })
-        let watching = OverviewResources(meter: meter, registers: registers, audit: operators.audit, logger: logger)
-            .start(admin: routes.admin, bucket: media.bucket)
+        let watching = OverviewResources(
+            meter: meter, registers: registers, audit: operators.audit, losses: lossExchange, logger: logger
+        ).start(admin: routes.admin, bucket: media.bucket)
         operators.connect(routes.admin, registers: registers, questions: control.questions, tls: https.tls)
         operators.serve(routes.admin)
         let byLoop = Dictionary(uniqueKeysWithValues: shards.map { (ObjectIdentifier($0.loop), $0) })
@@ -273,6 +277,7 @@ public struct NodeServer: Sendable {
         try await ServiceGroup(configuration: configuration).run()
 
         routes.stop()
+        await lossExchange.spread()
         operators.disconnect()
         for task in watching { task.cancel() }
         try await push.stop()
@@ -288,6 +293,7 @@ public struct NodeServer: Sendable {
         }.get()
         try await control.files.close()
         log.close()
+        await losses.save()
         directory.close()
         logger.notice("stopped; everything is on disk")
         if let refusal { throw refusal }

@@ -14,6 +14,7 @@ actor ClusterSurveyor {
     private let control: ControlShell
     private let meter: NodeMeter
     private let notes: ClusterNotes
+    private let losses: LossExchange
     private var machine = OverviewMachine()
     private var gauges = OverviewGauges()
     private var ring: RingSurvey?
@@ -21,10 +22,11 @@ actor ClusterSurveyor {
     private var running: Task<Overview, Never>?
     private var hasMetMembers: Bool = false
 
-    init(control: ControlShell, meter: NodeMeter, notes: ClusterNotes) {
+    init(control: ControlShell, meter: NodeMeter, notes: ClusterNotes, losses: LossExchange) {
         self.control = control
         self.meter = meter
         self.notes = notes
+        self.losses = losses
     }
 
     nonisolated func answerQuestions() {
@@ -32,8 +34,14 @@ actor ClusterSurveyor {
         control.questions.answer(Self.memoryTopic) { _ in Array(try JSONEncoder().encode(await self.machine.memory)) }
     }
 
+    /// The figures of those nodes that give them.
+    static func figures(of nodes: [NodeID], asking questions: NodeQuestions) async -> [NodeID: NodeFigures] {
+        await questions.ask(all: nodes, figuresTopic).compactMapValues { (decode($0) as NodeContribution?)?.figures }
+    }
+
     func overview(ageMax: TimeSpan) async -> Overview {
-        if let latest, Clock.now.since(latest.at) < ageMax { return latest.view }
+        if latest?.view.losses?.map(\.id) != losses.ledger.book.open.map(\.id) { latest = nil }
+        if let latest, latest.view.ring != nil, Clock.now.since(latest.at) < ageMax { return latest.view }
         let task: Task<Overview, Never> = running ?? Task { await survey() }
         running = task
         return await task.value
@@ -56,6 +64,8 @@ actor ClusterSurveyor {
         }
         let asking = Task { await control.questions.ask(all: known.filter { $0 != own }, Self.figuresTopic) }
         let statuses: [NodeStatus] = await control.statuses(isExact: false)
+        // After the statuses, because a repair records its loss before it ends.
+        let unasked: [NodeID] = await losses.compare(with: statuses.filter(\.isAnswer).map(\.id))
         var parts: [String: NodeContribution] = [:]
         for (node, answer) in await asking.value {
             if let part: NodeContribution = Self.decode(answer), part.isInRange { parts[node.description] = part }
@@ -76,6 +86,7 @@ actor ClusterSurveyor {
         let drained: [String] = present.filter { parts[$0.id.description]?.figures.isDrained == true }.map(\.name)
         view.nodes = statuses.map { status in
             let safety = ring?.safety[status.id]?.considering(drained: drained, running: present.map(\.name))
+                .considering(repairsIn: present)
             var node = OverviewNode(status, link: links[status.id], safety: safety)
             node.release = versions.offer(of: status.id)?.release
             return node
@@ -88,6 +99,8 @@ actor ClusterSurveyor {
         if let restoration = record?.restoration, restoration.isUnderWay {
             view.restoringSinceMs = restoration.restoredAt
         }
+        view.losses = losses.ledger.book.open.map(LossNote.init)
+        view.lossesKnown = !present.contains { unasked.contains($0.id) }
         view = machine.complete(view, with: parts, now: Clock.now)
         gauges.record(view, of: own.description, own: ownPart)
         (latest, running) = ((view, Clock.now), nil)

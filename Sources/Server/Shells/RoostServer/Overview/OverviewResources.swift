@@ -17,10 +17,10 @@ struct OverviewResources: Sendable {
     private let surveyor: ClusterSurveyor
     private let logger: Logger
 
-    init(meter: NodeMeter, registers: ShardRegisters, audit: AuditTrail, logger: Logger) {
+    init(meter: NodeMeter, registers: ShardRegisters, audit: AuditTrail, losses: LossExchange, logger: Logger) {
         (self.meter, self.logger) = (meter, logger)
         notes = ClusterNotes(registers: registers, audit: audit)
-        surveyor = ClusterSurveyor(control: registers.control, meter: meter, notes: notes)
+        surveyor = ClusterSurveyor(control: registers.control, meter: meter, notes: notes, losses: losses)
     }
 
     /// Adds the resources. Cancel the tasks before the shards stop.

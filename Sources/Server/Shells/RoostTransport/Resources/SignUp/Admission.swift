@@ -23,6 +23,8 @@ public struct Admission: Sendable {
     public var onCreated: @Sendable (UserName) async -> Void = { _ in }
     /// Whether the nodes have memory for another account.
     public var hasRoom: @Sendable () async -> Bool = { true }
+    /// Whether a free name may have belonged to an account that is lost. Only operators give out such a name.
+    public var isLost: @Sendable (UserName) async -> Bool = { _ in false }
 
     var registers: any RegisterService { access.registers }
 
@@ -99,13 +101,18 @@ public struct Admission: Sendable {
     ) async throws(ResourceError) -> Welcome {
         // First, so that a stranger neither learns which names exist nor uses up the limit of a shared address.
         let found = try await check(invitation: code, for: name)
+        // It runs once the name was found free: that read may be what finds the loss.
+        func makeUnlessLost() async throws(ResourceError) -> Account {
+            guard await !isLost(name) else { throw .nameLost }
+            return try await make()
+        }
         return try await access.limits.counting(.account, .address(address.limitKey)) {
             () async throws(ResourceError) -> Welcome in
             guard let (id, invitation) = found else {
-                try await create(name, make)
+                try await create(name, makeUnlessLost)
                 return Welcome()
             }
-            try await store(try await prepare(name, make), with: invitation, id: id)
+            try await store(try await prepare(name, makeUnlessLost), with: invitation, id: id)
             return Welcome(inviter: invitation.inviter, groupsNotJoined: await joins.enter(invitation.doors, as: name))
         }
     }

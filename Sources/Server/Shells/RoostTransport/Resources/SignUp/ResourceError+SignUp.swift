@@ -5,6 +5,8 @@ import RoostCore
 extension ResourceError {
     static let signUpClosed = ResourceError(
         .forbidden, .signUpClosed, "sign-up is closed on this server: ask its operator for an account")
+    static let nameLost = ResourceError(
+        .forbidden, .signUpClosed, "sign-up is closed for this name while the server is repaired: ask its operator")
     /// Not a status from 500 on: clients and load balancers would take the node for broken.
     static let serverFull = ResourceError(
         .forbidden, .serverFull, "this server has no memory for new accounts: tell its operator, and try again later")

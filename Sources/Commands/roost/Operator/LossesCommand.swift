@@ -1,0 +1,121 @@
+import ArgumentParser
+import RoostConnection
+import RoostCore
+import RoostOperator
+import RoostOverview
+import RoostServer
+
+/// `roost losses`
+struct LossesCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "losses", abstract: "Show and accept the loss of data of which no node has a whole copy.",
+        subcommands: [List.self, Accept.self], defaultSubcommand: List.self)
+
+    private static let path: String = "/admin/v1/losses"
+
+    private static func fetch(from node: NodeOption) async throws -> LossesAnswer {
+        do {
+            return try await node.get(path, as: LossesAnswer.self)
+        } catch ClientError.refused(_, status: 404, _, _) {
+            throw Refused("This node runs a release that records no losses. Upgrade it, or ask another node.")
+        }
+    }
+
+    private static func printDoubts(of answer: LossesAnswer) {
+        for name in answer.unreached { Output.line("Not checked: \(name) does not answer, and may know of more.") }
+        for name in answer.repairing { Output.line("Not known yet: whether \(name) can repair all of its damage.") }
+    }
+
+    /// `roost losses list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "list", abstract: "Show what is lost, when it was found, and whose it was.",
+            discussion: "It exits with 0 whenever the node answers. To watch for losses, use roost status --check.")
+
+        private static let causes: [String: String] = [
+            "damagedLog": "a damaged log", "damagedFile": "damaged files", "lostOwners": "owners that were given up",
+            Loss.lostRecord: "the record of losses is itself damaged or missing",
+        ]
+
+        @OptionGroup var node: NodeOption
+        @Flag(help: "Print JSON.")
+        var json: Bool = false
+
+        func run() async throws {
+            let answer: LossesAnswer = try await LossesCommand.fetch(from: node)
+            if json { return try printJSON(answer) }
+            for loss in answer.accepted {
+                Output.line("\(head(of: loss)) Accepted \(loss.acceptedAtMs?.utcText ?? "").")
+            }
+            for loss in answer.losses { ([head(of: loss)] + details(of: loss) + [""]).forEach(Output.line) }
+            LossesCommand.printDoubts(of: answer)
+            guard !answer.losses.isEmpty else { return print("No open loss is known.") }
+            if answer.losses.contains(where: \.lost.mayUndoChanges) {
+                print(
+                    """
+                    Sign-up refuses the names that may be lost. To give one back to its holder: roost user add NAME
+                    A lost change brings back what was before it, so check:
+                      who may sign up: roost sign-up, and roost invite list
+                      who must be disabled or deleted: roost user list, and roost audit
+                      with the users: passwords, removed devices, blocked people and members of groups
+                    """)
+            }
+            print("Restore a backup from before the damage, or go on without the data, and delete the damaged files:")
+            Output.line("  roost losses accept \(answer.losses.map(\.id).joined(separator: " "))\(node.suffix)")
+        }
+
+        private func head(of loss: Loss) -> String {
+            "\(loss.id)  \(loss.foundAtMs.utcText)  \(loss.node) has lost \(loss.summary) "
+                + "(\(Self.causes[loss.cause] ?? loss.cause))."
+        }
+
+        private func details(of loss: Loss) -> [String] {
+            let lost: LostData = loss.lost
+            var lines: [String] = lost.accounts.map { "  the record of \($0)" }
+            lines += lost.messages.map { "  messages from \($0.sender) to \($0.recipient): at least \($0.count)" }
+            lines += lost.files.map { "  the file \($0)" }
+            if !lost.unknownSlots.isEmpty {
+                lines.append("  any account, message or change in those slots may be gone")
+            }
+            if loss.lastFoundAtMs.since(loss.foundAtMs) > .seconds(60) {
+                lines.append("  the latest part was found \(loss.lastFoundAtMs.utcText)")
+            }
+            return lines
+        }
+    }
+
+    /// `roost losses accept`
+    struct Accept: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "accept", abstract: "Go on without the lost data.",
+            discussion: """
+                The nodes delete the damaged files and the list of names. Anybody who may sign up can then take a lost \
+                name, and roost backup deletes old backups again.
+                """)
+
+        @Argument(help: "The losses, as roost losses shows them.", transform: { $0.lowercased() })
+        var ids: [String] = []
+        @Flag(help: "All open losses.")
+        var all: Bool = false
+        @OptionGroup var node: NodeOption
+
+        func validate() throws {
+            guard all == ids.isEmpty else { throw ValidationError("give either the ids from roost losses, or --all") }
+        }
+
+        func run() async throws {
+            let known: LossesAnswer = try await LossesCommand.fetch(from: node)
+            LossesCommand.printDoubts(of: known)
+            // The ids go into the record of who did what.
+            let chosen: [String] = all ? known.losses.map(\.id) : ids
+            guard !chosen.isEmpty else { return print("No open loss is known.") }
+            let answer: AcceptedLossesAnswer = try await node.post(
+                "\(LossesCommand.path)/accept", ["ids": chosen], as: AcceptedLossesAnswer.self)
+            for loss in answer.losses { Output.line("Accepted \(loss.id): \(loss.node) has lost \(loss.summary).") }
+            for name in answer.unreached { Output.line("\(name) learns of it when it answers again.") }
+            guard answer.losses.count == Set(chosen).count else {
+                throw Refused("A loss has changed meanwhile, and was left as it is: see roost losses.")
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import RoostCore
+
+/// All that one node has found lost for one cause, until an operator accepts it. It is stored and sent as JSON, so
+/// fields are only added, as optionals.
+package struct Loss: Codable, Equatable, Sendable {
+    /// The cause of a loss whose own record is gone.
+    package static let lostRecord: String = "lostRecord"
+
+    /// Random, and the same for all revisions.
+    package let key: String
+    /// Raised by the finder whenever it adds something.
+    package private(set) var revision: UInt32 = 0
+    /// The key and the revision, so that nobody accepts more than they have seen.
+    package private(set) var id: String
+    package let cause: String
+    /// The name of the finder.
+    package let node: String
+    package let nodeID: String
+    package let foundAtMs: WallTime
+    package private(set) var lastFoundAtMs: WallTime
+    package private(set) var acceptedAtMs: WallTime?
+    /// The amounts in words, without names.
+    package private(set) var summary: String
+    /// Empty once it is accepted, because names must not outlive their accounts.
+    package private(set) var lost = LostData()
+
+    package init(key: String, cause: String, node: String, nodeID: String, at time: WallTime) {
+        (self.key, self.cause, self.node, self.nodeID) = (key, cause, node, nodeID)
+        (id, foundAtMs, lastFoundAtMs, summary) = ("\(key)-0", time, time, LostData().summary)
+        lost.holdsAllNames = cause == Self.lostRecord
+    }
+
+    package var isOpen: Bool { acceptedAtMs == nil }
+
+    /// The higher one wins. So what the finder adds while another node accepts the loss opens it again.
+    var version: UInt64 { 2 * UInt64(revision) + (isOpen ? 0 : 1) }
+
+    package mutating func add(_ report: LostData, at time: WallTime) {
+        let before: LostData = lost
+        lost.add(report)
+        guard lost != before else { return }
+        revision = min(revision, .max - 1) + 1
+        (id, lastFoundAtMs, summary) = ("\(key)-\(revision)", time, lost.summary)
+    }
+
+    package mutating func accept(at time: WallTime) {
+        (acceptedAtMs, lost) = (time, LostData())
+    }
+}

@@ -1,0 +1,108 @@
+import Foundation
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostOverview
+import RoostRing
+
+/// Keeps the nodes' records of losses equal. It needs neither the log nor a majority, and no backup contains its data.
+actor LossExchange {
+    /// A question and its answer. Each carries one entry that the other side lacks.
+    private struct Offer: Codable {
+        let versions: LossBook.Versions
+        let news: Loss?
+    }
+
+    private static let topic: String = "losses"
+    private static let roundsMax: Int = 256
+    /// A node that joins must have the losses before the one that it replaces has left.
+    private static let pause: Duration = .milliseconds(200)
+
+    let ledger: LossLedger
+    let control: ControlShell
+    /// This node's versions at the end of its last exchange with each node.
+    private var shared: [NodeID: LossBook.Versions] = [:]
+    private var hasAsked: Bool = false
+
+    init(ledger: LossLedger, control: ControlShell) {
+        (self.ledger, self.control) = (ledger, control)
+        control.questions.answer(Self.topic) { body in
+            let theirs: Offer = try JSONDecoder().decode(Offer.self, from: Data(body))
+            if let news = theirs.news {
+                ledger.edit { $0.take(news) }
+                await ledger.save()
+            }
+            let book: LossBook = ledger.book
+            return Array(
+                try JSONEncoder().encode(Offer(versions: book.versions, news: book.news(for: theirs.versions))))
+        }
+    }
+
+    /// Spreads and stores changes until the tasks are cancelled.
+    nonisolated func start() -> [Task<Void, any Error>] {
+        [
+            Task { for await _ in ledger.changes { await spread() } },
+            Task {
+                while true {
+                    await ledger.save()
+                    await spread()
+                    try await Task.sleep(for: ledger.book.open.isEmpty ? .seconds(2) : Self.pause)
+                }
+            },
+        ]
+    }
+
+    /// Gives the book to the nodes that may lack a part of it, also to those that wait to join.
+    func spread() async {
+        let versions: LossBook.Versions = ledger.book.versions
+        guard !versions.isEmpty else { return }
+        let nodes: [NodeID] = await control.read { $0.members.filter(\.status.isPresent).map(\.description.id) }
+        shared = shared.filter { nodes.contains($0.key) }
+        await compare(with: nodes.filter { shared[$0] != versions })
+    }
+
+    /// The open losses. After a start it first asks the members, who may have found some meanwhile.
+    func openLosses() async -> [Loss] {
+        if !hasAsked, let members = await control.record()?.members {
+            hasAsked = await 2 * compare(with: members.map(\.id)).count < members.count
+        }
+        return ledger.book.open
+    }
+
+    /// Exchanges entries with these nodes. Returns those with which that has failed.
+    @discardableResult
+    func compare(with nodes: [NodeID]) async -> [NodeID] {
+        let tasks: [(NodeID, Task<Bool, any Error>)] = nodes.filter { $0 != control.local.id }.map { node in
+            (node, Task { try await exchange(with: node) })
+        }
+        var failed: [NodeID] = []
+        for (node, task) in tasks {
+            if case .success(true) = await task.result { continue }
+            failed.append(node)
+        }
+        return failed
+    }
+
+    private func exchange(with node: NodeID) async throws -> Bool {
+        var news: Loss?
+        for _ in 0..<Self.roundsMax {
+            let ours = Offer(versions: ledger.book.versions, news: news)
+            switch await control.questions.ask(node, Self.topic, Array(try JSONEncoder().encode(ours))) {
+            case .silent: return false
+            case .unsupported:
+                // An older release records no losses.
+                shared[node] = ours.versions
+                return true
+            case .answered(let body):
+                let theirs: Offer = try JSONDecoder().decode(Offer.self, from: Data(body))
+                if let found = theirs.news { ledger.edit { $0.take(found) } }
+                let book: LossBook = ledger.book
+                news = book.news(for: theirs.versions)
+                guard news == nil, theirs.news == nil else { continue }
+                shared[node] = book.versions
+                return true
+            }
+        }
+        return false
+    }
+}
