@@ -34,7 +34,7 @@ def node(roost, port):
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_scenario(node, name):
     output = check(BENCH, *shlex.split(SCENARIOS[name].format(url=node.url)), cwd=node.folder)
-    assert ("DRAFT" in output) == (build.DIRECTORY == build.DRAFT)
+    assert ("DRAFT" in output) == build.IS_DRAFT
 
 
 @pytest.mark.needs("iproute2")

@@ -71,4 +71,4 @@ def test_the_backend_for_the_systems_of_apple():
 
 @pytest.mark.builds("roost")
 def test_the_documentation_has_no_dead_link():
-    check("Tests/documentation", "--skip-build", *(["--draft"] if build.DIRECTORY == build.DRAFT else []))
+    check("Tests/documentation", "--skip-build", *(["--draft"] if build.IS_DRAFT else []))

@@ -8,6 +8,7 @@ OPTIMIZED = ROOT / ".build/release"
 DRAFT = ROOT / ".build-draft/debug"
 # Has the programs and the modules. SwiftPM's checkouts lie beside it.
 DIRECTORY = pathlib.Path(os.environ.get("TESTED_BUILD", OPTIMIZED))
+IS_DRAFT = DIRECTORY == DRAFT
 ROOST = pathlib.Path(os.environ.get("ROOST_BIN") or DIRECTORY / "roost").absolute()
 # Selects random seeds and full sizes.
 IS_LONG = "ROOST_LONG" in os.environ

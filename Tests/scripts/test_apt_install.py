@@ -1,6 +1,7 @@
 """./cluster/apt-install, with a stand-in for apt-get that enables a service in a folder of the test."""
 
 import os
+import shutil
 import signal
 import subprocess
 
@@ -64,6 +65,42 @@ def test_the_same_after_a_signal(system, name):
     if name == "SIGKILL":
         wait_for("the end", lambda: not (system / POLICY).exists())
     assert_that_nothing_is_left(system)
+
+
+def test_ctrl_c_during_the_download_leaves_no_file(system, stand_in, tmp_path):
+    stand_in("apt-get", 'touch "$DPKG_ROOT/asked"; sleep 600')
+    process = subprocess.Popen(INSTALL, stdout=subprocess.PIPE)
+    wait_for("apt-get", (system / "asked").exists)
+    process.send_signal(signal.SIGINT)
+    process.communicate(timeout=PATIENCE)
+    assert list(tmp_path.glob("*.log")) == []
+
+
+def test_a_failure_leaves_the_log_that_it_names(system):
+    (system / "status").write_text("100")
+    assert os.path.isfile(run(*INSTALL, code=1).split("Full output: ")[1].strip())
+
+
+def test_the_second_of_two_installations_starts_no_service_either(system, stand_in):
+    # The real apt-get waits for the lock of dpkg.
+    stand_in("apt-get", f"""
+        [[ $* != *--download-only* ]] || exit 0
+        cd "$DPKG_ROOT"
+        touch "${{@: -1}}.begun"
+        until [[ -e ${{@: -1}}.goes ]]; do sleep 0.05; done
+        {POLICY} proxy start
+        echo $? >>asked
+    """)
+    stand_in("flock", f'touch "$DPKG_ROOT/$PPID.locks"; exec {shutil.which("flock")} "$@"')
+    first = subprocess.Popen(INSTALL)
+    wait_for("the first", (system / "a-proxy.begun").exists)
+    second = subprocess.Popen([INSTALL[0], "a-relay"])
+    wait_for("the second", lambda: (system / "a-relay.begun").exists() or len(list(system.glob("*.locks"))) == 2)
+    for name, process in ("a-proxy", first), ("a-relay", second):
+        (system / f"{name}.goes").touch()
+        assert process.wait(PATIENCE) == 0
+    assert (system / "asked").read_text() == "101\n101\n"
+    assert not (system / POLICY).exists()
 
 
 def test_the_policy_of_the_machine_stays(system):

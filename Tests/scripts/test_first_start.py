@@ -28,7 +28,7 @@ def script(tmp_path, port, monkeypatch, stand_in):
 def test_the_scripts_go_on_with_the_program_of_the_cluster_and_name_a_draft(roost, script, tmp_path):
     own = shutil.copy(roost, tmp_path / "own roost")
     is_draft = nodes.is_draft(own)
-    assert roost.parent != build.DIRECTORY or is_draft == (build.DIRECTORY == build.DRAFT)
+    assert roost.parent != build.DIRECTORY or is_draft == build.IS_DRAFT
     started = script("env", f"ROOST_BIN={own}", "cluster/up")
     assert ("This is a draft" in started) == is_draft
 
@@ -45,6 +45,15 @@ def test_the_scripts_go_on_with_the_program_of_the_cluster_and_name_a_draft(roos
     assert ("./cluster/up --draft" in script("cluster/down")) == is_draft
     os.remove(own)
     assert "own roost is gone" in script("cluster/start", "n3", code=1)
+
+
+def test_a_wipe_deletes_the_folders_of_removed_nodes_too(tmp_path):
+    (tmp_path / "nodes").write_text("1\n")
+    for name in "n1", "n2", "n12":
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "log").touch()
+    run("env", f"ROOST_CLUSTER_DIR={tmp_path}", build.ROOT / "cluster/down", "--wipe")
+    assert os.listdir(tmp_path) == ["lock"]
 
 
 @pytest.mark.parametrize("variable, command", [
