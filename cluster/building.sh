@@ -51,6 +51,18 @@ ensure_toolchain() {
     fi
 }
 
+# The toolchain, and what the programs in Tests need besides.
+ensure_python() {
+    python3 -c 'import pip' 2>/dev/null || packages+=(python3 python3-pip)
+    ensure_toolchain
+    python3 -c 'import pip, tomllib' 2>/dev/null || fail "This needs Python 3.11 or later with pip, as python3"
+}
+
+# require_own FOLDER
+require_own() {
+    [[ ! -e $1 || -w $1 ]] || fail "Another user has built in $1. Use a clone of your own"
+}
+
 # Prints swift-packages.txt in the form of Package.resolved. That file is not in git, because it has commit ids, and
 # those of a mirror can differ.
 resolved_packages() {
@@ -132,11 +144,10 @@ swift_build() {
 
 # build WHAT OPTION…
 build() {
-    local scratch=${built%/*} folder lock
+    local scratch=${built%/*} lock
     ensure_toolchain
-    for folder in "$root/.build" "$scratch"; do
-        [[ ! -e $folder || -w $folder ]] || fail "Another user has built in $folder. Use a clone of your own"
-    done
+    require_own "$root/.build"
+    require_own "$scratch"
     mkdir -p "$scratch"
     # SwiftPM would wait too, but silently, and both would write one log.
     exec {lock}>"$scratch/roost-build.lock"

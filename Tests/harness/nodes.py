@@ -153,14 +153,23 @@ def program(path):
     return pathlib.Path(path).resolve()
 
 
-def argument_parser(description, port=18300):
-    """A parser for the arguments that tools and benchmarks share. One with fixed ports passes None."""
+def script_parser(description, name=None):
+    """A parser without arguments, for a script that starts nodes."""
     # Without this, the nodes would outlive a script that is terminated.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    return argparse.ArgumentParser(name, description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+
+
+def add_program(parser):
     parser.add_argument(
         "roost", nargs="?", type=program, default=str(build.ROOST),
-        help="the program to test (default: ROOST_BIN, or the release build)")
+        help="the program to run (default: ROOST_BIN, or the release build)")
+
+
+def argument_parser(description, port=18300):
+    """A parser for the arguments that tools and benchmarks share. One with fixed ports passes None."""
+    parser = script_parser(description)
+    add_program(parser)
     if port is not None:
         parser.add_argument("--port", type=int, default=port, help=f"the first of 100 ports to use (default: {port})")
     return parser

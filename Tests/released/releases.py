@@ -2,8 +2,8 @@
 
 import argparse
 import pathlib
-import signal
-import sys
+
+from harness import nodes
 
 HERE = pathlib.Path(__file__).resolve().parent
 # One cluster keeps its version, because operators may wait long before they finalize.
@@ -17,8 +17,6 @@ def kept() -> list[pathlib.Path]:
 
 
 def argument_parser(tool: str, description: str) -> argparse.ArgumentParser:
-    # Without this, the nodes would outlive a script that is terminated.
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    parser = argparse.ArgumentParser(f"./Tests/tool {tool}", description=description)
+    parser = nodes.script_parser(description, f"./Tests/tool {tool}")
     parser.add_argument("folder", type=pathlib.Path, help="the folder of the release, such as Tests/released/0.8")
     return parser

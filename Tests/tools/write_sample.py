@@ -4,7 +4,7 @@ import datetime
 import json
 import subprocess
 
-from harness import build, nodes
+from harness import nodes
 from released import releases
 from released.samples import archive, first_story, opening, records_story, regions, restored
 from released.samples.stage import Stage, fixed_ports
@@ -15,16 +15,14 @@ START = datetime.datetime(2020, 6, 1, 12, tzinfo=datetime.UTC)
 STORIES = {restored.RELEASE: restored.RestoredStory, regions.RELEASE: regions.RegionsStory}
 
 parser = releases.argument_parser("write-sample", __doc__)
-parser.add_argument(
-    "roost", nargs="?", type=nodes.program, default=str(build.ROOST),
-    help="the program (default: ROOST_BIN, or the release build)")
+nodes.add_program(parser)
 options = parser.parse_args()
 sample = options.folder.resolve()
 if (sample / opening.CONTENTS).exists():
     raise SystemExit(f"{sample} has a sample, which must stay as it is. Choose another folder.")
 
 release = subprocess.run([options.roost, "--version"], capture_output=True, text=True, check=True).stdout.strip()
-if release.endswith("-draft"):
+if nodes.is_draft(options.roost):
     raise SystemExit(f"{options.roost} is a draft. Pass the optimized build of the release.")
 sample.mkdir(parents=True, exist_ok=True)
 is_first = release == first_story.RELEASE

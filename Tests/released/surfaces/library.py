@@ -2,23 +2,17 @@
 
 import json
 import re
-import subprocess
 from collections.abc import Iterator
 
-from harness.build import import_options
+from harness.symbols import MODULE, extract
 
 from .build import Build
-
-MODULE = "RoostClient"
 
 
 def graphs(build: Build) -> list[dict]:
     folder = build.scratch / "symbols"
     folder.mkdir()
-    target = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))["target"]["triple"]
-    subprocess.run(
-        ["swift", "symbolgraph-extract", "-module-name", MODULE, "-target", target, *import_options(build.directory),
-         "-output-dir", folder, "-skip-synthesized-members", "-skip-inherited-docs"], check=True)
+    extract(build.directory, folder, "-skip-inherited-docs")
     return [json.loads(path.read_text("utf-8")) for path in folder.glob("*.json")]
 
 
