@@ -3,6 +3,7 @@
 import contextlib
 import os
 import re
+import shutil
 import subprocess
 import xml.etree.ElementTree as ElementTree
 
@@ -13,6 +14,13 @@ from harness import build
 SWIFT_TESTS = build.DIRECTORY / "roostPackageTests.xctest"
 # These use all cores, so they run one after the other.
 computes = pytest.mark.xdist_group("computing")
+
+
+def keep_logs(output):
+    """A failed nemesis leaves logs in a temporary folder, which ends with the run. Moves them, and names the place."""
+    def move(folder):
+        return shutil.move(folder[0], build.REPORTS) if os.path.isdir(folder[0]) else folder[0]
+    return re.sub(r"(?<=the logs of the nodes are in ).*/roost-cluster-[\w-]+", move, output)
 
 
 def outcome(command, timeout=None, **options):
@@ -28,7 +36,7 @@ def outcome(command, timeout=None, **options):
                 print(process.communicate(timeout=30)[0])
             process.kill()
             raise
-    return subprocess.CompletedProcess(command, process.returncode, output)
+    return subprocess.CompletedProcess(command, process.returncode, keep_logs(output))
 
 
 def check(*command, **options):
@@ -50,7 +58,7 @@ def swift_tests(request, scope, program=SWIFT_TESTS):
     filters = request.getfixturevalue("plan")["filters"]
     pattern = f"^(?={scope})" + (f".*(?:{'|'.join(filters)})" if filters else "")
     # All tests would start at once. In a draft on a busy machine, they then wait for a thread beyond their deadlines.
-    width = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "8"} if build.DIRECTORY == build.DRAFT else {}
+    width = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "8"} if build.IS_DRAFT else {}
     result = outcome(
         [program, "--testing-library", "swift-testing", "--xunit-output", report, "--filter", pattern],
         env={**width, **os.environ})

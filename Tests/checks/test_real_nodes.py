@@ -8,22 +8,15 @@ from runner import needs, swift
 
 from .running import check, swift_tests
 
-NEEDS = {
-    "BehindProxyTests": ["haproxy", "nginx"],
-    "BucketTests": ["conda:seaweedfs", "curl"],
-    "FullDiskTests": ["root"],
-    "HangingDiskTests": ["root", "strace"],
-    "HostTests": ["root", "iproute2", "libfaketime"],
-    "NemesisTests": ["iproute2", "libfaketime"] if needs.IS_ROOT else [],
-    "StartPageTests": ["root", "iproute2"],
-}
 NEMESIS = build.DIRECTORY / "roost-nemesis"
 
 
 def suite(path):
+    # The nemesis has no trait, because it runs for all users. It makes more kinds of faults for root.
+    for_root = ["iproute2", "libfaketime"] if path.stem == "NemesisTests" and needs.IS_ROOT else []
     return pytest.param(path.stem, marks=[
         pytest.mark.swift("ClusterTests", path), pytest.mark.xdist_group(path.stem),
-        pytest.mark.needs(*NEEDS.get(path.stem, []))])
+        pytest.mark.needs(*swift.needs_in(path.read_text()), *for_root)])
 
 
 @pytest.mark.builds("roost-nemesis")

@@ -31,8 +31,11 @@ OPEN = 'roost_media_comparisons_total{result="open"}'
 @pytest.fixture(autouse=True)
 def in_memory(monkeypatch):
     """Some disks need minutes to delete this many files. A container's /dev/shm may be too small for them."""
-    if shutil.disk_usage("/dev/shm").free > 2 << 30:
-        monkeypatch.setattr(tempfile, "tempdir", "/dev/shm")
+    # After Ctrl-C, unittest does not clean up, and ./Tests/run does not look into /dev/shm.
+    parent = "/dev/shm" if shutil.disk_usage("/dev/shm").free > 2 << 30 else None
+    with tempfile.TemporaryDirectory(prefix="roost-", dir=parent) as folder:
+        monkeypatch.setattr(tempfile, "tempdir", folder)
+        yield
 
 
 def crc32c(data):

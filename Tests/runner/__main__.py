@@ -7,12 +7,11 @@ import re
 import shlex
 import subprocess
 import sys
-import tempfile
 import time
 
 from harness import build, packages
 
-from . import needs, processes, subjects, summary, swift
+from . import needs, processes, scratch, subjects, summary, swift
 from .testing import Pytest, Result, Test
 
 
@@ -141,6 +140,12 @@ class Run:
         self.pytest.run(alone, self.results, side_by_side=False)
         return True
 
+    def tested(self) -> str:
+        """ROOST_BIN replaces only roost: Swift's tests and the other programs still come from the build."""
+        built = "the draft and fewer seeds" if self.is_draft else "the optimized build"
+        given = [self.given_roost] if self.given_roost and any(test.runs_roost for test in self.tests) else []
+        return ", and ".join(given + ([built] if self.build_command() else [])) or "no build"
+
     def conclude(self, is_complete: bool) -> int:
         """Returns the exit code."""
         passed, failed, skipped = (
@@ -150,8 +155,7 @@ class Run:
             print("The run has ended early, which counts as a failure.")
         elif not passed and not failed:
             print("No test has run, which counts as a failure.")
-        tested = self.given_roost or ("the draft and fewer seeds" if self.is_draft else "the optimized build")
-        print(f"Took {summary.minutes(time.monotonic() - self.begun)} minutes, with {tested}.")
+        print(f"Took {summary.minutes(time.monotonic() - self.begun)} minutes, with {self.tested()}.")
         for line in summary.left_out(self.collected, self.results, bool(self.options.filter)):
             print(line)
         if not self.options.long:
@@ -166,8 +170,8 @@ def main() -> int:
     options = read_options(sys.argv[1:])
     run = None
     try:
-        with tempfile.TemporaryDirectory(prefix="roost-") as exchange, processes.adopting_orphans():
-            run = Run(options, pathlib.Path(exchange))
+        with scratch.folder() as exchange, processes.adopting_orphans():
+            run = Run(options, exchange)
             if options.list:
                 run.show()
                 return 0

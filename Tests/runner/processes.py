@@ -21,10 +21,14 @@ def children() -> list[int]:
     return list(map(int, pathlib.Path(f"/proc/self/task/{os.getpid()}/children").read_text().split()))
 
 
-def interrupt(*_: object) -> None:
-    """A second Ctrl-C must not end the cleaning up."""
+def ignore_signals() -> None:
+    """Ctrl-C must not end the cleaning up."""
     for number in ENDING_SIGNALS:
         signal.signal(number, signal.SIG_IGN)
+
+
+def interrupt(*_: object) -> None:
+    ignore_signals()
     with contextlib.suppress(OSError):
         os.write(2, "\nCleaning up …\n".encode())
     raise KeyboardInterrupt
@@ -41,6 +45,7 @@ def adopting_orphans() -> Iterator[None]:
     try:
         yield
     finally:
+        ignore_signals()
         for process in started:
             stop(process)
         deadline, asked = time.monotonic() + GRACE, set()

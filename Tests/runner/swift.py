@@ -6,7 +6,10 @@ import pathlib
 import re
 from collections.abc import Iterable, Iterator
 
+from harness import packages
 from harness.build import ROOT
+
+from .needs import CONDA
 
 # Each declaration begins a line, with the indentation of the list of targets. Its further lines are indented more.
 DECLARATION = re.compile(r'\n {8}(library|program|tests|system|\.target)\(\s*(?:name: )?"([^"]+)"(.*(?:\n {9}.*)*)')
@@ -44,6 +47,28 @@ def depending_on(path: str) -> set[str]:
     while more := {target.name for target in targets().values() if target.mentions & found} - found:
         found |= more
     return found
+
+
+@functools.cache
+def needs_of_traits() -> dict[str, set[str]]:
+    """Read from what each trait of `Need` asks and advises."""
+    text = (ROOT / "Tests/ClusterTests/Harness/Need.swift").read_text()
+    return {
+        name: {
+            *re.findall(r"apt-install ([\w.+-]+)", body), *(["root"] if "Need.isRoot" in body else []),
+            *(CONDA + group for group in packages.PINS["conda"] if group in body.lower())}
+        for name, body in re.findall(r"static var (needs\w+): Need \{(.*?)\}", text, re.S)}
+
+
+def needs_in(text: str) -> list[str]:
+    """What the traits in a file of ClusterTests need, in the words of the marker `needs`."""
+    found = set()
+    for kind, traits in re.findall(r"@(Suite|Test)\((.*?)\b(?:struct|class|enum|func)\b", text, re.S):
+        own = {package or name for name, package in re.findall(r'\.needs\("(.+?)"(?:, from: "(.+?)")?\)', traits)}
+        own.update(*(needs_of_traits()[name] for name in re.findall(r"\.(needs\w+)", traits)))
+        # Without root, Swift skips such a test, and runs the others of its file.
+        found |= own if kind == "Suite" else own - {"root"}
+    return sorted(found)
 
 
 def possible_names(target: str, files: Iterable[pathlib.Path]) -> Iterator[str]:

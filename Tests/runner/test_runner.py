@@ -8,7 +8,8 @@ import subprocess
 import sys
 
 import pytest
-from harness import packages
+from checks import running
+from harness import build, packages
 from harness.build import ROOT
 from harness.operating import run
 from harness.waiting import PATIENCE, wait_for
@@ -66,6 +67,29 @@ def test_a_target_is_named_as_a_shell_completes_it(word):
     assert subjects.named(word) == {"Tests/checks/test_swift.py::test_target[RoostLogTests]"}
 
 
+@pytest.mark.parametrize("text, needs", [
+    ("@Suite(.serialized, .needsHosts) struct A {\n@Test(\n.needsClocks)\nfunc", ["iproute2", "libfaketime", "root"]),
+    ('@Test(.needsSeaweedFS, .needs("ip", from: "iproute2")) func a()', ["conda:seaweedfs", "iproute2"]),
+    ('@Test(.needsRoot, .needs("curl")) func a() { #expect(state == .needsLink) }', ["curl"]),
+])
+def test_the_needs_of_swift_tests_come_from_their_traits(text, needs):
+    assert swift.needs_in(text) == needs
+
+
+def test_every_trait_says_what_provides_it():
+    assert [name for name, needs in swift.needs_of_traits().items() if not needs] == []
+
+
+def test_the_logs_of_a_failed_nemesis_outlive_the_run(tmp_path, monkeypatch):
+    monkeypatch.setattr(build, "REPORTS", tmp_path / "reports")
+    for folder in "reports", "roost-cluster-A-1":
+        (tmp_path / folder).mkdir()
+    (tmp_path / "roost-cluster-A-1/n1.log").touch()
+    output = running.check("echo", f"the logs of the nodes are in {tmp_path}/roost-cluster-A-1")
+    assert output.endswith(f" in {tmp_path}/reports/roost-cluster-A-1\n")
+    assert (tmp_path / "reports/roost-cluster-A-1/n1.log").exists()
+
+
 @pytest.fixture
 def runner(tmp_path, monkeypatch):
     """Gives the command of a runner whose subject `hens` has this code. `ducks` passes; `geese` is not everyday."""
@@ -83,9 +107,11 @@ def runner(tmp_path, monkeypatch):
         (tests / f"test_{name}.py").write_text("def test_swims(): pass")
     monkeypatch.setenv("PYTHONPATH", str(tests))
     monkeypatch.delenv("CI", raising=False)
+    (tmp_path / "tmp").mkdir()
+    monkeypatch.setenv("TMPDIR", str(tmp_path / "tmp"))
 
     def command(code):
-        (tests / "test_hens.py").write_text(f"import os, pytest, subprocess, time, unittest\n{code}")
+        (tests / "test_hens.py").write_text(f"import os, pytest, subprocess, tempfile, time, unittest\n{code}")
         return [sys.executable, "-P", "-m", "runner"]
     return command
 
@@ -94,8 +120,21 @@ def test_a_run_says_what_it_left_out(runner):
     command = runner("def test_lays(): pass\ndef test_sleeps(): pass\n@pytest.mark.long\ndef test_ages(): 1 / 0")
     assert run(*command).endswith("Left out: geese.\nFor all: ./Tests/run --all\n3 passed, 0 failed\n")
     assert "Left out: ducks, geese.\nRan only in part: hens.\n" in run(*command, "--filter", "la+ys")
-    assert run(*command, "--all").endswith("build.\nLeft out: the tests and sizes of --long.\n4 passed, 0 failed\n")
+    assert run(*command, "--all").endswith(".\nLeft out: the tests and sizes of --long.\n4 passed, 0 failed\n")
     assert "No test matches" in run(*command, "--filter", "flies", code=1)
+
+
+@pytest.mark.parametrize("code, tested", [
+    ("def test_lays(): pass", "no build"),
+    ("def test_lays(roost): pass", "/bin/true"),
+    ("@pytest.mark.builds('RoostLogTests')\ndef test_lays(): pass", "the draft and fewer seeds"),
+    ("@pytest.mark.builds('roost-bench')\ndef test_lays(roost): pass", "/bin/true, and the draft and fewer seeds"),
+], ids=["nothing", "given", "built", "both"])
+def test_a_run_names_the_programs_that_it_has_tested(runner, tmp_path, code, tested):
+    (tmp_path / "cluster").mkdir()
+    (tmp_path / "cluster/build").symlink_to("/bin/true")
+    command = runner(f"@pytest.fixture\ndef roost(): pass\n{code}")
+    assert f" minutes, with {tested}.\n" in run("env", "ROOST_BIN=/bin/true", *command, "--only", "hens")
 
 
 @pytest.mark.parametrize("code", [
@@ -120,9 +159,10 @@ def test_a_missing_tool_skips_a_test_but_fails_ci(runner, tmp_path):
     run("env", f"PATH={tmp_path}", "CI=true", *command, code=1)
 
 
-def test_ctrl_c_ends_what_the_tests_have_started(runner, tmp_path):
+def test_ctrl_c_ends_what_the_tests_have_started_and_deletes_their_files(runner, tmp_path):
     process = subprocess.Popen(runner("""
 def test_lays():
+    tempfile.mkdtemp()
     os.symlink(f"/proc/{subprocess.Popen(['sleep', '600'], start_new_session=True).pid}", "node")
     time.sleep(600)
 """), stdout=subprocess.PIPE, text=True)
@@ -131,3 +171,14 @@ def test_lays():
     assert "The run has ended early" in process.communicate(timeout=PATIENCE)[0]
     assert process.returncode == 130
     assert not (tmp_path / "node").exists()
+    assert os.listdir(tmp_path / "tmp") == []
+
+
+def test_ctrl_c_does_not_end_the_cleaning_up_after_a_whole_run(runner, tmp_path):
+    # The run ends this orphan, which answers with Ctrl-C.
+    command = runner("""
+def test_lays():
+    script = f"trap 'kill -INT {os.getppid()}; exit' TERM; echo; while sleep 0.05; do :; done"
+    subprocess.Popen(["bash", "-c", script], stdout=subprocess.PIPE).stdout.readline()
+""")
+    assert run(*command, "--only", "hens").endswith("1 passed, 0 failed\n")

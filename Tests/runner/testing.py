@@ -84,12 +84,12 @@ class Pytest:
         plan = {"tests": places, "filters": self.filters, "changed": self.changed}
         (self.exchange / "plan.json").write_text(json.dumps(plan))
         environment = {
-            **os.environ, **self.variables, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1",
+            **os.environ, **self.variables, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "TMPDIR": str(self.exchange / "tmp"),
             # Without bytecode, each start takes seconds. Images for containers often turn it off.
             "PYTHONDONTWRITEBYTECODE": "",
             "PYTHONPATH": f"{ROOT / 'Tests'}:{packages.install('pytest')}"}
         return processes.finish(
             [sys.executable, "-P", "-m", "pytest", "-c", "Tests/pytest.ini", f"--exchange={self.exchange}",
-             f"--basetemp={self.exchange / 'tmp'}", "-p", "xdist.plugin", "-p", "pytest_timeout", "-p", "runner.plugin",
+             f"--basetemp={self.exchange / 'own'}", "-p", "xdist.plugin", "-p", "pytest_timeout", "-p", "runner.plugin",
              *sorted({place.split("::")[0] for place in places}), *options, *self.options],
             cwd=ROOT, env=environment, stdout=stdout)
