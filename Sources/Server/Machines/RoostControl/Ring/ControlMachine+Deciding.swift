@@ -13,6 +13,8 @@ extension ControlMachine {
         case change
         /// The next step of moving slots.
         case handoff
+        /// A record that this voter has accepted, and whose proposer is silent.
+        case completion
     }
 
     /// A ring record that this node proposes.
@@ -65,7 +67,7 @@ extension ControlMachine {
             case .accepted:
                 vote(
                     EpochVote(epoch: epoch, state: new), then: .epochAccepted(token: token, ballot: ballot), to: peer,
-                    into: &actions)
+                    now: now, into: &actions)
             case .conflict(let promised):
                 send(
                     .epochConflict(token: token, ballot: ballot, promised: promised), to: peer, now: now,
@@ -97,7 +99,7 @@ extension ControlMachine {
         switch reply {
         case .promised(let accepted, let value):
             let answer = ControlMessage.epochPromised(token: token, ballot: ballot, accepted: accepted, value: value)
-            vote(EpochVote(epoch: epoch, state: new), then: answer, to: peer, into: &actions)
+            vote(EpochVote(epoch: epoch, state: new), then: answer, to: peer, now: now, into: &actions)
         case .conflict(let promised):
             send(.epochConflict(token: token, ballot: ballot, promised: promised), to: peer, now: now, into: &actions)
         }
@@ -154,9 +156,11 @@ extension ControlMachine {
     }
 
     private mutating func vote(
-        _ vote: EpochVote, then answer: ControlMessage, to peer: NodeID, into actions: inout [ControlAction]
+        _ vote: EpochVote, then answer: ControlMessage, to peer: NodeID, now: Instant,
+        into actions: inout [ControlAction]
     ) {
         self.vote = vote
+        roundWatch.restart(with: vote, after: record, now: now)
         nextToken += 1
         unsentAnswers[nextToken] = (peer, answer)
         actions.append(.persistVote(vote, token: nextToken))
@@ -302,6 +306,15 @@ extension ControlMachine {
                     : .unavailable(answered: answered, silent: silent), into: &actions)
         }
         proposeNext(now: now, into: &actions)
+        completeAbandonedRound(now: now, into: &actions)
+    }
+
+    /// Any other proposal completes the round too. Without a living majority, this one would only disturb a rescue.
+    private mutating func completeAbandonedRound(now: Instant, into actions: inout [ControlAction]) {
+        guard let accepted = roundWatch.abandonedRecord(in: vote, after: record, now: now), let record,
+            proposal == nil, undecided == nil, 2 * record.voters.count(where: isDead) < record.voters.count
+        else { return }
+        propose(accepted, for: .completion, after: record, now: now, into: &actions)
     }
 
     /// Refuses waiting changes that would add a member that was just removed. Its process is exiting, so the ring could

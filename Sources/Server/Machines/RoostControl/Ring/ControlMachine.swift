@@ -38,6 +38,7 @@ public struct ControlMachine: Sendable {
     // MARK: Deciding
     /// This node's vote on the next epoch.
     var vote: EpochVote?
+    var roundWatch: RoundWatch
     /// Answers that must wait until a vote is on disk.
     var unsentAnswers: [UInt64: (peer: NodeID, message: ControlMessage)] = [:]
     var changes: [WaitingChange] = []
@@ -101,6 +102,7 @@ public struct ControlMachine: Sendable {
             local: local, seeds: seeds, settings: settings, random: SeededRandom(seed: random.next()))
         self.random = random
         self.vote = vote
+        roundWatch = RoundWatch(node: local.id)
         if let record { use(record) }
     }
 
@@ -131,7 +133,7 @@ public struct ControlMachine: Sendable {
         if let initialization { deadline = min(deadline, initialization.deadline) }
         if let proposal { deadline = min(deadline, proposal.proposer.nextDeadline) }
         for change in changes { deadline = min(deadline, change.deadline) }
-        return min(deadline, nextDrive, nextReport)
+        return min(deadline, nextDrive, nextReport, roundWatch.nextDeadline)
     }
 
     /// Starts gossip and links.
@@ -140,6 +142,7 @@ public struct ControlMachine: Sendable {
             actions.append(.adopt(record))
             beginHandoff(now: now)
         }
+        roundWatch.restart(with: vote, after: record, now: now)
         gossip(now: now, into: &actions) { membership, output in membership.start(now: now, into: &output) }
         link(into: &actions)
     }
@@ -290,6 +293,7 @@ public struct ControlMachine: Sendable {
         fetch = nil
         let before = self.record
         use(record)
+        roundWatch.restart(with: vote, after: record, now: now)
         broadcast(record, after: before, into: &actions)
         endOvertakenProposals(now: now, into: &actions)
         let gone = (before?.members ?? []).filter { member in !record.members.contains { $0.id == member.id } }

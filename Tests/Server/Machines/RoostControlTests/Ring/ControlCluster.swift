@@ -158,6 +158,11 @@ struct ControlCluster {
         }
     }
 
+    /// Whether a node has a new record that is not on its disk yet.
+    func isWritingRing(_ index: Int) -> Bool {
+        eventQueue.contains { if case .ringWritten = $0.event { $0.node == index } else { false } }
+    }
+
     mutating func chance(_ percent: Int) -> Bool { random.below(100) < percent }
 
     mutating func below(_ bound: Int) -> Int { random.below(bound) }
