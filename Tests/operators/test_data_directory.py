@@ -1,6 +1,7 @@
 """Checks what a single node keeps in its data directory, and what it removes."""
 
 import datetime
+import re
 import signal
 import subprocess
 
@@ -8,6 +9,7 @@ import pytest
 
 from harness.http_client import request
 from harness.nodes import register
+from harness.operating import run
 from harness.waiting import wait_for
 from released.samples.clock import Clock
 
@@ -24,6 +26,40 @@ def test_a_node_survives_a_flipped_bit_in_each_control_file(start_cluster):
     node.start()
     node.wait_until_ready()
     request("GET", node.url + "/v1/users/alice", token=token).ok()
+
+
+def test_a_single_node_that_has_lost_both_rings_keeps_its_data(roost, start_cluster, tmp_path):
+    node = start_cluster(1).nodes[0]
+    data = ["--data", node.folder / "data"]
+    token = register(node, "alice")
+    run(roost, "backup", tmp_path / "backups", *data)
+    later = register(node, "bob")
+    node.kill()
+    rings = [node.folder / "data" / name for name in ("ring", "ring.copy")]
+    for path in rings:
+        path.write_bytes(b"damaged")
+    assert "delete ring and ring.copy" in run(*node.command, code=3)
+    for path in rings:
+        path.unlink()
+    node.start()
+    node.wait_until_ready("/livez")
+    for text in run(roost, "status", "--check", *data, code=2), run(roost, "status", *data):
+        assert "n0 has data, but has lost the files ring" in text and "keep the data with `roost init`" in text
+    assert "HAS_DATA" in run(roost, "restore", tmp_path / "backups", "--expect", 1, *data, code=1)
+
+    run(roost, "init", "--slots", 64, *data)
+    node.kill()
+    node.start()
+    node.wait_until_ready()
+    for each in token, later:
+        request("GET", node.url + "/v1/me", token=each).ok()
+
+
+def test_the_status_says_when_the_log_was_read(roost, start_cluster):
+    node = start_cluster(1).nodes[0]
+    status = [roost, "status", "--data", node.folder / "data"]
+    wait_for("the first pass", lambda: "logCheckedAtMs" in run(*status, "--json"), pause=0.5)
+    wait_for("its age", lambda: re.search(r"Read in full on n0.*the log (just now|\d.* ago)", run(*status)), pause=0.5)
 
 
 @pytest.mark.needs("libfaketime")

@@ -417,6 +417,22 @@ class Settings(Case):
         self.assertIn("contact is at localhost", log)
         self.assertNotIn("hunter2", log)
 
+    def test_the_overview_says_that_a_service_works_only_after_an_accepted_push(self):
+        service = self.serve()
+        with self.cluster(1, ["--push-private", "127.0.0.1", "--push-delay-seconds", "1"]) as cluster:
+            [node] = cluster.nodes
+
+            def has_worked():
+                services = json.loads(admin(node, "/admin/v1/overview"))["services"]
+                return next(each.get("hasWorked") for each in services if each["name"] == "webPush")
+
+            self.assertIsNone(has_worked())
+            for status, expected in [(400, False), (201, True), (400, False)]:
+                bob = Device(node).subscribe(service.url)
+                service.answers[bob.path] = [(status, {}, b"")]
+                Device(node).send(bob.name)
+                wait_for(f"the result of status {status}", lambda expected=expected: has_worked() is expected)
+
     @pytest.mark.needs("root")
     def test_a_private_authority_adds_to_those_of_the_system(self):
         system = self.folder / "system"

@@ -9,7 +9,7 @@ public struct StatusPage: Equatable, Sendable {
     public var progress: MoveProgress?
     /// The options that make suggested commands ask the same node: empty, or ` --node NAME`.
     public var suffix: String
-    /// The losses that nobody has accepted, in words.
+    /// The losses that nobody has accepted, or the loss of the ring, in words.
     public var lossLines: [String] = []
 
     /// Creates a page.
@@ -78,7 +78,7 @@ public struct StatusPage: Equatable, Sendable {
 
     /// What the state means and what to do, the worst problem first.
     public var advice: [String] {
-        guard let ring else { return adviceWithoutRing }
+        guard let ring else { return lossLines.isEmpty ? adviceWithoutRing : lossLines }
         let lines = slotLines(ring) + lossLines + nodeLines(ring) + moveLines
         guard lines.isEmpty else { return lines }
         let copies: String =

@@ -36,7 +36,7 @@ struct DoctorCommand: AsyncParsableCommand {
         if !findings.contains(where: { $0.check == "clock" }), service.isClockSynchronized == nil {
             findings.append(Finding(.warning, "clock", "not checked against a time service. Make sure that one runs."))
         }
-        if files.exists(files.clusterID), !service.hasRing {
+        if files.exists(files.clusterID), !service.hasRing, await !service.hasLostRing() {
             return findings + [Finding(.failed, "node", "its data is not in \(service.data). For advice: roost setup")]
         }
         guard await service.isRunning() else {

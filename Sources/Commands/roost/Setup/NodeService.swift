@@ -3,6 +3,7 @@ import Foundation
 import RoostConnection
 import RoostCore
 import RoostOperator
+import RoostOverview
 
 /// The node of a settings file. systemd runs it if the file is the package's; otherwise the operator does.
 struct NodeService {
@@ -35,6 +36,15 @@ struct NodeService {
             return true
         } catch ClientError.refused(_, _, code: "STARTING", _) {
             return orStarting
+        } catch {
+            return false
+        }
+    }
+
+    /// Whether the node runs, and says that it has data but no ring.
+    func hasLostRing() async -> Bool {
+        do {
+            return await OverviewChecks(node: try option()).view?.hasLostRing == true
         } catch {
             return false
         }

@@ -24,18 +24,29 @@ struct OverviewChecks {
 
     var lossLines: [String] {
         guard let view else { return [] }
+        guard view.ring != nil else {
+            return view.hasLostRing == true ? view.problems.flatMap { [$0.sentence, $0.hint].compactMap { $0 } } : []
+        }
         return view.problems.filter { $0.kind == "dataLost" }.map(\.sentence) + view.lossLines
     }
 
     var findings: [Finding] {
         guard let view else { return [unchecked] }
         return view.problems.filter { !Self.shown.contains($0.kind) }.map(Self.finding)
-            + view.members.filter(\.answers).map { reading(of: $0, now: view.atMs) }
+            + otherCertificates(in: view) + view.members.filter(\.answers).map { reading(of: $0, now: view.atMs) }
     }
 
     /// All that makes `roost status --check` fail.
     func troubles(except kind: String) -> [Finding] {
         view?.problems.filter { $0.severity >= .warning && $0.kind != kind }.map(Self.finding) ?? [unchecked]
+    }
+
+    /// `FeatureChecks` sees only this node's client port. The overview may be some seconds behind, so it only warns.
+    private func otherCertificates(in view: Overview) -> [Finding] {
+        let own: [NodeFigures.Certificate] = view.members.first { $0.name == view.node }?.figures?.certificates ?? []
+        let hasPeerCertificate: Bool = own.contains { $0.port == "peer" }
+        return view.problems.filter { $0.kind == "certificate" && ($0.nodes != [view.node] || hasPeerCertificate) }
+            .map { Finding(.warning, "certificate", $0.sentence) }
     }
 
     private var unchecked: Finding {
@@ -54,7 +65,7 @@ struct OverviewChecks {
             return seconds < 2 ? "just now" : "\(Words.span(seconds: seconds)) ago"
         }
         return Finding(
-            node.hasReadDisks ? .ok : .warning, "disks",
+            node.hasReadDisks(at: now) ? .ok : .warning, "disks",
             "Read in full on \(node.name), to find damage: the log \(age(node.figures?.logCheckedAtMs)), "
                 + "the files \(age(node.figures?.mediaCheckedAtMs)).")
     }

@@ -105,6 +105,7 @@ extension SetupCommand {
             throw Refused(
                 """
                 This host was in a cluster, but its data is not in \(service.data). Check that the disk is mounted.
+                If only the files ring and ring.copy are lost, start the node and follow roost status.
                 If the data is lost, get a token on another member: roost setup --join TOKEN --replace
                 If all hosts have lost their data, and you have a backup: roost setup --restore
                 To begin a new, empty cluster, delete the files in \(files.folder).

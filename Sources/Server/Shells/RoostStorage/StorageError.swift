@@ -32,11 +32,14 @@ public enum StorageError: Error, Equatable, Sendable {
     /// The caller rejected a replayed record.
     case replayRefused(at: LogLocation, reason: String)
 
-    /// Whether the system says that stored bytes are gone. A lack of descriptors, memory or rights may pass.
+    /// Whether stored bytes are gone. A lack of descriptors, memory or rights may pass.
     var isLossOfBytes: Bool {
-        guard case .system(_, _, let code) = self else { return false }
+        switch self {
         // File systems report their own wrong checksums and structures with the last two.
-        return [EIO, ENOENT, EBADMSG, EUCLEAN].contains(code)
+        case .system(_, _, let code): [EIO, ENOENT, EBADMSG, EUCLEAN].contains(code)
+        case .controlFileDamaged, .controlFileTooLong: true
+        default: false
+        }
     }
 
     /// The error of a failed system call, from `errno`. Call it right after the failure.
@@ -63,6 +66,11 @@ extension StorageError: CustomStringConvertible {
             "\(path) is missing, but the directory contains data: \(StorageError.remedy)"
         case .identityDamaged(let path):
             "\(path) is damaged: \(StorageError.remedy)"
+        case .controlFileDamaged(let path) where path.hasSuffix("/ring"):
+            """
+            \(path) is damaged: restore the file, or replace this node with one that has an empty data directory. If \
+            it is the only node, delete ring and ring.copy, start it, and follow roost status
+            """
         case .controlFileDamaged(let path): "\(path) is damaged: \(StorageError.remedy)"
         case .controlFileTooLong(let path, let bytes, let limit):
             "\(path) has \(bytes) bytes, more than \(limit), so it is damaged: \(StorageError.remedy)"

@@ -18,7 +18,8 @@ export function changesPanel({ changes, atMs }) {
 
 /** @param {Overview} view */
 export function servicesPanel({ services, atMs }) {
-    const rows = services.map(({ name, failingOn, hasWorked, failingSinceMs = atMs, reason = "no reason is known" }) => {
+    const rows = services.map((service) => {
+        const { name, failingOn, hasWorked, failingSinceMs = atMs, reason = "no reason is known" } = service;
         const fails = failingOn.length > 0;
         const state = fails ? badge(`Fails since ${moment(failingSinceMs, atMs)}`, "warning")
             : hasWorked === undefined ? "Not used yet"

@@ -116,7 +116,7 @@ export function diskPanel({ nodes, backup, backupKnown, atMs }) {
     return panel("Disks and backup", "third", facts([
         tightestDisk("Messages", nodes, "logDisk"), tightestDisk("Media", nodes, "mediaDisk"),
         ["Last backup", backup ? `${duration(atMs - backup.atMs)} ago` : backupKnown ? "never" : "not known"],
-        ["Read in full", isRead ? `${duration(Math.max(0, atMs - readAtMs))} ago` : "not on every node"],
+        ["Read in full", isRead ? `${duration(Math.max(0, atMs - readAtMs))} ago` : "not yet on every node"],
         ["Certificates", days === Infinity ? "none" : left],
     ]));
 }

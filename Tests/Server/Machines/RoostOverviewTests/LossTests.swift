@@ -85,6 +85,9 @@ struct LossTests {
         var (scene, health) = (Scene(), ServiceHealth(failuresMin: 3))
         scene.parts[1].figures.logCheckedAtMs = nil
         #expect(scene.survey().headline.hasSuffix("Not checked yet: the stored data of n2."))
+        scene.parts[3].figures.logCheckedAtMs = Scene.start - .days(8)
+        #expect(scene.survey().headline.hasSuffix("the stored data of n2 and n4."))
+        health.answered()
         scene.parts[2].services["apns"] = health.state(now: .zero)
         #expect(scene.survey().services.map(\.hasWorked) == [nil])
         health.succeeded()

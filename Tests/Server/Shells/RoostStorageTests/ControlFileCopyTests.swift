@@ -43,12 +43,12 @@ import Testing
         #expect(try DataDirectory.open(scratch.data).boot == 4)
     }
 
-    @Test func `after a release without copies, an outdated copy never stands in for a damaged ring`() throws {
+    @Test(arguments: [Harm.flip, .removal])
+    func `after a release without copies, an outdated copy never stands in for the ring`(harm: Harm) throws {
         for name in ["ring.copy", "identity.copy"] { try spoil(name, .olderCopy) }
         #expect(try DataDirectory.read("ring", in: scratch.data) == [2])
-        try spoil("ring", .flip)
+        try spoil("ring", harm)
         let error = StorageError.controlFileDamaged(path: scratch.data + "/ring")
         #expect(throws: error) { try DataDirectory.read("ring", in: scratch.data) }
-        #expect("\(error)".contains("roost restore"))
     }
 }

@@ -63,6 +63,37 @@ import Testing
         #expect(try start().report.corruptions.filter(\.hasLostHeads).map(\.segment) == [2])
     }
 
+    @Test(arguments: ["/log/segments", "/log-lengths"], [Harm.flip, .removal])
+    func `a check heals either list`(list: String, harm: Harm) throws {
+        let log = try OpenLog(scratch.data)
+        try harm.apply(to: scratch.data + list, at: list == "/log-lengths" ? 50 : 20)
+        log.check()
+        log.close()
+        try scratch.remove(list == "/log-lengths" ? "data/log/segments" : "data/log-lengths")
+        try Harm.removal.apply(to: try scratch.segments()[0], at: 0)
+        #expect(try start().report.corruptions.map(\.segment) == [1])
+    }
+
+    /// A power failure keeps the synced bytes, some of the later ones, and any earlier state of the lengths.
+    @Test(arguments: [0, 1, 100]) func `a power failure is no loss`(unsyncedBytes: Int) throws {
+        let log = try OpenLog(scratch.data)
+        var notes: [[UInt8]] = [[], try scratch.bytes(scratch.path + "/crash/log-lengths")]
+        for number in 3..<6 {
+            notes.append(try scratch.bytes(scratch.data + "/log-lengths"))
+            _ = try log.append([.numbered(number)])
+        }
+        notes.append(try scratch.bytes(scratch.data + "/log-lengths"))
+        for place in notes.indices { try scratch.copy(to: "failure\(place)") }
+        log.close()
+        for (place, note) in notes.enumerated() {
+            let open: String = try #require(scratch.segments("failure\(place)/log").last)
+            try scratch.write(try scratch.bytes(open) + [UInt8](repeating: 0, count: unsyncedBytes), to: open)
+            try scratch.write(note, to: scratch.path + "/failure\(place)/log-lengths")
+            let report = try start("failure\(place)").report
+            #expect(report.corruptions.isEmpty && report.records == 6 && report.tornBytes == unsyncedBytes)
+        }
+    }
+
     /// Older lengths are also what a run of release 0.7 leaves.
     @Test(arguments: ["/log/segments", "/log-lengths"], [Harm.flip, .removal, .olderCopy])
     func `either list alone tells a cleaned segment from a missing one`(list: String, harm: Harm) throws {

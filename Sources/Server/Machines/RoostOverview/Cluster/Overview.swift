@@ -28,6 +28,8 @@ package struct Overview: Codable, Sendable {
     package var losses: [LossNote]?
     /// False if a member that answers has not told its losses.
     package var lossesKnown: Bool?
+    /// True if the node that has asked has records in its log, and no ring.
+    package var hasLostRing: Bool?
     /// The nodes that did not answer.
     package var silent: [String] = []
     /// The troubled ones first.

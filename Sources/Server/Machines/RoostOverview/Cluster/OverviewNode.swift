@@ -57,7 +57,11 @@ package struct OverviewNode: Codable, Sendable {
 
     package var isMember: Bool { standing != nil && standing != "removed" }
 
-    package var hasReadDisks: Bool { figures?.logCheckedAtMs != nil && figures?.mediaCheckedAtMs != nil }
+    /// The log is read every day. A reading that is over a week old means that the later ones do not end.
+    package func hasReadDisks(at now: WallTime) -> Bool {
+        guard let log = figures?.logCheckedAtMs, figures?.mediaCheckedAtMs != nil else { return false }
+        return now.since(log) < .days(7)
+    }
 
     var hasHangingDisk: Bool { figures?.diskWaitMs ?? 0 > 5000 }
 

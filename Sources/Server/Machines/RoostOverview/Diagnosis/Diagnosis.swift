@@ -17,9 +17,9 @@ struct Diagnosis {
         let singles: [Finding?] = [
             absence, brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
-            regionAway, regionLink,
+            regionAway, regionLink, dataLost,
         ]
-        let all: [Finding] = (singles + [dataLost]).compactMap { $0 } + services
+        let all: [Finding] = singles.compactMap { $0 } + services
         return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
             .sorted { $0.severity > $1.severity }
     }
@@ -30,7 +30,7 @@ struct Diagnosis {
     }
 
     private var unchecked: String {
-        let unread: [OverviewNode] = members.filter { !$0.hasReadDisks }
+        let unread: [OverviewNode] = members.filter { !$0.hasReadDisks(at: view.atMs) }
         let parts: [String?] = [
             unread.isEmpty ? nil : "the stored data of \(unread.names)",
             view.lossesKnown == false ? "the losses of other nodes" : nil, view.backupKnown ? nil : "the last backup",
@@ -57,6 +57,12 @@ struct Diagnosis {
             finding.hint = nil
             (finding.cause, finding.effect) = ("this node is not in the cluster", "it serves nobody")
             (finding.advice, finding.command) = ("on \(member.name), run", "roost add \(Words.argument(view.node))")
+        } else if view.hasLostRing == true {
+            finding.cause = "\(view.node) has data, but has lost the files ring and ring.copy"
+            finding.advice = "start the other members, or if there were none, keep the data with"
+            finding.command = "roost init"
+            finding.hint =
+                "Give it the same `--slots` as before. With S3 or regions, first read the manual's page about damage."
         }
         return finding
     }

@@ -17,7 +17,7 @@ package struct NodeFigures: Codable, Sendable {
     }
 
     package var uptimeMs: UInt64 = 0
-    /// How long the log has waited for its current write or sync.
+    /// How long it has waited for its oldest read, write or sync.
     package var diskWaitMs: UInt64 = 0
     /// The longest pause of an event loop in the last one to two minutes.
     package var pauseMaxMs: Double = 0

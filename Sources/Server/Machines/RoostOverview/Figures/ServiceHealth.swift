@@ -30,6 +30,16 @@ package struct ServiceHealth: Sendable {
         (failures, hasWorked) = (0, true)
     }
 
+    /// The service has answered as it should, although it has not done what was asked.
+    package mutating func answered() {
+        failures = 0
+    }
+
+    /// Notes the result of a request that neither begins nor ends a failure.
+    package mutating func note(hasWorked: Bool) {
+        self.hasWorked = hasWorked
+    }
+
     package mutating func failed(_ reason: String, now: Instant) {
         if failures == 0 || now.since(last) > Self.failureLifetime { (failures, first) = (0, now) }
         (failures, last, self.reason, hasWorked) = (failures + 1, now, reason, false)

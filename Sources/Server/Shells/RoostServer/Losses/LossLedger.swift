@@ -44,7 +44,7 @@ final class LossLedger: Sendable {
         }
         attempt("list the folder damaged") { keys = try kept.keys() }
         if !isRead, keys.isEmpty { keys = [Self.newKey()] }
-        state.withLock { ($0.book, $0.saved) = (stored, keys.isEmpty ? stored : nil) }
+        state.withLock { ($0.book, $0.saved) = (stored, keys == Set(stored.open.map(\.key)) ? stored : nil) }
         // These have the lowest version, so the real entry wins, from the file or from another node.
         edit { book in for key in keys { book.take(newLoss(Loss.lostRecord, key: key)) } }
     }

@@ -7,10 +7,7 @@ import RoostStorage
 enum RingFile {
     static let name = "ring"
     /// For a node that has data and no ring.
-    static let lossText: String = """
-        the files ring and ring.copy are missing, but the log contains data. If this is the only node, stop it, move \
-        its data directory aside, start it, and bring back a backup with roost restore
-        """
+    static let lossText: String = "the files ring and ring.copy are missing, but the log has data: see roost status"
 
     /// Reads the ring; `nil` if there is none. Refuses a version that the program cannot open.
     static func read(in directory: String, offer: VersionOffer) throws -> EpochRecord? {

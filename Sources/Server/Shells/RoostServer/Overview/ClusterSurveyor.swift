@@ -4,6 +4,7 @@ import RoostCore
 import RoostMembership
 import RoostOverview
 import RoostRing
+import RoostStorage
 import RoostTransport
 
 /// Asks all nodes for their figures, and runs the `OverviewMachine`. All callers share one survey.
@@ -92,6 +93,7 @@ actor ClusterSurveyor {
             return node
         }
         (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
+        if record == nil, control.log.report.records > 0 { view.hasLostRing = true }
         view.region = record?.region?.name
         // A backup is noted after its end, so it does not contain its own note.
         view.backup = record?.restoration.map { LastBackup(atMs: $0.backupAt) }

@@ -53,6 +53,7 @@ actor NodeMeter {
         part.figures.uptimeMs = now.since(start).nanoseconds / 1_000_000
         part.figures.diskWaitMs = control.log.diskWait.nanoseconds / 1_000_000
         part.figures.pauseMaxMs = Double(LongestTicks.ofProcess.recent.nanoseconds / 1000) / 1000
+        part.figures.logCheckedAtMs = control.log.lastCheck
         part.figures.settingMistakes = settings.mistakes.count
         part.figures.isDrained = !drain.report.isOpen
         if let (space, reserve) = control.log.space {

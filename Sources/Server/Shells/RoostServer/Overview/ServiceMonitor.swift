@@ -27,13 +27,17 @@ final class ServiceMonitor: Sendable {
 
     func succeeded(_ name: String) {
         isDown.store(false, ordering: .relaxed)
-        services.withLock { $0[name, default: fresh].succeeded() }
+        update(name) { $0.succeeded() }
+    }
+
+    func update(_ name: String, _ change: (inout ServiceHealth) -> Void) {
+        services.withLock { change(&$0[name, default: fresh]) }
     }
 
     func failed(_ name: String, _ reason: String, isOutage: Bool = false) {
         isDown.store(isOutage, ordering: .relaxed)
         let text: String = reason.excerpt(bytesMax: Self.reasonBytesMax)
-        services.withLock { $0[name, default: fresh].failed(text, now: Clock.now) }
+        update(name) { $0.failed(text, now: Clock.now) }
     }
 }
 

@@ -1,6 +1,7 @@
 import Logging
 import Metrics
 import RoostCore
+import RoostOverview
 import RoostPush
 import RoostPushSender
 
@@ -53,13 +54,15 @@ struct PushMonitor {
         warn(text, of: push, outcome: failure.outcome.rawValue)
     }
 
-    /// Any user can subscribe with a bad token or at a server that fails. So refusals do not count, and unknown
-    /// servers count only if the operator runs some.
+    /// Any user can subscribe with a bad token or at a server that fails. So refusals do not count as failures,
+    /// and unknown servers count only if the operator runs some. But only an accepted push shows that a service works.
     private func judge(_ push: Push, _ failure: PushFailure?) {
-        guard let name = WellKnownServer.name(of: push.server) ?? (hasOwnServers ? push.service.rawValue : nil) else {
-            return
+        let known: String? = WellKnownServer.name(of: push.server)
+        for name in [push.service.rawValue, known].compactMap({ $0 }) where failure?.outcome != .gone {
+            services.update(name) { $0.note(hasWorked: failure == nil) }
         }
-        guard let failure, failure.outcome != .gone else { return services.succeeded(name) }
+        guard let name = known ?? (hasOwnServers ? push.service.rawValue : nil) else { return }
+        guard let failure, failure.outcome != .gone else { return services.update(name) { $0.answered() } }
         if failure.outcome == .failed || push.service == .webhook { services.failed(name, "\(failure)") }
     }
 

@@ -4,6 +4,7 @@ import RoostControl
 import RoostCore
 import RoostNode
 import RoostRing
+import RoostStorage
 import RoostTransport
 
 /// Describes the cluster for a backup, and takes it through the stages of a restore. Each request may be repeated.
@@ -72,6 +73,7 @@ struct RestorationResources: Sendable {
     private func check(_ request: RestorationRequest, in record: EpochRecord?) async throws {
         let wanted: Restoration = try request.restoration(at: Clock.wallTime)
         guard let record else {
+            guard control.log.report.records == 0 else { throw AdminRefusal.hasAccounts }
             if request.create == nil { throw AdminRefusal.nodesWait }
             return
         }

@@ -74,8 +74,6 @@ struct ControlFilePair {
     private func read(_ file: ControlFile, isDamaged: inout Bool) throws(StorageError) -> [UInt8]? {
         do throws(StorageError) {
             return try file.read(fromDisk: true)
-        } catch .controlFileDamaged(_), .controlFileTooLong {
-            isDamaged = true
         } catch {
             guard error.isLossOfBytes else { throw error }
             isDamaged = true

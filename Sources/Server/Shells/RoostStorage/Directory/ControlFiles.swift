@@ -22,8 +22,12 @@ final class ControlFiles: Sendable {
     func read(_ name: String) throws(StorageError) -> [UInt8]? {
         guard !ControlFiles.dispensable.contains(name) else { return try pair(name).first.read() }
         return try contents.withLock { contents throws(StorageError) in
-            if ControlFiles.promises.contains(name), try areCopiesOutdated() { _ = try pair(name).first.read() }
             let content: [UInt8]? = try pair(name).read()
+            if content != nil, ControlFiles.promises.contains(name), try areCopiesOutdated() {
+                guard try pair(name).readBoth().first != nil else {
+                    throw .controlFileDamaged(path: pair(name).first.path)
+                }
+            }
             if contents[name] == nil { contents[name] = content }
             return content
         }

@@ -17,6 +17,8 @@ enum LogCommand: Sendable {
     case repaired(segment: UInt32, parts: Int)
     /// Seal the segment if it is still open.
     case seal(segment: UInt32)
+    /// Write both lists of segments again: either may be damaged or missing by now.
+    case renewLists
     /// The active key may have changed.
     case keysChanged
     /// The shards are ready for results that they did not ask for.

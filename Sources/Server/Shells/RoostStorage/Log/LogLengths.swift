@@ -116,6 +116,8 @@ final class LogLengthsWriter {
     private let onFailure: (StorageError) -> Void
     /// `nil` before the first list, and from a failure to the next list.
     private var file: OpenFile?
+    /// On a full disk, the log writes its lists again with each group. Only the first failure in a row is reported.
+    private var isFailing: Bool = false
 
     init(directory: String, files: any FileSystem, onFailure: @escaping (StorageError) -> Void) {
         path = LogLengths.path(in: directory)
@@ -133,7 +135,7 @@ final class LogLengthsWriter {
         do throws(StorageError) {
             file = try files.open(path, files.exists(path) ? .update : .create)
         } catch {
-            return onFailure(error)
+            return failed(error)
         }
         write(LogLengths.mark(open, position: position) + LogLengths.list(entries))
     }
@@ -147,10 +149,15 @@ final class LogLengthsWriter {
         guard let file else { return }
         do throws(StorageError) {
             try bytes.reading { bytes throws(StorageError) in try files.write(file, at: 0, bytes) }
+            isFailing = false
         } catch {
-            close()
-            onFailure(error)
+            failed(error)
         }
+    }
+
+    private func failed(_ error: StorageError) {
+        close()
+        if !exchange(&isFailing, with: true) { onFailure(error) }
     }
 
     private func close() {

@@ -29,6 +29,8 @@ extension LogWriterThread {
             table.update(segment) { $0.damage += parts }
         case .seal(let segment):
             damagedOpenSegment = segment
+        case .renewLists:
+            isListDue = true
         case .repaired(let segment, _) where lost.contains(segment):
             lost.removeAll { $0 == segment }
             isListDue = true

@@ -19,8 +19,6 @@ struct SegmentList {
         do throws(StorageError) {
             guard let bytes = try file.read() else { return [] }
             return try decode(bytes)
-        } catch .controlFileDamaged(_), .controlFileTooLong {
-            return []
         } catch {
             guard error.isLossOfBytes else { throw error }
             return []

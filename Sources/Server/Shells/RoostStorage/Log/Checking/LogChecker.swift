@@ -29,6 +29,7 @@ final class LogChecker {
     private let reader: LogReader
     private let reporter: DamageReporter
     private let queue: CommandQueue<Request>
+    private let log: CommandQueue<LogCommand>
     private let status: LogStatus
     private let options: LogOptions
     private let logger: Logger
@@ -48,6 +49,7 @@ final class LogChecker {
         self.directory = directory
         reader = reading.reader
         reporter = reading.reporter
+        log = reading.log
         self.queue = queue
         self.status = status
         self.options = options
@@ -77,6 +79,7 @@ final class LogChecker {
     private func pass() -> Bool {
         passBytes = 0
         attempt { () throws(StorageError) in try directory.healControlFiles(logger) }
+        log.push(.renewLists, .urgent)
         var left: [UInt32] = reader.snapshot.keys.sorted()
         while !left.isEmpty, !isInterrupted {
             left.removeAll { number in

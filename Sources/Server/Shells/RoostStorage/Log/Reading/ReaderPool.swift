@@ -21,9 +21,9 @@ final class ReaderPool: Sendable {
 
     let reader: LogReader
     let reporter: DamageReporter
+    let log: CommandQueue<LogCommand>
     private let small: PoolQueue<Job>
     private let bulk: PoolQueue<Job>
-    private let log: CommandQueue<LogCommand>
     private let options: LogOptions
     private let logger: Logger
     private let deliver: @Sendable (Int, [LogCompletion]) -> Void
