@@ -44,7 +44,7 @@ def test_a_single_node_that_has_lost_both_rings_keeps_its_data(roost, start_clus
     node.start()
     node.wait_until_ready("/livez")
     for text in run(roost, "status", "--check", *data, code=2), run(roost, "status", *data):
-        assert "n0 has data, but has lost the files ring" in text and "keep the data with `roost init`" in text
+        assert "ring.copy are missing on n0, which has data" in text and "keep the data with `roost init`" in text
     assert "HAS_DATA" in run(roost, "restore", tmp_path / "backups", "--expect", 1, *data, code=1)
 
     run(roost, "init", "--slots", 64, *data)

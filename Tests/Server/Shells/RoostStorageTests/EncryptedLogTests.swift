@@ -22,11 +22,16 @@ import Testing
 
     @Test func `a start cuts off a torn end, and encrypts the index that it adds`() throws {
         let log = try open([old])
-        for record in records { _ = try log.append([record]) }
+        var lengths: [UInt8] = []
+        for record in records {
+            lengths = try scratch.bytes(scratch.data + "/log-lengths")
+            _ = try log.append([record])
+        }
         let path = try #require(scratch.segments().last)
         let torn = Array(try scratch.bytes(path).dropLast())
         log.close()
         try scratch.write(torn, to: path)
+        try scratch.write(lengths, to: scratch.data + "/log-lengths")
 
         for isTorn in [true, false] {
             let log = try open([old])

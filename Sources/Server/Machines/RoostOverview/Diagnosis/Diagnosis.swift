@@ -58,7 +58,7 @@ struct Diagnosis {
             (finding.cause, finding.effect) = ("this node is not in the cluster", "it serves nobody")
             (finding.advice, finding.command) = ("on \(member.name), run", "roost add \(Words.argument(view.node))")
         } else if view.hasLostRing == true {
-            finding.cause = "\(view.node) has data, but has lost the files ring and ring.copy"
+            finding.cause = "the files ring and ring.copy are missing on \(view.node), which has data"
             finding.advice = "start the other members, or if there were none, keep the data with"
             finding.command = "roost init"
             finding.hint =
