@@ -67,6 +67,7 @@ struct OverviewChecks {
         return Finding(
             node.hasReadDisks(at: now) ? .ok : .warning, "disks",
             "Read in full on \(node.name), to find damage: the log \(age(node.figures?.logCheckedAtMs)), "
-                + "the files \(age(node.figures?.mediaCheckedAtMs)).")
+                + "the files \(age(node.figures?.mediaCheckedAtMs))."
+                + (node.figures?.hasBucket == true ? " Not read: the bytes of the files in S3." : ""))
     }
 }

@@ -34,6 +34,7 @@ public struct ShardMachine: Sendable {
     private var catchUp: CatchUp?
     /// The cluster's time of day, derived from the clocks of several nodes.
     private var wallClocks = WallClocks()
+    private var expiryTimes: ExpiryTimes?
 
     /// Makes an empty shard.
     /// - Parameters:
@@ -75,6 +76,12 @@ public struct ShardMachine: Sendable {
         gateway.setDeviceIdleDays(days)
     }
 
+    /// Delays expiry after a jump of the nodes' time of day. By default it follows at once.
+    public mutating func setExpiryTimes(_ times: ExpiryTimes) {
+        expiryTimes = times
+        gateway.adopt(times, clock: .highest)
+    }
+
     /// Says whether the shard's event loop is mostly idle: then receipts for people do not gather. Default `false`.
     public mutating func setLoopIdle(_ isIdle: Bool) {
         gateway.setLoopIdle(isIdle)
@@ -109,6 +116,8 @@ public struct ShardMachine: Sendable {
     ///   - actions: receives the resulting actions.
     public mutating func timerFired(now: Instant, wallTime: WallTime, into actions: inout [ShardAction]) {
         let wallTime = wallClocks.time(wallTime, now: now)
+        let expiryTime: WallTime = expiryTimes?.follow(wallTime, now: now).messages ?? wallTime
+        if let expiryTimes { gateway.adopt(expiryTimes, clock: wallTime) }
         let appends = replica.pendingAppends
         for peer in wallClocks.tick(now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
@@ -116,7 +125,7 @@ public struct ShardMachine: Sendable {
         gateway.timerFired(now: now, into: &actions)
         handoff.timerFired(replica: &replica, now: now, into: &actions)
         // Until other nodes confirm the clock, nothing expires.
-        replica.timerFired(now: now, wallTime: wallClocks.isCertain ? wallTime : nil, into: &actions)
+        replica.timerFired(now: now, wallTime: wallClocks.isCertain ? expiryTime : nil, into: &actions)
         for gap in replica.takeOverdueGaps() { gateway.close(gap, now: now, into: &actions) }
         deletionCheck.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)
         presence.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)

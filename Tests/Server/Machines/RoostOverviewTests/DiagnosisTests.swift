@@ -25,6 +25,15 @@ import Testing
             $0.lose(.refused, 2, 3, 4)
             for node in 0...1 { $0.nodes[node].state = "cutOff" }
         },
+        Trouble(.warning, "the time on n1…is 730 days later than expected…only in 24 hours…`timedatectl`") {
+            for node in 0..<5 {
+                $0.parts[node].figures.clockJump = .init(aheadMs: 730 * 86_400_000, waitLeftMs: 86_400_000)
+            }
+        },
+        Trouble(.notice, "the time on n3 is 21 days later than expected") {
+            $0.parts[2].figures.clockJump = .init(aheadMs: 21 * 86_400_000, waitLeftMs: 86_400_000)
+        },
+        Trouble(.warning, "n3 has 2 damaged or missing files…`sudo dmesg`") { $0.parts[2].figures.filesInRepair = 2 },
         Trouble(.warning, "n3 hangs…`sudo systemctl restart roost`") { $0.lose(.hanging, 2) },
         Trouble(.warning, "n1 cannot reach n3 (a network partition, or a host is down)…`ping 10.0.0.3`") {
             $0.lose(.noRoute, 2)

@@ -246,7 +246,7 @@ import Testing
             Issue.record("the file is gone")
             return
         }
-        for index in 0..<4 { #expect(await !store.isDamaged(index, of: file)) }
+        #expect(await store.damagedParts(of: file) == [])
         #expect(await store.files(in: Int(file.bytes[0])).map(\.file) == [file])
         #expect(store.usage == MediaUsage(files: 1, bytes: Self.bytes.count))
 
@@ -254,13 +254,10 @@ import Testing
         var onDisk = try scratch.bytes(path)
         onDisk[2 * FileID.partBytes + 5] ^= 1
         try scratch.write(onDisk, to: path)
-        _ = files.takeBytesRead()
-        #expect(await store.isDamaged(2, of: file))
-        #expect(files.takeBytesRead() < FileID.partBytes + 10_000, "the pause between two parts is the caller's")
-        #expect(await !store.isDamaged(3, of: file))
+        #expect(await store.damagedParts(of: file) == [2])
         #expect(await store.put(1, part(2), file, record) == .refused(.wrongHash))
         #expect(await store.put(2, part(2), file, record) == .done)
-        #expect(await !store.isDamaged(2, of: file))
+        #expect(await store.damagedParts(of: file) == [])
 
         store.remove(file, listedAs: record)
         #expect(await store.ask(.copy(file, record)) == .refused(.gone), "the node asks for a copy")
@@ -454,16 +451,17 @@ import Testing
 
 extension MediaStore {
     /// Sends a request and waits for the answer.
-    fileprivate func ask(_ request: MediaRequest, _ body: [UInt8] = []) async -> MediaAnswer {
+    func ask(_ request: MediaRequest, _ body: [UInt8] = []) async -> MediaAnswer {
         await withCheckedContinuation { continuation in
             perform(request, body: ByteBuffer(bytes: body)) { answer, _ in continuation.resume(returning: answer) }
         }
     }
 
-    fileprivate func isDamaged(_ part: Int, of file: FileID) async -> Bool {
-        await withCheckedContinuation { continuation in
-            verify(part: part, of: file) { continuation.resume(returning: $0) }
-        }
+    func damagedParts(of file: FileID) async -> Set<Int>? {
+        var pace = CheckPace.brisk
+        _ = await examine(file, at: &pace)
+        guard let fault = fault(of: file) else { return [] }
+        return fault.parts
     }
 
     fileprivate func digest(of file: FileID) async -> [UInt8]? {
@@ -478,7 +476,7 @@ extension MediaStore {
         return listings
     }
 
-    fileprivate func put(_ part: Int, _ bytes: [UInt8], _ file: FileID, _ record: StoredFile) async -> MediaAnswer {
+    func put(_ part: Int, _ bytes: [UInt8], _ file: FileID, _ record: StoredFile) async -> MediaAnswer {
         await withCheckedContinuation { continuation in
             put(part: part, ByteBuffer(bytes: bytes), of: file, record) { continuation.resume(returning: $0) }
         }

@@ -6,7 +6,7 @@ public struct IndexedFile: Sendable {
     typealias Key = (UInt64, UInt64, UInt64, UInt64)
 
     let key: Key
-    /// A hash of the record. It is 0 if the bytes are lost, so that the file counts as missing.
+    /// A hash of the record. It is 0 if the bytes are lost or damaged, so that the file counts as missing.
     public let digest: UInt64
     /// The length of the file if its bytes are on this disk, otherwise 0.
     public let storedBytes: Int
@@ -17,11 +17,12 @@ public struct IndexedFile: Sendable {
 
     /// Describes a file on this disk. With `filesMove`, a record without bytes stands for an object in the bucket.
     public init(
-        _ file: FileID, _ record: StoredFile, hasBytes: Bool, filesMove: Bool, limits: MediaLimits, now: WallTime
+        _ file: FileID, _ record: StoredFile, hasBytes: Bool, isDamaged: Bool = false, filesMove: Bool,
+        limits: MediaLimits, now: WallTime
     ) {
         let isKept: Bool = record.isKept(at: now)
         key = IndexedFile.key(of: file)
-        digest = hasBytes || filesMove || !isKept ? SHA256.hash64(record.encode()) : 0
+        digest = !isDamaged && (hasBytes || filesMove || !isKept) ? SHA256.hash64(record.encode()) : 0
         storedBytes = hasBytes ? record.length : 0
         let end: WallTime = hasBytes || isKept ? record.keptUntil : record.overAt
         let renewal: WallTime =
@@ -42,11 +43,6 @@ public struct IndexedFile: Sendable {
 
     /// The accounts that kept the file when its record was last read.
     public var holders: [UserName] { firstHolder.map { [$0] + otherHolders } ?? [] }
-
-    /// Whether it is this file's turn, which it is in one of `interval` rounds.
-    public func hasTurn(inRound round: Int, of interval: Int) -> Bool {
-        Int(key.1 % UInt64(interval)) == round % interval
-    }
 
     static func key(of file: FileID) -> Key {
         func word(_ start: Int) -> UInt64 {

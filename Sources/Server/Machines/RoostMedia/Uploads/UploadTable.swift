@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFiles
 
 /// The uploads that an owner knows, and how much each account uploads.
 public struct UploadTable: Sendable {
@@ -47,6 +48,9 @@ public struct UploadTable: Sendable {
 
     /// The state of an unfinished upload.
     public func upload(_ token: UploadToken) -> OwnedUpload? { uploads[token] }
+
+    /// Whether a file has an unfinished upload. It looks at all of them.
+    public func hasUpload(of file: FileID) -> Bool { uploads.keys.contains { $0.file == file } }
 
     /// What the client declared for an upload whose file is stored.
     public func finishedTerms(of token: UploadToken) -> UploadTerms? { finished[token] }

@@ -174,6 +174,11 @@ extension GatewayMachine {
         }
         guard sessions.values[index].isLive else { return sessions.values[index].keepEarly(push) }
         if sessions.values[index].hasMoved { repeatAck(of: push, by: token, into: &actions) }
+        if isWithheld(push.body, sentAt: push.sentAt, now: now) {
+            return announced(
+                token, slot: push.slot, key: push.key, sender: push.sender, number: push.number,
+                watermark: push.watermark, by: owner, now: now, into: &actions)
+        }
         let message = ServerFrame.Message(
             from: push.sender, key: push.key, number: push.number, content: MessageContent(bytes: push.body),
             lostFrom: push.lostFrom, sentAt: push.sentAt)
@@ -207,8 +212,11 @@ extension GatewayMachine {
         for owner in owners where answer.watermark >= from {
             repairWatermark(key, of: session, sender: answer.sender, upTo: answer.watermark, at: owner, into: &actions)
         }
-        let isUnfillable = answers.silent.isEmpty && !answer.isDamaged && !answer.continues(at: from)
-        let frames = answer.messages.compactMap { message in
+        let shown = answer.messages.prefix { !isWithheld($0.body, sentAt: $0.sentAt, now: now) }
+        let isUnfillable =
+            answers.silent.isEmpty && !answer.isDamaged && !answer.continues(at: from)
+            || shown.isEmpty && !answer.messages.isEmpty
+        let frames = shown.compactMap { message in
             answer.sender.map {
                 ServerFrame.Message(
                     from: $0, key: key, number: message.number, content: MessageContent(bytes: message.body),

@@ -64,6 +64,7 @@ struct GatewayMachine: Sendable {
     var random: SeededRandom
     /// The wall clock at the latest client input. Numbers sessions, so that a later connection outranks an earlier one.
     var wallTime: WallTime = 0
+    var expiryTimes: ExpiryTimes?
     /// A buffer that is reused for every session event.
     var sessionActions: [SessionAction] = []
     /// Reads and changes of registers, including the token look-ups of new sessions.

@@ -106,9 +106,10 @@ extension GatewayMachine {
         _ account: Account, by device: DeviceID, now: Instant, into actions: inout [ShardAction]
     ) -> Account {
         var visited = account
-        visited.visit(by: device, wallTime: wallTime, idleDays: deviceIdleDays)
+        let time: WallTime = visitTime(now: now)
+        visited.visit(by: device, wallTime: time, idleDays: deviceIdleDays)
         guard visited != account else { return account }
-        let change = AccountChange.visit(device, wallTime: wallTime, idleDays: deviceIdleDays)
+        let change = AccountChange.visit(device, wallTime: time, idleDays: deviceIdleDays)
         propose(.account(change), key: Address(account.name), for: .nobody, now: now, into: &actions)
         return visited
     }

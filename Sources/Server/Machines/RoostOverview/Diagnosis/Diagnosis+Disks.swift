@@ -97,6 +97,16 @@ extension Diagnosis {
             since: worst.foundAtMs)
     }
 
+    var damagedFiles: Finding? {
+        let damaged: [OverviewNode] = members.filter { $0.figures?.filesInRepair ?? 0 > 0 }
+        guard let most = damaged.compactMap({ $0.figures?.filesInRepair }).max() else { return nil }
+        return Finding(
+            kind: .damagedFiles, severity: .warning, nodes: damaged,
+            cause: "\(damaged.phrase("has", "have")) \(Words.count(most, "damaged or missing file"))",
+            effect: "some users' files lack a copy for now", advice: "on \(damaged.names), check the disk with",
+            command: "sudo dmesg", hint: "The repair needs free space, and an answer from each other owner.")
+    }
+
     var damage: Finding? {
         let damaged: [OverviewNode] = members.filter { $0.slotsQuarantined > 0 }
         guard !damaged.isEmpty else { return nil }

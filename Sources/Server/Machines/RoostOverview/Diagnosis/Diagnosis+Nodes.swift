@@ -103,6 +103,21 @@ extension Diagnosis {
             command: "sudo timedatectl set-ntp true")
     }
 
+    /// A long stop looks the same. So it is a notice if it is short, or if a majority has seen no jump and agrees.
+    var clockJump: Finding? {
+        let jumped: [OverviewNode] = members.filter { $0.figures?.clockJump != nil }
+        let jumps: [NodeFigures.ClockJump] = jumped.compactMap { $0.figures?.clockJump }
+        guard let ahead = jumps.map(\.aheadMs).max(), let wait = jumps.map(\.waitLeftMs).min() else { return nil }
+        let steady: Int = members.count { $0.figures != nil } - jumped.count
+        let isConfirmed: Bool = 2 * steady > members.count && jumped.allSatisfy { $0.clockAheadMs == 0 }
+        return Finding(
+            kind: .clockJump, severity: isConfirmed || ahead < 86_400_000 ? .notice : .warning, nodes: jumped,
+            cause: "the time on \(jumped.names) is \(Words.span(seconds: Double(ahead) / 1000)) later than expected",
+            effect: "users' files and devices expire by it only in \(Words.span(seconds: Double(wait) / 1000))",
+            advice: "on \(jumped.names), check the clock with", command: "timedatectl",
+            hint: "If the clock is right and the node was stopped that long, this ends by itself.")
+    }
+
     /// During a move, the epoch changes too often to compare.
     var epochs: Finding? {
         let newest: Epoch = members.map(\.epoch).max() ?? 0

@@ -17,7 +17,7 @@ struct Diagnosis {
         let singles: [Finding?] = [
             absence, brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
-            regionAway, regionLink, dataLost,
+            regionAway, regionLink, dataLost, clockJump, damagedFiles,
         ]
         let all: [Finding] = singles.compactMap { $0 } + services
         return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
@@ -36,7 +36,9 @@ struct Diagnosis {
             view.lossesKnown == false ? "the losses of other nodes" : nil, view.backupKnown ? nil : "the last backup",
         ]
         let text: String = parts.compactMap { $0 }.joined(separator: "; ")
-        return text.isEmpty ? "" : " Not checked yet: \(text)."
+        let hasBucket: Bool = members.contains { $0.figures?.hasBucket == true }
+        return (text.isEmpty ? "" : " Not checked yet: \(text).")
+            + (hasBucket ? " Not checked: the bytes of the files in S3." : "")
     }
 
     /// The users of this many slots, like `30 % of users (about 15,000)`.

@@ -20,8 +20,8 @@ struct Finding {
     /// At equal severity this is the order of the page: causes, then their symptoms, then what hurts nobody yet.
     enum Kind: String, CaseIterable {
         case noCluster, partition, noMajority, restore, nodeAway, brokenLink, diskFull, slowDisk
-        case dataLost, damage, memoryFull
-        case regionAway, regionLink, wrongClock, mediaFull, s3, push, reconnectStorm, slowNode, slowSent
+        case dataLost, damage, damagedFiles, memoryFull
+        case regionAway, regionLink, wrongClock, clockJump, mediaFull, s3, push, reconnectStorm, slowNode, slowSent
         case diskFilling, certificate, epochs, oldBackup, drain, move, settings, noBackup, fewCopies
     }
 

@@ -16,6 +16,17 @@ package struct NodeFigures: Codable, Sendable {
         }
     }
 
+    /// A jump of its clock that it does not believe yet.
+    package struct ClockJump: Codable, Sendable {
+        package let aheadMs: UInt64
+        /// The running time until it deletes by the clock again.
+        package let waitLeftMs: UInt64
+
+        package init(aheadMs: UInt64, waitLeftMs: UInt64) {
+            (self.aheadMs, self.waitLeftMs) = (aheadMs, waitLeftMs)
+        }
+    }
+
     package var uptimeMs: UInt64 = 0
     /// How long it has waited for its oldest read, write or sync.
     package var diskWaitMs: UInt64 = 0
@@ -32,6 +43,11 @@ package struct NodeFigures: Codable, Sendable {
     /// When it last ended a reading of its whole log, and of all its files, by its own clock.
     package var logCheckedAtMs: WallTime?
     package var mediaCheckedAtMs: WallTime?
+    /// Damaged or missing files that are neither repaired nor recorded as lost.
+    package var filesInRepair: Int?
+    /// Whether files move to S3, where no check reads their bytes.
+    package var hasBucket: Bool?
+    package var clockJump: ClockJump?
     package var certificates: [Certificate] = []
     package var traffic = Traffic()
     package var sent = Latency()

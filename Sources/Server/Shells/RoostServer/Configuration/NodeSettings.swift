@@ -62,6 +62,8 @@ public struct NodeSettings: Equatable, Sendable {
     public var access = AccessSettings.defaults
     /// Days after which a device that has not connected is removed from its account; 0 for never.
     public var deviceIdleDays = Limits.deviceIdleDays
+    /// The running time for which deletions wait after a jump of the clock; 0 for no wait.
+    public var clockJumpWaitSeconds: Int = 24 * 3600
     /// The certificate that the node gets by itself.
     public var acme = ACMESettings()
     /// Single sign-on.

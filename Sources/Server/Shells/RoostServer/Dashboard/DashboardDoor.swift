@@ -105,7 +105,9 @@ final class DashboardDoor: Sendable {
         }
         let token: String = AdminCaller.sessionPrefix + AdminPort.newSecret()
         let session: String = hash(token)
-        guard let grant = logins.withLock({ $0.redeem(link: link, for: session, now: WallClock.now) }) else {
+        let (now, expiryTime): (WallTime, WallTime) = (WallClock.now, ExpiryClock.now)
+        guard let grant = logins.withLock({ $0.redeem(link: link, for: session, now: now, expiryTime: expiryTime) })
+        else {
             throw AdminRefusal(
                 .unauthorized, "LINK_ENDED", "this link was used, is too old, or is for another node: make a new one")
         }

@@ -37,14 +37,17 @@ public struct DashboardLogins: Sendable {
     }
 
     /// Uses up a link and begins a login; `nil` if the link is unknown, used or too old.
-    public mutating func redeem(link: String, for session: String, now: WallTime) -> Grant? {
+    /// Logins that have ended by `expiryTime`, or else by now, are deleted.
+    public mutating func redeem(
+        link: String, for session: String, now: WallTime, expiryTime: WallTime? = nil
+    ) -> Grant? {
         guard let index = links.firstIndex(where: { $0.grant.hash == link && $0.grant.expiresAtMs > now }) else {
             return nil
         }
         let used = links.remove(at: index)
         var grant: Grant = used.grant
         (grant.hash, grant.expiresAtMs) = (session, now + used.stay)
-        sessions.removeAll { $0.expiresAtMs <= now }
+        sessions.removeAll { $0.expiresAtMs <= expiryTime ?? now }
         sessions.sort { $0.expiresAtMs < $1.expiresAtMs }
         sessions = Array(sessions.suffix(Self.countMax - 1)) + [grant]
         return grant

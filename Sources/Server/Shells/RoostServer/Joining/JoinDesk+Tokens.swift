@@ -54,7 +54,7 @@ extension JoinDesk {
         let ticket = JoinTickets.Ticket(id: id, expiresAtMs: now + UInt64(seconds) * 1000)
         try await registers.update(JoinTickets.self) { (stored: inout JoinTickets?) in
             var tickets: JoinTickets = stored ?? JoinTickets()
-            guard tickets.add(ticket, now: now) else {
+            guard tickets.add(ticket, now: ExpiryClock.now.milliseconds) else {
                 throw AdminRefusal(
                     .conflict, "IMPOSSIBLE", "\(JoinTickets.countMax) tokens are open: run roost join-token --revoke")
             }

@@ -7,7 +7,7 @@ import RoostRing
 import RoostStorage
 import RoostTransport
 
-/// The last task of a node that has left the ring: offers each file until a majority of its owners have it.
+/// The last task of a node that has left the ring: offers each file until a majority of its owners have it whole.
 ///
 /// Files move more slowly than slots, so this node may have the only copy.
 struct FileHandoff {
@@ -15,6 +15,7 @@ struct FileHandoff {
     private static let retryInterval = Duration.seconds(1)
     private static let logInterval = Duration.seconds(30)
 
+    let node: NodeID
     let gateway: MediaGateway
     let store: MediaStore
     let logger: Logger
@@ -46,14 +47,22 @@ struct FileHandoff {
     private func offer(_ files: [FileID]) async -> [FileID] {
         var pending: [FileID] = []
         for (position, file) in files.enumerated() {
-            guard let listing = await store.listing(of: file) else { continue }
+            let found: MediaListing? = await store.listing(of: file)
+            let fault: FileFaults.Fault? = store.fault(of: file)
+            // A damaged file waits until the owners have it, or its loss is recorded.
+            guard fault?.isLost != true else { continue }
+            guard let listing = found else {
+                if fault != nil || store.withIndex({ $0[file] != nil }) { pending.append(file) }
+                continue
+            }
             // If the bytes are in a bucket, the owners still need the record.
-            guard listing.hasBytes || gateway.filesMove, listing.record.isKept(at: Clock.wallTime)
+            guard listing.hasBytes || gateway.filesMove || fault != nil, listing.record.isKept(at: ExpiryClock.now)
             else { continue }
             let result = await gateway.ask(
                 .copy(listing.file, listing.record), body: ByteBuffer(), goal: .quorum, without: [],
                 timeout: MediaKeeper.timeout)
-            guard result.end != .reached else { continue }
+            let proof = CopyProof(node: node, gateway: gateway, listing: listing)
+            if result.end == .reached, await proof.holds(at: result.accepted.map { $0.owner }) { continue }
             if result.refused.contains(where: { $0.answer.answer == .refused(.busy) }) {
                 return Array(files[position...]) + pending
             }

@@ -103,6 +103,15 @@ final class MediaBucket: Sendable {
         try await use("head") { () throws(S3Failure) in try await client.length(of: key(of: file)) }
     }
 
+    /// False also if the bucket cannot be asked.
+    func has(_ file: FileID, length: Int) async -> Bool {
+        do throws(S3Failure) {
+            return try await self.length(of: file) == length
+        } catch {
+            return false
+        }
+    }
+
     func delete(_ file: FileID) async throws(S3Failure) {
         try await use("delete") { () throws(S3Failure) in try await client.delete(key(of: file)) }
     }

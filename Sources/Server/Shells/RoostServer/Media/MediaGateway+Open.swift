@@ -13,9 +13,11 @@ extension MediaGateway {
     /// Opens the media of a node.
     static func open(
         _ settings: MediaSettings, in directory: DataDirectory, node: NodeID, tls: PeerTLS?, counters: NodeCounters,
-        logger: Logger
+        losses: LossLedger, logger: Logger
     ) throws -> MediaGateway {
-        var options = MediaOptions { Clock.wallTime }
+        var options = MediaOptions { ExpiryClock.now }
+        options.checkTime = { Clock.wallTime }
+        options.directory = directory
         options.limits = settings.limits
         options.freePercentMin = settings.freePercentMin
         let bucket = try settings.bucket.open(logger: logger)
@@ -33,7 +35,7 @@ extension MediaGateway {
         let gateway = MediaGateway(
             node: node, store: store, bucket: bucket, limits: options.limits, loop: loop, tls: tls, counters: counters,
             logger: logger)
-        gateway.startKeeper(uploaded: uploaded)
+        gateway.startKeeper(uploaded: uploaded, losses: losses)
         return gateway
     }
 }

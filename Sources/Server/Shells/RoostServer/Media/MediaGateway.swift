@@ -124,14 +124,14 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     }
 
     /// Looks after the files on disk until ``close()``.
-    func startKeeper(uploaded: AsyncStream<MediaKeeper.Upload>) {
+    func startKeeper(uploaded: AsyncStream<MediaKeeper.Upload>, losses: LossLedger) {
         let keeper = MediaKeeper(node: node, gateway: self, store: store, uploaded: uploaded, logger: logger)
-        self.keeper.withLock { $0 = Task { await keeper.run() } }
+        self.keeper.withLock { $0 = Task { await keeper.run(losses: losses) } }
     }
 
     /// Waits until the owners have this node's files. Returns false if the task is cancelled first.
     func handOffFiles() async -> Bool {
-        await FileHandoff(gateway: self, store: store, logger: logger).run()
+        await FileHandoff(node: node, gateway: self, store: store, logger: logger).run()
     }
 
     /// Accounts and groups, which may show files as their pictures. `nil` while the node starts.
@@ -205,11 +205,12 @@ final class MediaGateway: MediaService, @unchecked Sendable {
 
     /// Asks certain nodes. For the goal `one`, this happens one after the other, until one accepts.
     func ask(
-        _ request: MediaRequest, of nodes: Owners, goal: CallGoal = .one, timeout: TimeSpan
+        _ request: MediaRequest, body: ByteBuffer = ByteBuffer(), of nodes: Owners, goal: CallGoal = .one,
+        timeout: TimeSpan
     ) async -> CallResult<MediaReply> {
         await call { calls, caller, actions in
             calls.start(
-                Request(head: request, body: ByteBuffer()), of: nodes, goal: goal, for: caller, timeout: timeout,
+                Request(head: request, body: body), of: nodes, goal: goal, for: caller, timeout: timeout,
                 now: Clock.now, into: &actions)
         }
     }

@@ -44,14 +44,16 @@ extension MediaKeeper {
         }
     }
 
-    /// Whether the bucket has a file.
-    func hasMoved(_ file: FileID, _ record: StoredFile) async -> Bool {
-        guard let bucket = gateway.bucket else { return false }
+    /// The first owner asks whether the bucket still has an object of the right length.
+    func checkObject(of listing: MediaListing) async {
+        guard let bucket = gateway.bucket, await gateway.owners(of: listing.file)?.first == node else { return }
         do throws(S3Failure) {
-            return try await bucket.length(of: file) == record.length
+            guard try await bucket.length(of: listing.file) != listing.record.length else { return }
         } catch {
-            return false
+            // The status shows that S3 fails.
+            return
         }
+        await store.noteObject(of: listing.file, isThere: false)
     }
 
     /// Deletes the object of a file unless an owner keeps the file. Returns false if that has to be tried again.
@@ -72,7 +74,7 @@ extension MediaKeeper {
 
     private func move(_ file: FileID, to bucket: MediaBucket) async {
         guard let record = await record(of: file) else { return }
-        let now = Clock.wallTime
+        let now = ExpiryClock.now
         let isOldEnough = record.isKept(
             since: now - MediaKeeper.keptMin, at: now)
         // The first owner stores a new file. If it does not, another one does in its next round.

@@ -95,27 +95,31 @@ extension MediaKeeper {
         guard !Task.isCancelled else { return nil }
         guard await gateway.owners(of: file)?.contains(peer) == true,
             let record = await store.listing(of: file)?.record,
-            !record.isOver(at: Clock.wallTime)
+            !record.isOver(at: ExpiryClock.now)
         else { return .done }
         return await askWhenFree(.copy(file, record), of: peer)
     }
 
     /// Deletes the files of a slot that belongs to others. Returns whether none has to wait.
     ///
-    /// A digest is not enough to delete a copy: every owner confirms each file from its disk.
+    /// A digest is not enough to delete a copy: each file is read from every owner.
     private func handOver(_ slot: Slot, among count: SlotCount) async -> Bool {
         var isComplete = true
         for entry in entries(in: FileIndex.places(of: slot, among: count)) {
             let file: FileID = entry.file
-            guard let listing = await store.listing(of: file), !listing.record.isOver(at: Clock.wallTime),
+            guard let listing = await store.listing(of: file), !listing.record.isOver(at: ExpiryClock.now),
                 let owners = await gateway.owners(of: file), !owners.contains(node)
             else { continue }
             // The bytes move to the bucket before anything else can delete them here. A round does that.
             if gateway.filesMove, listing.hasBytes { continue }
+            if store.fault(of: file)?.isLost == true { continue }
             var isEverywhere = true
             for owner in owners where isEverywhere {
                 guard let answer = await askWhenFree(.copy(file, listing.record), of: owner) else { return false }
                 isEverywhere = answer == .done
+            }
+            if isEverywhere, listing.record.isKept(at: ExpiryClock.now) {
+                isEverywhere = await CopyProof(node: node, gateway: gateway, listing: listing).holds(at: owners)
             }
             if isEverywhere, await gateway.owners(of: file) == owners {
                 store.remove(file, listedAs: listing.record)

@@ -29,7 +29,7 @@ extension MediaKeeper {
         defer { gateway.missing.withLock { $0.remove(file) } }
         while let (source, record) = gateway.missing.withLock({ $0.nextSource(of: file) }) {
             guard await isMissing(file, record) else { return }
-            if await hasMoved(file, record) { return store.adopt(file, record) }
+            if await gateway.bucket?.has(file, length: record.length) == true { return store.adopt(file, record) }
             if await copyParts(of: file, record, from: source) {
                 // If the first owner missed the upload, the file would otherwise wait for a round: up to an hour.
                 gateway.bucket?.add(.move(file))
@@ -61,7 +61,7 @@ extension MediaKeeper {
     }
 
     /// Copies one part. Returns `nil` if that is impossible now.
-    func copy(
+    private func copy(
         _ part: Int, of file: FileID, _ record: StoredFile, from source: NodeID
     ) async -> MediaAnswer? {
         guard let whole = await gateway.read(record.range(ofPart: part), of: file, from: source) else { return nil }

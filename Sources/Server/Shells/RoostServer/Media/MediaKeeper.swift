@@ -8,7 +8,7 @@ import RoostStorage
 import RoostTransport
 
 /// Looks after the files on this node's disk, at a low rate: deletes expired ones, offers other owners what they lack,
-/// hands over files that this node no longer owns, and repairs damaged parts.
+/// and hands over files that this node no longer owns. It also runs the search for damage, and its repair.
 ///
 /// So files follow a change of the ring without being part of it, and an owner that was away catches up.
 struct MediaKeeper: Sendable {
@@ -18,10 +18,6 @@ struct MediaKeeper: Sendable {
     private static let pause = Duration.seconds(14)
     /// The pause in the first round, which does what became due while the node was stopped.
     private static let shortPause = Duration.milliseconds(100)
-    /// Each round compares one file in this many with its hashes: all of them in about three days.
-    private static let checkInterval = 64
-    /// A check pauses after each part, for this multiple of the time that the part took.
-    private static let checkRest = 9
     /// The time between an upload and its offer. The other owners usually finish the same upload meanwhile.
     private static let uploadPause = Duration.seconds(2)
     static let timeout = TimeSpan.seconds(10)
@@ -40,13 +36,15 @@ struct MediaKeeper: Sendable {
     let logger: Logger
 
     /// Runs until the task is cancelled.
-    func run() async {
+    func run(losses: LossLedger) async {
         await withTaskGroup(of: Void.self) { tasks in
             tasks.addTask { await copyMissing() }
             tasks.addTask { await offerUploaded() }
             if let bucket = gateway.bucket { tasks.addTask { await serve(bucket) } }
             await store.survey()
             tasks.addTask { await walk() }
+            tasks.addTask { await MediaChecker(store) { await checkObject(of: $0) }.run() }
+            tasks.addTask { await FileMender(keeper: self, losses: losses).run() }
             tasks.addTask { await compareWhenDue() }
         }
     }
@@ -55,17 +53,14 @@ struct MediaKeeper: Sendable {
 
     /// Walks through the index, and reads only the records of files that need work.
     private func walk() async {
-        // Counted from 0, a node that restarts every day would always check the same files.
-        let first = Int(Clock.wallTime.seconds / 3600)
-        for round in first... {
+        for round in 0... {
             var deleted = DeletedHolders()
             for start in stride(from: 0, to: FileIndex.places.count, by: MediaKeeper.placesInStep) {
                 store.expireUploads()
                 for entry in entries(in: start..<start + MediaKeeper.placesInStep) where !Task.isCancelled {
-                    let isChecked = round > first && entry.hasTurn(inRound: round, of: MediaKeeper.checkInterval)
-                    await visit(entry, isChecked: isChecked, &deleted)
+                    await visit(entry, &deleted)
                 }
-                guard await sleep(round == first ? MediaKeeper.shortPause : MediaKeeper.pause) else { return }
+                guard await sleep(round == 0 ? MediaKeeper.shortPause : MediaKeeper.pause) else { return }
             }
             await store.survey()
         }
@@ -78,14 +73,15 @@ struct MediaKeeper: Sendable {
         }
     }
 
-    private func visit(_ entry: IndexedFile, isChecked: Bool, _ deleted: inout DeletedHolders) async {
-        var needsWork: Bool = isChecked || entry.dueAt <= Clock.wallTime
+    private func visit(_ entry: IndexedFile, _ deleted: inout DeletedHolders) async {
+        // By the wall clock, so that holds are prolonged while deletions wait after a jump.
+        var needsWork: Bool = entry.dueAt <= Clock.wallTime
         if let registers = gateway.registers {
             for name in entry.holders where !needsWork { needsWork = await deleted.contains(name, asking: registers) }
         }
         guard needsWork, let listing = await store.listing(of: entry.file) else { return }
         guard await !endHolds(in: listing, of: &deleted) else { return }
-        if await tend(listing), isChecked { await check(listing) }
+        await tend(listing)
     }
 
     /// Returns false if the node stops.
@@ -102,17 +98,17 @@ struct MediaKeeper: Sendable {
     private func endHolds(in listing: MediaListing, of deleted: inout DeletedHolders) async -> Bool {
         guard let registers = gateway.registers else { return false }
         let file = listing.file
-        let record = await deleted.removed(from: listing.record, asking: registers, at: Clock.wallTime)
+        let record = await deleted.removed(from: listing.record, asking: registers, at: ExpiryClock.now)
         guard record != listing.record else { return false }
         store.perform(.copy(file, record)) { _, _ in }
         await announce(file, record)
-        if !record.isKept(at: Clock.wallTime) { gateway.bucket?.add(.delete(file, expired: nil)) }
+        if !record.isKept(at: ExpiryClock.now) { gateway.bucket?.add(.delete(file, expired: nil)) }
         return true
     }
 
-    /// Does what is due. Returns whether the bytes are here and still needed.
-    private func tend(_ listing: MediaListing) async -> Bool {
-        let now = Clock.wallTime
+    /// Does what is due.
+    private func tend(_ listing: MediaListing) async {
+        let now = ExpiryClock.now
         let (file, record) = (listing.file, listing.record)
         // Deletes the bytes. The record stays until all deletions in it have ended.
         let isKept = record.isKept(at: now)
@@ -124,32 +120,10 @@ struct MediaKeeper: Sendable {
             } else {
                 store.remove(file, listedAs: record)
             }
-            return false
+            return
         }
         if listing.hasBytes, isKept { gateway.bucket?.add(.move(file)) }
         await prolong(record, of: file)
-        return listing.hasBytes && isKept
-    }
-
-    /// Compares a file with its hashes, and replaces damaged parts.
-    private func check(_ listing: MediaListing) async {
-        for part in 0..<listing.record.partCount {
-            let start = ContinuousClock.now
-            if await isDamaged(part, of: listing.file) { await repair(part, of: listing) }
-            guard await sleep((.now - start) * MediaKeeper.checkRest) else { return }
-        }
-    }
-
-    private func repair(_ part: Int, of listing: MediaListing) async {
-        let file = listing.file
-        logger.error("a file is damaged: copying a part from another owner", metadata: ["file": "\(file)"])
-        guard let owners = await gateway.owners(of: file) else { return }
-        for owner in owners where owner != node {
-            guard let answer = await copy(part, of: file, listing.record, from: owner) else { continue }
-            // The file has left this disk meanwhile, so the part has begun a copy that nobody would finish.
-            if answer == .bytes { store.endCopy(of: file) }
-            return
-        }
     }
 
     /// Extends the holds of profiles and groups that still show the file, and checks those of backups.
@@ -174,12 +148,6 @@ struct MediaKeeper: Sendable {
             let file = upload.file
             gateway.bucket?.add(.move(file))
             if let record = await record(of: file) { await announce(file, record) }
-        }
-    }
-
-    private func isDamaged(_ part: Int, of file: FileID) async -> Bool {
-        await withCheckedContinuation { continuation in
-            store.verify(part: part, of: file) { continuation.resume(returning: $0) }
         }
     }
 }

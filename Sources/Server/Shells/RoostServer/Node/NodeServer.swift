@@ -130,6 +130,8 @@ public struct NodeServer: Sendable {
         try await refuseToBeAClone(
             local, process: process, record: record, directory: directory, tls: keys.peers, loop: controlLoop)
 
+        let clock = ClockFile(
+            directory: directory, wait: .seconds(UInt64(settings.clockJumpWaitSeconds)), logger: logger)
         let machines = ReplayedShards(count: loops.count) { makeMachine(shard: $0, of: loops.count, on: local) }
         let logRouter = LogCompletionRouter()
         let losses = LossLedger(directory: directory, node: local.name, logger: logger)
@@ -150,11 +152,12 @@ public struct NodeServer: Sendable {
             offer: settings.offer)
         repairs.connect(log)
         if !log.report.corruptions.isEmpty { machines.note(repairs.damaged(log.report.corruptions)) }
+        clock.begin()
         try await serve(
             group: group, controlLoop: controlLoop, machines: machines, logRouter: logRouter, log: log,
             repairs: repairs, keys: keys, dataKey: dataKey,
             identityGuard: identityGuard, directory: directory, local: local, record: record, vote: vote,
-            health: health, losses: losses,
+            health: health, losses: losses, clock: clock,
             operators: operators, registry: registry)
     }
 
@@ -167,6 +170,7 @@ public struct NodeServer: Sendable {
             unknownRecipients: settings.rates.requests.lookups)
         machine.setChangeWindows(settings.conversations.changeWindows)
         machine.setDeviceIdleDays(settings.deviceIdleDays)
+        machine.setExpiryTimes(ExpiryClock.read().times)
         machine.watchWaiting(everybody: pushServices.webhook != nil)
         machine.setCache(settings.cachePolicy)
         return machine
@@ -176,8 +180,8 @@ public struct NodeServer: Sendable {
         group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop, machines: ReplayedShards,
         logRouter: LogCompletionRouter, log: LogService, repairs: LogRepairs, keys: TransportKeys, dataKey: DataKey?,
         identityGuard: SharedIdentityGuard, directory: DataDirectory, local: MemberDescription,
-        record: EpochRecord?, vote: EpochVote?, health: NodeHealth, losses: LossLedger, operators: AdminPort,
-        registry: PrometheusRegistry
+        record: EpochRecord?, vote: EpochVote?, health: NodeHealth, losses: LossLedger, clock: ClockFile,
+        operators: AdminPort, registry: PrometheusRegistry
     ) async throws {
         let loops = Array(group.makeIterator())
         let counters = NodeCounters()
@@ -187,7 +191,8 @@ public struct NodeServer: Sendable {
             local: local, record: record, vote: vote, seeds: settings.seeds, offer: settings.offer,
             random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
         let media = try MediaGateway.open(
-            settings.media, in: directory, node: local.id, tls: keys.peers, counters: counters, logger: logger)
+            settings.media, in: directory, node: local.id, tls: keys.peers, counters: counters, losses: losses,
+            logger: logger)
         let control = ControlShell(
             machine: machine, loop: controlLoop, directory: directory, health: health, log: log, shards: shards,
             peers: peers, media: media, identityGuard: identityGuard, keys: keys, counters: counters, logger: logger)
@@ -294,6 +299,7 @@ public struct NodeServer: Sendable {
         try await control.files.close()
         log.close()
         await losses.save()
+        clock.close()
         directory.close()
         logger.notice("stopped; everything is on disk")
         if let refusal { throw refusal }

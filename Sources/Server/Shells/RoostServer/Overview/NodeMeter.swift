@@ -55,6 +55,10 @@ actor NodeMeter {
         part.figures.pauseMaxMs = Double(LongestTicks.ofProcess.recent.nanoseconds / 1000) / 1000
         part.figures.logCheckedAtMs = control.log.lastCheck
         part.figures.settingMistakes = settings.mistakes.count
+        part.figures.clockJump = ClockFile.jump
+        let media: MediaHealth = control.mediaHealth
+        (part.figures.mediaCheckedAtMs, part.figures.filesInRepair) = (media.checkedAt, media.filesInRepair)
+        part.figures.hasBucket = media.filesMove
         part.figures.isDrained = !drain.report.isOpen
         if let (space, reserve) = control.log.space {
             let disk = DiskFigures(

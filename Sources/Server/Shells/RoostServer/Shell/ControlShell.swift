@@ -96,6 +96,8 @@ final class ControlShell: @unchecked Sendable {
     /// The files on this node's disk. Safe to call on any thread.
     var mediaUsage: MediaUsage { media.usage }
 
+    var mediaHealth: MediaHealth { media.store.health }
+
     var regionCalls: RegionCalls { media.regionCalls }
 
     /// Starts to gossip through this socket.

@@ -1,3 +1,4 @@
+import Glibc
 import RoostCore
 import RoostFiles
 import RoostMedia
@@ -65,9 +66,26 @@ struct MediaFolder: Sendable {
         directory(of: file) + "/" + MediaFolder.hexadecimal(file.bytes)
     }
 
+    /// The place of a file's record.
+    func recordPath(of file: FileID) -> String { recordFile(of: file).path }
+
+    /// Whether a file has a record, whole or not.
+    func hasRecord(of file: FileID) -> Bool { files.exists(recordPath(of: file)) }
+
+    /// The length of a file's bytes; `nil` if they are missing, and 0 if the disk cannot tell. A lack of rights throws.
+    func length(of file: FileID) throws(StorageError) -> Int? {
+        do throws(StorageError) {
+            return try files.withFile(path(of: file), .read, files.size)
+        } catch {
+            if case .system(_, _, let code) = error, code == ENOENT || code == ENOTDIR { return nil }
+            guard error.isLossOfBytes else { throw error }
+            return 0
+        }
+    }
+
     /// Reads the record of a file; `nil` if there is none.
-    func record(of file: FileID) throws(StorageError) -> StoredFile? {
-        guard let bytes = try recordFile(of: file).read() else { return nil }
+    func record(of file: FileID, fromDisk: Bool = false) throws(StorageError) -> StoredFile? {
+        guard let bytes = try recordFile(of: file).read(fromDisk: fromDisk) else { return nil }
         do throws(ByteReaderError) {
             return try StoredFile(decoding: bytes)
         } catch {
@@ -104,12 +122,12 @@ struct MediaFolder: Sendable {
         for name in try files.names(in: directory) { try delete(directory + "/" + name) }
     }
 
-    /// The files with a record in one of the 256 folders.
+    /// The files with bytes or a record in one of the 256 folders. A file with both appears twice.
     func listing(_ index: Int) throws(StorageError) -> [FileID] {
         guard files.exists(directory(index)) else { return [] }
         return try files.names(in: directory(index)).compactMap { name in
-            guard name.hasSuffix(MediaFolder.recordSuffix) else { return nil }
-            return MediaFolder.file(named: name.dropLast(MediaFolder.recordSuffix.utf8.count))
+            let isRecord: Bool = name.hasSuffix(MediaFolder.recordSuffix)
+            return MediaFolder.file(named: name.dropLast(isRecord ? MediaFolder.recordSuffix.utf8.count : 0))
         }
     }
 
@@ -157,6 +175,8 @@ struct MediaFolder: Sendable {
             do throws(StorageError) {
                 guard let bytes = try termsFile(of: token).read() else { continue }
                 let written = files.exists(part) ? try files.withFile(part, .read, files.size) : nil
+                // Its bytes were removed, and must not count as stored.
+                guard written != nil || hasRecord(of: token.file) else { throw .controlFileDamaged(path: part) }
                 do throws(ByteReaderError) {
                     found.append(FoundUpload(token: token, terms: try UploadTerms(decoding: bytes), written: written))
                 } catch {

@@ -16,8 +16,8 @@ struct MediaJob: Sendable {
         case list(Int, @Sendable ([FileID]) -> Void)
         /// Read the records of files, and correct the index.
         case inspect([FileID], @Sendable ([MediaListing]) -> Void)
-        /// Read one part of a file and compare it with its hash.
-        case verify(Int, FileID, @Sendable (Bool) -> Void)
+        /// A step of a check, on either kind of thread.
+        case run(@Sendable () -> Void)
         /// Compare a file with its hashes, and calculate the hash of all bytes.
         case digest(FileID, @Sendable ([UInt8]?) -> Void)
         /// Write a part that comes from another owner.

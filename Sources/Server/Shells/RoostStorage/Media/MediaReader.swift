@@ -24,7 +24,7 @@ final class MediaReader {
         case .open(let file, let reply): reply(open(file))
         case .load(let range, let file, let reply): reply(load(range, of: file))
         case .list(let index, let reply): reply(list(index))
-        case .verify(let part, let file, let reply): reply(isDamaged(part, of: file))
+        case .run(let step): step()
         case .digest(let file, let reply): reply(digest(of: file))
         case .inspect, .put, .endCopy, .remove, .adopt, .release, .end:
             preconditionFailure("\(work) is for a thread that writes")
@@ -34,12 +34,9 @@ final class MediaReader {
     private func carryOut(_ request: MediaRequest) throws(MediaRefusal) -> (MediaAnswer, ByteBuffer) {
         switch request {
         case .find(let file):
-            guard let record = try shelf.record(of: file), record.isKept(at: shelf.now),
-                shelf.filesMove || shelf.folder.files.exists(shelf.folder.path(of: file))
-            else { throw .gone }
-            return (.file(record), ByteBuffer())
+            return (.file(try find(file)), ByteBuffer())
         case .read(let file, let offset, let count):
-            return (.bytes, try read(shelf.folder.path(of: file), at: offset, count))
+            return (.bytes, try read(file, offset..<offset + count))
         case .readUpload(let token, let offset, let count):
             // Another owner may still lack bytes that this one has stored as a file.
             let part = shelf.folder.part(of: token)
@@ -55,16 +52,50 @@ final class MediaReader {
             guard shelf.isIndexed.load(ordering: .acquiring) else { throw .busy }
             return (.files(shelf.withIndex { $0.page(of: places, after: last) }), ByteBuffer())
         case .describe(let file):
-            guard let record = try shelf.record(of: file) else { throw .gone }
-            return (.file(record), ByteBuffer())
+            if let record = try shelf.record(of: file) { return (.file(record), ByteBuffer()) }
+            let copy: StoredFile? = try shelf.disk { () throws(StorageError) in try shelf.copies?.record(of: file) }
+            guard let copy, shelf.areCopiesCurrent.load(ordering: .relaxed) else { throw .gone }
+            return (.file(copy), ByteBuffer())
         case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .restore, .adopt:
             preconditionFailure("\(request) is for a thread that writes")
         }
     }
 
+    /// A file that may still be repaired is not `gone`, because clients would give it up.
+    private func find(_ file: FileID) throws(MediaRefusal) -> StoredFile {
+        if let fault = shelf.fault(of: file) { throw fault.isLost ? .gone : .failed }
+        if let record = try shelf.record(of: file) {
+            guard record.isKept(at: shelf.now) else { throw .gone }
+            let length: Int? = try shelf.disk { () throws(StorageError) in try shelf.folder.length(of: file) }
+            if length.map({ $0 == record.length }) ?? shelf.filesMove { return record }
+        } else if shelf.copies?.has(file) != true, !shelf.folder.hasRecord(of: file) {
+            throw .gone
+        }
+        throw .failed
+    }
+
+    /// The whole parts of a damaged file can be read: another owner may lack just those.
+    private func read(_ file: FileID, _ range: Range<Int>) throws(MediaRefusal) -> ByteBuffer {
+        let path: String = shelf.folder.path(of: file)
+        guard shelf.folder.files.exists(path) else { throw .gone }
+        if let fault = shelf.fault(of: file), fault.touches(range) {
+            throw fault.parts == nil && !fault.isLost ? .failed : .gone
+        }
+        if range.lowerBound == 0 { shelf.noteRead(of: file) }
+        do throws(MediaRefusal) {
+            let bytes: ByteBuffer = try read(path, at: range.lowerBound, range.count)
+            guard bytes.readableBytes > 0 || range.isEmpty else { throw .gone }
+            return bytes
+        } catch {
+            shelf.noteRead(of: file, isSuspect: true)
+            throw error
+        }
+    }
+
     private func open(_ file: FileID) -> OpenFile? {
         let path = shelf.folder.path(of: file)
-        guard shelf.folder.files.exists(path), shelf.mayOpenFile() else { return nil }
+        guard shelf.fault(of: file) == nil, shelf.folder.files.exists(path), shelf.mayOpenFile() else { return nil }
+        shelf.noteRead(of: file)
         do throws(MediaRefusal) {
             return try shelf.disk { () throws(StorageError) in try shelf.folder.files.open(path, .read) }
         } catch {
@@ -84,21 +115,10 @@ final class MediaReader {
 
     private func list(_ index: Int) -> [FileID] {
         do throws(MediaRefusal) {
-            return try shelf.disk { () throws(StorageError) in try shelf.folder.listing(index) }
+            return try shelf.listing(index)
         } catch {
             shelf.doubtIndex()
             return []
-        }
-    }
-
-    private func isDamaged(_ part: Int, of file: FileID) -> Bool {
-        do throws(MediaRefusal) {
-            guard let record = try shelf.record(of: file) else { return false }
-            let bytes = try read(shelf.folder.path(of: file), at: part * FileID.partBytes, FileID.partBytes)
-            return !record.isPart(part, bytes.readableBytesView)
-        } catch {
-            // A file that was deleted meanwhile needs no repair. One that cannot be read needs another disk.
-            return false
         }
     }
 
@@ -109,7 +129,10 @@ final class MediaReader {
             guard let record = try shelf.record(of: file) else { return nil }
             for part in 0..<record.partCount {
                 let bytes = try read(shelf.folder.path(of: file), at: part * FileID.partBytes, FileID.partBytes)
-                guard record.isPart(part, bytes.readableBytesView) else { return nil }
+                guard record.isPart(part, bytes.readableBytesView) else {
+                    shelf.noteRead(of: file, isSuspect: true)
+                    return nil
+                }
                 bytes.withUnsafeReadableBytes { hasher.update($0) }
             }
         } catch {

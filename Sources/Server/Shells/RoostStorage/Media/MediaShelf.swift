@@ -7,6 +7,16 @@ import Synchronization
 /// The state that the threads of a ``MediaStore`` share.
 final class MediaShelf: Sendable {
     let folder: MediaFolder
+    /// `nil` if the records have no second copy.
+    let copies: RecordCopies?
+    /// Whether a copy without a file shows a loss. Otherwise an older release may have deleted the file.
+    let areCopiesCurrent = Atomic<Bool>(false)
+    let checkedAt = Mutex<WallTime?>(nil)
+    /// Only the thread that writes a file changes its fault.
+    private let faults = Mutex(FileFaults())
+    /// Files that were read and wait for a check, the most urgent one first.
+    private let reads = Mutex<[FileID]>([])
+    private let nextWarning = Mutex(Instant.zero)
     private let table: Mutex<UploadTable>
     /// Only the thread that writes a file changes its entry. So an older state never replaces a newer one.
     private let index = Mutex(FileIndex())
@@ -19,8 +29,16 @@ final class MediaShelf: Sendable {
     private let options: MediaOptions
     private let logger: Logger
 
-    init(_ folder: MediaFolder, uploads: [MediaFolder.FoundUpload], options: MediaOptions, logger: Logger) {
+    /// A file that finds no room waits for the next pass.
+    private static let readsMax: Int = 64
+    private static let warningInterval = TimeSpan.seconds(60)
+
+    init(
+        _ folder: MediaFolder, copies: RecordCopies?, uploads: [MediaFolder.FoundUpload], options: MediaOptions,
+        logger: Logger
+    ) {
         self.folder = folder
+        self.copies = copies
         self.options = options
         self.logger = logger
         var table = UploadTable(limits: options.limits)
@@ -35,11 +53,13 @@ final class MediaShelf: Sendable {
         self.table = Mutex(table)
     }
 
-    /// The time.
+    /// The time by which files expire.
     var now: WallTime { options.wallTime() }
 
     /// Whether the bytes of a file may be in an object store instead of on this disk.
     var filesMove: Bool { options.filesMove }
+
+    var limits: MediaLimits { options.limits }
 
     /// Counts one more open file, unless there are too many.
     func mayOpenFile() -> Bool {
@@ -71,24 +91,95 @@ final class MediaShelf: Sendable {
     /// Makes the next survey read all records.
     func doubtIndex() { needsSurvey.store(true, ordering: .relaxed) }
 
-    /// Reads what the disk has of a file, and notes it in the index. Call it on the thread that writes the file.
-    /// Unless that thread `hasWritten`, a loss is somebody else's work, and other files may be lost too.
-    func inspect(_ file: FileID, hasWritten: Bool = false) throws(MediaRefusal) -> MediaListing? {
-        let stored: StoredFile?
-        do throws(MediaRefusal) {
-            stored = try record(of: file)
-        } catch {
-            doubtIndex()
-            throw error
-        }
-        let hasBytes: Bool = folder.files.exists(folder.path(of: file))
-        let entry: IndexedFile? = stored.map {
-            IndexedFile(file, $0, hasBytes: hasBytes, filesMove: filesMove, limits: options.limits, now: now)
-        }
-        let old: IndexedFile? = index.withLock { exchange(&$0[file], with: entry) }
-        if !hasWritten, let old, old.storedBytes != entry?.storedBytes { doubtIndex() }
-        return stored.map { MediaListing(file: file, record: $0, hasBytes: hasBytes) }
+    /// Call it on the thread that writes the file.
+    func setEntry(_ entry: IndexedFile?, of file: FileID) { index.withLock { $0[file] = entry } }
+
+    /// From now on, a copy of a record without its file shows a loss, also after a restart.
+    func trustCopies() {
+        guard !areCopiesCurrent.exchange(true, ordering: .relaxed) else { return }
+        attempt { () throws(StorageError) in try copies?.markCurrent() }
     }
+
+    // MARK: Checks
+
+    func withFaults<Result: Sendable>(_ body: (inout FileFaults) -> Result) -> Result {
+        faults.withLock { body(&$0) }
+    }
+
+    func fault(of file: FileID) -> FileFaults.Fault? { faults.withLock { $0[file] } }
+
+    func noteChecked() {
+        let time: WallTime = options.checkTime?() ?? now
+        checkedAt.withLock { $0 = time }
+    }
+
+    /// Downloads check no hashes, so a check follows them. Then the reader's next attempt gets whole bytes.
+    func noteRead(of file: FileID, isSuspect: Bool = false) {
+        reads.withLock { reads in
+            if isSuspect {
+                reads = [file] + reads.filter { $0 != file }.prefix(MediaShelf.readsMax - 1)
+            } else if reads.count < MediaShelf.readsMax, !reads.contains(file) {
+                reads.append(file)
+            }
+        }
+    }
+
+    func takeRead() -> FileID? { reads.withLock { $0.isEmpty ? nil : $0.removeFirst() } }
+
+    /// The files of which one of the 256 folders, or its copies of records, have anything.
+    func listing(_ index: Int) throws(MediaRefusal) -> [FileID] {
+        try disk { () throws(StorageError) in
+            let copied: [FileID] = try copies?.listing(index) ?? []
+            return Array(Set(try folder.listing(index) + copied))
+        }
+    }
+
+    /// The files of some folders whose record or bytes have vanished without a fault so far.
+    func removedFiles(in folders: Range<Int>) throws(MediaRefusal) -> [FileID] {
+        var removed: [FileID] = []
+        for number in folders {
+            let copied: [FileID] = try disk { () throws(StorageError) in try copies?.listing(number) ?? [] }
+            removed += copied.filter { file in
+                let hadBytes: Bool = withIndex { $0[file]?.storedBytes ?? 0 > 0 }
+                let isGone: Bool =
+                    !folder.hasRecord(of: file) || hadBytes && !folder.files.exists(folder.path(of: file))
+                return isGone && fault(of: file) == nil
+            }
+        }
+        return removed
+    }
+
+    /// Reads one part of a file and compares it with its hash.
+    func isWhole(_ part: Int, of listing: MediaListing, dropsCache: Bool = false) throws(MediaRefusal) -> Bool {
+        try disk { () throws(StorageError) in
+            do throws(StorageError) {
+                return try folder.files.withFile(folder.path(of: listing.file), .read) { open throws(StorageError) in
+                    if dropsCache { open.dropFromCache() }
+                    let bytes: [UInt8] = try folder.files.read(open, in: listing.record.range(ofPart: part))
+                    return listing.record.isPart(part, bytes)
+                }
+            } catch {
+                guard error.isLossOfBytes else { throw error }
+                return false
+            }
+        }
+    }
+
+    func warn(_ text: String, _ file: FileID) { logger.warning("\(text)", metadata: ["file": "\(file)"]) }
+
+    /// For a write that the next check repeats. Failures are logged once a minute.
+    func attempt(_ body: () throws(StorageError) -> Void) {
+        do throws(StorageError) {
+            try body()
+        } catch {
+            let now: Instant = MonotonicClock.now
+            guard nextWarning.withLock({ $0 <= now }) else { return }
+            nextWarning.withLock { $0 = now + MediaShelf.warningInterval }
+            logger.warning("cannot keep both copies of a file's record", metadata: ["error": "\(error)"])
+        }
+    }
+
+    // MARK: Uploads and the disk
 
     /// Reads or changes the table of uploads. Do not wait for the disk in `body`.
     func withTable<Result: Sendable, Failure: Error>(
@@ -115,14 +206,18 @@ final class MediaShelf: Sendable {
         guard hasRoom else { throw .diskFull }
     }
 
-    /// The record of a file. A damaged one counts as missing: an upload or another owner brings it back.
-    func record(of file: FileID) throws(MediaRefusal) -> StoredFile? {
-        options.onRecordRead()
+    /// The first copy of a file's record. A damaged one counts as missing. A check reads past the system's cache.
+    func record(of file: FileID, isCheck: Bool = false) throws(MediaRefusal) -> StoredFile? {
+        if !isCheck { options.onRecordRead() }
         return try disk { () throws(StorageError) in
             do throws(StorageError) {
-                return try folder.record(of: file)
-            } catch .controlFileDamaged(let path) {
-                logger.error("the record of a file is damaged", metadata: ["path": "\(path)"])
+                return try folder.record(of: file, fromDisk: isCheck)
+            } catch {
+                switch error {
+                case .controlFileDamaged, .controlFileTooLong: break
+                default: guard error.isLossOfBytes else { throw error }
+                }
+                logger.error("the record of a file is damaged", metadata: ["path": "\(folder.recordPath(of: file))"])
                 return nil
             }
         }

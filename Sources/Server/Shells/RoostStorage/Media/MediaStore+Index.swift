@@ -21,10 +21,13 @@ extension MediaStore {
         for folder in 0..<256 {
             await inspect(files(inFolder: folder).filter { file in withIndex { $0[file] == nil } })
         }
-        if !Task.isCancelled { shelf.isIndexed.store(true, ordering: .releasing) }
+        guard !Task.isCancelled else { return }
+        var pace = CheckPace.brisk
+        await step(on: checker, at: &pace) { [shelf] () throws(MediaRefusal) in shelf.trustCopies() }
+        shelf.isIndexed.store(true, ordering: .releasing)
     }
 
-    /// The files with a record in one of the 256 folders; none if it cannot be read.
+    /// The files in one of the 256 folders; none if it cannot be read.
     public func files(inFolder index: Int) async -> [FileID] {
         await results(from: checker) { .list(index, $0) }
     }
@@ -35,7 +38,7 @@ extension MediaStore {
         return listings.first
     }
 
-    private func inspect(_ files: [FileID]) async {
+    func inspect(_ files: [FileID]) async {
         for queue in writers {
             let own: [FileID] = files.filter { writer(of: $0) === queue }
             for start in stride(from: 0, to: own.count, by: MediaStore.recordsInJob) {
@@ -45,7 +48,7 @@ extension MediaStore {
         }
     }
 
-    private func results<Element: Sendable>(
+    func results<Element: Sendable>(
         from queue: CommandQueue<MediaJob>, _ work: (@escaping @Sendable ([Element]) -> Void) -> MediaJob.Work
     ) async -> [Element] {
         while !Task.isCancelled {

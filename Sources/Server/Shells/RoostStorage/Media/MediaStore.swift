@@ -37,10 +37,18 @@ public final class MediaStore: Sendable {
     public static func open(
         _ path: String, options: MediaOptions, files: any FileSystem = SystemFiles(), logger: Logger
     ) throws(StorageError) -> MediaStore {
+        var files: any FileSystem = files
+        if let directory = options.directory { files = TimedFiles(base: files, watch: directory.diskWatch) }
         let folder = MediaFolder(path: path, files: files, freePercentMin: options.freePercentMin)
         try folder.deleteCopies()
-        return try MediaStore(
-            MediaShelf(folder, uploads: try folder.uploads(), options: options, logger: logger))
+        let copies: RecordCopies? = options.directory.map {
+            RecordCopies(path: $0.path + "/media-records", boot: $0.boot, files: files)
+        }
+        let shelf = MediaShelf(folder, copies: copies, uploads: try folder.uploads(), options: options, logger: logger)
+        shelf.attempt { () throws(StorageError) in
+            if try copies?.areCurrent() == true { shelf.trustCopies() }
+        }
+        return try MediaStore(shelf)
     }
 
     private init(_ shelf: MediaShelf) throws(StorageError) {
@@ -65,6 +73,16 @@ public final class MediaStore: Sendable {
     public func perform(_ request: MediaRequest, body: ByteBuffer = ByteBuffer(), reply: @escaping Reply) {
         let queues = request.isRead ? readers : writers
         let queue = queues[Int(request.file?.bytes[1] ?? 0) % queues.count]
+        var reply: Reply = reply
+        if case .find(let file) = request {
+            reply = { [self, reply] answer, bytes in
+                // Only the file's writer can tell damage from a change that is under way.
+                if answer == .refused(.failed), fault(of: file) == nil {
+                    push(.inspect([file]) { _ in }, to: writer(of: file))
+                }
+                reply(answer, bytes)
+            }
+        }
         if !push(.request(request, body, reply), to: queue, bytes: body.readableBytes) {
             reply(.refused(.busy), ByteBuffer())
         }
@@ -105,16 +123,6 @@ public final class MediaStore: Sendable {
     /// The files on this disk. It is complete after the first ``survey()``.
     public var usage: MediaUsage { shelf.usage }
 
-    /// Reads one part of a file and compares it with its hash. The caller sets the pace: checking a whole file at once
-    /// would keep the disk from users.
-    /// - Parameters:
-    ///   - part: the number of the part.
-    ///   - file: the file.
-    ///   - reply: called once: whether the part is damaged.
-    public func verify(part: Int, of file: FileID, reply: @escaping @Sendable (Bool) -> Void) {
-        if !push(.verify(part, file, reply), to: checker) { reply(false) }
-    }
-
     /// Reads a file, compares it with its hashes, and calculates the hash of all bytes.
     /// - Parameters:
     ///   - file: the file.
@@ -123,7 +131,7 @@ public final class MediaStore: Sendable {
         if !push(.digest(file, reply), to: checker) { reply(nil) }
     }
 
-    /// Takes over another owner's record of a file whose bytes are in an object store.
+    /// Takes over another owner's record of a file whose bytes are in an object store, or wait for their repair.
     public func adopt(_ file: FileID, _ record: StoredFile) {
         push(.adopt(file, record), to: writer(of: file))
     }
@@ -193,7 +201,11 @@ public struct MediaOptions: Sendable {
     public var onStored: @Sendable (FileID) -> Void = { _ in }
     /// Called whenever a record is looked up on the disk, on any thread.
     public var onRecordRead: @Sendable () -> Void = {}
-    /// The time.
+    /// Keeps a second copy of each record, and times all reads. Without it, a removed file shows only while running.
+    public var directory: DataDirectory?
+    /// The clock for ``MediaHealth/checkedAt``, if it is not ``wallTime``.
+    public var checkTime: (@Sendable () -> WallTime)?
+    /// The time by which files expire.
     public let wallTime: @Sendable () -> WallTime
 
     /// Creates the default options.

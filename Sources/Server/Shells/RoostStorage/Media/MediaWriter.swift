@@ -47,7 +47,8 @@ final class MediaWriter {
             _ = answer { () throws(MediaRefusal) in try release(file, record) }
         case .end(let tokens):
             for token in tokens { _ = answer { () throws(MediaRefusal) in try end(token) } }
-        case .open, .load, .list, .verify, .digest:
+        case .run(let step): step()
+        case .open, .load, .list, .digest:
             preconditionFailure("\(work) is for a thread that reads")
         }
     }
@@ -248,9 +249,11 @@ final class MediaWriter {
 
     // MARK: Files
 
+    private func inspector(_ file: FileID) -> FileInspector { FileInspector(shelf: shelf, file: file) }
+
     private func inspect(_ file: FileID, hasWritten: Bool) -> MediaListing? {
         do throws(MediaRefusal) {
-            return try shelf.inspect(file, hasWritten: hasWritten)
+            return try inspector(file).inspect(hasWritten: hasWritten)
         } catch {
             // The failure is logged, and the next survey tries again.
             return nil
@@ -279,13 +282,10 @@ final class MediaWriter {
         try change(file) { () throws(StorageError) in
             // The record first: bytes without one would never be deleted.
             try folder.write(record, of: file)
-            let path = folder.path(of: file)
-            if files.exists(path) {
-                try files.delete(folder.part(of: token))
-            } else {
-                try files.rename(folder.part(of: token), to: path)
-                try files.syncDirectory(folder.directory(of: file))
-            }
+            // Earlier bytes may be damaged, and these were just hashed.
+            try files.rename(folder.part(of: token), to: folder.path(of: file))
+            try files.syncDirectory(folder.directory(of: file))
+            inspector(file).setFault(nil)
         }
         hashes[token] = nil
         shelf.withTable { $0.finish(token) }
@@ -295,7 +295,7 @@ final class MediaWriter {
     private func delete(
         _ file: FileID, by account: UserName, at time: WallTime
     ) throws(MediaRefusal) -> MediaAnswer {
-        guard var record = try shelf.record(of: file), record.delete(by: account, at: time) else {
+        guard var record = try inspector(file).inspect()?.record, record.delete(by: account, at: time) else {
             throw .gone
         }
         try save(record, of: file)
@@ -303,15 +303,19 @@ final class MediaWriter {
     }
 
     /// Merges another owner's record of a file into this one's, and deletes the bytes if nobody keeps the file. Throws
-    /// `gone` if the file's bytes are missing here. Bytes in an object store count as present.
+    /// `gone` if the file's bytes are missing or damaged here. Bytes in an object store count as present.
     private func learn(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> MediaAnswer {
         guard other.isRecord(of: file) else { throw .wrongHash }
-        let known = try shelf.inspect(file)?.record
+        let known = try inspector(file).inspect()?.record
         var record = known ?? other
         record.merge(other)
         let hasBytes = files.exists(folder.path(of: file))
         let isKept = record.isKept(at: shelf.now)
         let hasMoved = shelf.filesMove && known?.isKept(at: shelf.now) == true
+        if isKept, shelf.fault(of: file) != nil {
+            if record != known { try save(record, of: file) }
+            throw .gone
+        }
         guard hasBytes || hasMoved || !isKept else {
             // Otherwise each repeated offer would fetch a part in vain.
             if !shelf.filesMove { try shelf.requireRoom(for: record.length) }
@@ -362,28 +366,28 @@ final class MediaWriter {
                 try files.syncData(file)
             }
         }
-        guard !isRepair else { return .done }
+        guard !isRepair else { return try inspector(file).noteRepair(of: part, record) ? .done : .bytes }
         guard part == record.partCount - 1 else { return .bytes }
         try change(file) { () throws(StorageError) in
             try folder.write(record, of: file)
             try files.rename(copy, to: path)
             try files.syncDirectory(folder.directory(of: file))
+            inspector(file).setFault(nil)
         }
         return .done
     }
 
     private func remove(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) -> MediaAnswer {
-        guard try shelf.record(of: file) == record else { return .done }
-        try change(file) { () throws(StorageError) in
-            try folder.delete(folder.path(of: file))
-            try folder.deleteRecord(of: file)
-        }
+        if try inspector(file).inspect()?.record == record { try inspector(file).delete() }
         return .done
     }
 
     private func release(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) -> MediaAnswer {
         guard try shelf.record(of: file) == record else { return .done }
-        try change(file) { () throws(StorageError) in try folder.delete(folder.path(of: file)) }
+        try change(file) { () throws(StorageError) in
+            try folder.delete(folder.path(of: file))
+            inspector(file).setFault(nil)
+        }
         return .done
     }
 

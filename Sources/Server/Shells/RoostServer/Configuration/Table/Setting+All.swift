@@ -118,6 +118,9 @@ extension Setting {
             "device-idle-days", \.deviceIdleDays, .time(0...3650, .days, zero: "never"),
             "Remove a device that has not connected for this many days; 0 for never."),
         Setting(
+            "clock-jump-wait-seconds", \.clockJumpWaitSeconds, .time(0...30 * 24 * 3600, .seconds),
+            "After the clock has jumped ahead, delete nothing by it for this much running time."),
+        Setting(
             "password-cost", \.passwordCost, .count(ScryptParameters.costs),
             "scrypt cost of a password hash, as a power of two. Lower it only for tests."),
     ]

@@ -34,7 +34,7 @@ struct ForeignFiles: Sendable {
             guard case .success(let bytes) = result, !bytes.isEmpty else { continue }
             var record = try StoredFile(decoding: bytes)
             if let known { record.merge(known) }
-            if record.isRecord(of: file), record.isKept(at: Clock.wallTime) {
+            if record.isRecord(of: file), record.isKept(at: ExpiryClock.now) {
                 return Source(region: region, record: record)
             }
         }

@@ -26,7 +26,7 @@ struct FileRestorer: Sendable {
 
     /// Like ``write(_:)``, with exactly this record.
     func store(_ part: RestoredPart, as record: StoredFile) async throws -> Int {
-        guard record.isKept(at: Clock.wallTime) else { return record.partCount }
+        guard record.isKept(at: ExpiryClock.now) else { return record.partCount }
         if let bucket = media.bucket { return try await write(part, record, to: bucket) }
         let result = await ask(.restore(part.file, record, part: part.index), ByteBuffer(bytes: part.bytes))
         if result.isQuorum({ $0.answer == .done }) { return record.partCount }

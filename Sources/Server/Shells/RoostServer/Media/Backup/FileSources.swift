@@ -4,6 +4,7 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostRing
+import RoostStorage
 import RoostTransport
 
 /// Reads the cluster's files for a backup. A majority of the owners must answer. Other nodes are asked too, because
@@ -63,7 +64,7 @@ struct FileSources: Sendable {
             answered.append(node)
         }
         try requireMajority(of: slot(of: file), among: answered)
-        return merged?.isKept(at: Clock.wallTime) == true ? merged : nil
+        return merged?.isKept(at: ExpiryClock.now) == true ? merged : nil
     }
 
     /// The first copy of a part that has this digest; `nil` if there is none.
@@ -75,6 +76,7 @@ struct FileSources: Sendable {
         for node in owners + others {
             guard let bytes = await media.read(range, of: file, from: node) else { continue }
             if isGood(bytes) { return bytes }
+            if node == nodes.first, bytes.readableBytes > 0 { media.store.suspect(file) }
             answered.append(node)
         }
         do {

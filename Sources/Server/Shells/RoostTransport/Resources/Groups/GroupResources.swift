@@ -54,7 +54,7 @@ struct GroupResources: Sendable {
             entry -> GroupListAnswer.Entry? in
             let address = Address(group: entry.group)
             guard let group = try await access.group(address), let member = group.member(Address(user)) else {
-                if entry.notedAt + GroupResources.pendingTimeMax < access.now {
+                if entry.notedAt + GroupResources.pendingTimeMax < ExpiryClock.now {
                     try await access.change(user, .remove(entry))
                 }
                 return nil

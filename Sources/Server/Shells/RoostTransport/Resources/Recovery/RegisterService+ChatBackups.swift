@@ -36,7 +36,7 @@ extension RegisterService {
 
     /// Throws if a device has set the password lately. Its thief must not be able to end the owner's way back.
     func allowEndingRecoveryCode(of user: UserName) async throws(ResourceError) {
-        let (end, now) = (try await chatBackups(of: user).protectedUntil, WallClock.now)
+        let (end, now) = (try await chatBackups(of: user).protectedUntil, ExpiryClock.now)
         guard now < end else { return }
         throw ResourceError(
             .forbidden, .codeProtected,

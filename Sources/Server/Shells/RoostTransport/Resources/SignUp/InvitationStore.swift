@@ -47,7 +47,7 @@ struct InvitationStore: Sendable {
     /// Removes expired invitations and, if the inviter's share is full, those that are used up.
     private func makeRoom(for inviter: String?, share: Int) async throws {
         let entries: [List.Entry] = try await entries(InvitationStore.listKey(of: inviter))
-        let now: UInt64 = WallClock.now.milliseconds
+        let now: UInt64 = ExpiryClock.now.milliseconds
         var ended: [String] = entries.filter { $0.expiresAtMs <= now }.map(\.id)
         if entries.count(where: { $0.inviter == inviter }) >= share {
             let own = try await all(of: inviter).filter {

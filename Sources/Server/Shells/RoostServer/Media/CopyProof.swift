@@ -1,0 +1,50 @@
+import NIOCore
+import RoostCore
+import RoostFiles
+import RoostMedia
+import RoostRing
+import RoostStorage
+import RoostTransport
+
+/// Reads the copies of a file that stay, before this node lets its own go.
+///
+/// The bytes cross the network once more. In return, it works with owners of every release, which hash nothing.
+struct CopyProof {
+    let node: NodeID
+    let gateway: MediaGateway
+    let listing: MediaListing
+
+    /// Whether each of these nodes has a whole copy. Wrong parts get this node's bytes, so a later call can succeed.
+    func holds(at owners: some Sequence<NodeID>) async -> Bool {
+        if let bucket = gateway.bucket {
+            guard listing.hasBytes else { return true }
+            if await bucket.has(listing.file, length: listing.record.length) { return true }
+        }
+        var isWhole: Bool = true
+        for owner in owners {
+            if await !holds(at: owner) { isWhole = false }
+        }
+        return isWhole
+    }
+
+    private func holds(at owner: NodeID) async -> Bool {
+        var isWhole: Bool = true
+        for part in 0..<listing.record.partCount {
+            guard !Task.isCancelled, let theirs = await read(part, from: owner) else { return false }
+            if listing.record.isPart(part, theirs.readableBytesView) { continue }
+            isWhole = false
+            guard let own = await read(part, from: node), listing.record.isPart(part, own.readableBytesView) else {
+                gateway.store.suspect(listing.file)
+                return false
+            }
+            _ = await gateway.ask(
+                .restore(listing.file, listing.record, part: part), body: own, of: Owners([owner]),
+                timeout: MediaKeeper.timeout)
+        }
+        return isWhole
+    }
+
+    private func read(_ part: Int, from source: NodeID) async -> ByteBuffer? {
+        await gateway.read(listing.record.range(ofPart: part), of: listing.file, from: source)
+    }
+}

@@ -1,0 +1,166 @@
+import Foundation
+import Logging
+import RoostCore
+import RoostFiles
+import RoostMedia
+import RoostStorage
+import Testing
+
+@Suite struct MediaDamageTests {
+    private static let bytes = randomBytes(FileID.partBytes + 777, seed: 2)
+    private let scratch: ScratchDirectory
+    private let files = WatchedFiles()
+    private let alice: UserName
+    private let file: FileID
+    private let record: StoredFile
+
+    private struct Node {
+        let directory: DataDirectory
+        let store: MediaStore
+
+        func stop() {
+            store.close()
+            directory.close()
+        }
+
+        func pass() async -> Bool { await MediaChecker(store) { _ in }.pass() }
+    }
+
+    init() throws {
+        scratch = try ScratchDirectory()
+        alice = try #require(UserName("alice"))
+        var hasher = FileHasher()
+        hasher.update(Self.bytes)
+        file = hasher.id()
+        record = StoredFile(
+            length: Self.bytes.count, digests: hasher.partDigests(),
+            holds: [.init(account: alice, since: 1, until: 9000)])
+    }
+
+    private func start() async throws -> Node {
+        var options = MediaOptions { 1000 }
+        let directory = try DataDirectory.open(scratch.data)
+        options.directory = directory
+        let store = try MediaStore.open(
+            scratch.data + "/media", options: options, files: files, logger: Logger(label: "media"))
+        await store.survey()
+        return Node(directory: directory, store: store)
+    }
+
+    private func put(_ part: Int, into node: Node) async -> MediaAnswer {
+        await node.store.put(part, Array(Self.bytes[record.range(ofPart: part)]), file, record)
+    }
+
+    private func startWithFile() async throws -> (node: Node, bytes: String, record: String) {
+        let node = try await start()
+        for part in 0..<2 { _ = await put(part, into: node) }
+        let paths = node.store.paths(of: file)
+        return (node, paths[0], paths[1])
+    }
+
+    @Test func `a cut file keeps its whole part, for other owners and until its repair`() async throws {
+        let (node, path, _) = try await startWithFile()
+        try scratch.write(Self.bytes.dropLast(), to: path)
+        #expect(await node.store.ask(.find(file)) == .refused(.failed))
+        #expect(await node.pass())
+        #expect(node.store.fault(of: file)?.parts == [1] && node.store.health.filesInRepair == 1)
+        #expect(await node.store.ask(.read(file, offset: 0, count: 9)) == .bytes)
+        #expect(await node.store.ask(.read(file, offset: FileID.partBytes, count: 9)) == .refused(.gone))
+        #expect(await node.store.ask(.copy(file, record)) == .refused(.gone), "it confirms no damaged copy")
+        #expect(await put(0, into: node) == .bytes)
+        #expect(await put(1, into: node) == .done)
+        #expect(try scratch.bytes(path) == Self.bytes && node.store.health.filesInRepair == 0)
+        node.stop()
+    }
+
+    @Test func `bytes behind a whole file are no loss`() async throws {
+        let (node, path, _) = try await startWithFile()
+        try scratch.write(Self.bytes + [1], to: path)
+        #expect(await node.store.damagedParts(of: file) == [])
+        #expect(await node.store.ask(.find(file)) == .file(record))
+        node.stop()
+    }
+
+    @Test(arguments: [EIO, EACCES]) func `only an error of the disk is damage`(code: Int32) async throws {
+        let (node, path, _) = try await startWithFile()
+        files.failReads(of: path, at: 5, code: code)
+        #expect(await node.pass() == (code == EIO))
+        #expect(node.store.fault(of: file)?.parts == (code == EIO ? [0] : nil))
+        #expect((node.store.health.checkedAt != nil) == (code == EIO), "a pass claims only what it has read")
+        node.stop()
+    }
+
+    @Test func `a read that hangs counts as a wait for the disk`() async throws {
+        let (node, path, _) = try await startWithFile()
+        files.holdReads(of: path)
+        async let isRead = node.pass()
+        while files.heldReads == 0 { try await Task.sleep(for: .milliseconds(1)) }
+        #expect(node.directory.diskWatch.longestWait > .seconds(0))
+        files.holdReads(of: nil)
+        #expect(await isRead)
+        node.stop()
+    }
+
+    @Test func `an older record does not bring a deleted file back`() async throws {
+        let (node, path, recordPath) = try await startWithFile()
+        let older = try scratch.bytes(recordPath)
+        #expect(await node.store.ask(.delete(file, by: alice, at: 1000)) == .done)
+        node.stop()
+        try scratch.write(older, to: recordPath)
+        try scratch.write(Self.bytes, to: path)
+        let restarted = try await start()
+        #expect(await restarted.store.ask(.find(file)) == .refused(.gone))
+        #expect(restarted.store.fault(of: file) == nil)
+        restarted.stop()
+    }
+
+    @Test(arguments: [true, false])
+    func `a folder that vanished during a stop is a fault, unless an older release ran`(hasOlderRun: Bool) async throws
+    {
+        try await startWithFile().node.stop()
+        if hasOlderRun { try DataDirectory.open(scratch.data).close() }
+        try scratch.remove("data/media")
+        let node = try await start()
+        #expect(node.store.health.filesInRepair == (hasOlderRun ? 0 : 1))
+        node.stop()
+    }
+
+    @Test func `a file that the node has removed is no fault`() async throws {
+        let (node, _, _) = try await startWithFile()
+        node.store.remove(file, listedAs: record)
+        node.stop()
+        let restarted = try await start()
+        #expect(await restarted.pass())
+        #expect(restarted.store.fault(of: file) == nil)
+        restarted.stop()
+    }
+
+    @Test func `a lost file stays lost after a restart, until its bytes are back`() async throws {
+        let (node, path, _) = try await startWithFile()
+        try scratch.write([Self.bytes[0] ^ 1] + Self.bytes.dropFirst(), to: path)
+        #expect(await node.pass())
+        await node.store.markLost(file)
+        node.stop()
+        let restarted = try await start()
+        #expect(await restarted.store.ask(.find(file)) == .refused(.gone))
+        #expect(restarted.store.health.filesInRepair == 0)
+        try scratch.write(Self.bytes, to: path)
+        #expect(await restarted.pass())
+        await restarted.store.deleteLost(file)
+        #expect(await restarted.store.ask(.find(file)) == .file(record))
+        restarted.stop()
+    }
+
+    @Test func `the first format of a record's copy is read`() async throws {
+        let name = "f7b7a8bd97f931f8ad4184aa4a7a18f20a3b92c997e3383aa83bcf0ec96fd0c4"
+        let folder = scratch.data + "/media-records/" + name.prefix(2)
+        try await start().stop()
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        let sample = try #require(
+            Data(base64Encoded: "4DXNTgEDAQVhbGljZQGoRgDUSgjeOYGIna4Pe6OYDqn9JHaCefxOwvu9vPO/n+ZcIg=="))
+        try scratch.write(Array(sample), to: "\(folder)/\(name).info")
+        let node = try await start()
+        #expect(node.store.withIndex { $0.files(in: FileIndex.places) }.map(\.holders) == [[alice]])
+        node.stop()
+    }
+}

@@ -1,0 +1,76 @@
+"""Lets the clocks of real nodes jump two years ahead."""
+
+import datetime
+import json
+import signal
+
+import pytest
+
+from harness.http_client import request
+from harness.nodes import register
+from harness.operating import admin_request, finish
+from harness.waiting import wait_for
+from released.samples.clock import Clock
+
+from .stored import TUS, begin, problems, start, upload
+
+pytestmark = pytest.mark.needs("libfaketime")
+
+
+def ahead(folder):
+    return Clock(datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=730), folder).command()
+
+
+def restart(cluster, clock):
+    for node in cluster:
+        node.kill()
+        node.command = clock + node.command[node.command.index("node") - 1:]
+    start(*cluster)
+
+
+def invite(node):
+    return json.loads(admin_request(node, "/admin/v1/invitations", {}))["id"]
+
+
+@pytest.mark.parametrize("size", [1, 2])
+def test_a_start_with_a_wrong_clock_deletes_nothing(roost, start_cluster, tmp_path, size):
+    cluster = start_cluster(size).nodes
+    node = cluster[0]
+    token = register(node, "alice")
+    file, unfinished, invitation = upload(node, token), begin(node, token), invite(node)
+    restart(cluster, ahead(tmp_path))
+    # These requests would delete what has expired.
+    invite(node)
+    assert file.get(node).body == file.content
+    wait_for("the warning", lambda: problems(node).get("clockJump") == "warning", 0.5)
+    status = finish(roost, "status", "--check", "--data", node.folder / "data", code=None)
+    assert status.returncode != 0 and "730 days later than expected" in status.stdout
+
+    restart(cluster, [])
+    assert "clockJump" not in problems(node)
+    assert file.get(node).body == file.content
+    request("HEAD", node.url + unfinished.upload, token=token, headers=TUS).ok()
+    assert invitation in admin_request(node, "/admin/v1/invitations")
+
+
+def test_a_running_node_waits_and_then_catches_up(start_cluster, tmp_path):
+    (node,) = start_cluster(1).nodes
+    file = upload(node, register(node, "alice"))
+    offset = tmp_path / "offset"
+    offset.write_text("+0")
+    clock = [word for word in ahead(tmp_path) if not word.startswith("FAKETIME=")]
+    restart([node], [*clock, f"FAKETIME_TIMESTAMP_FILE={offset}", "FAKETIME_NO_CACHE=1"])
+    (tmp_path / "next").write_text("+730d")
+    (tmp_path / "next").replace(offset)
+    wait_for("the warning", lambda: "clockJump" in problems(node), 0.5)
+    assert file.get(node).body == file.content
+
+    node.kill(signal.SIGTERM)
+    node.command += ["--clock-jump-wait-seconds", "5"]
+    start(node)
+    wait_for("the end of the wait", lambda: "clockJump" not in problems(node), 0.5)
+    assert file.get(node).status == 404
+    node.kill(signal.SIGTERM)
+    start(node)
+    wait_for("the deletion", lambda: not file.path(node).exists())
+    assert "dataLost" not in problems(node)

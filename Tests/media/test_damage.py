@@ -1,0 +1,123 @@
+"""Damages the stored files of real nodes."""
+
+import os
+import shutil
+
+from harness.memory_s3 import MemoryS3
+from harness.nodes import MIB, register
+from harness.operating import run
+from harness.waiting import wait_for
+
+from .stored import flip, has_checked, lost_files, open_losses, overview, problems, start, upload
+
+HARMS = [
+    lambda path: flip(path, 5),
+    lambda path: os.truncate(path, 500),
+    lambda path: path.unlink(),
+    lambda path: (path.unlink(), path.with_suffix(".info").unlink()),
+]
+
+
+def everywhere(cluster, count, length=1000):
+    token = register(cluster[0], "alice")
+    files = [upload(cluster[0], token, length) for _ in range(count)]
+    wait_for("all copies", lambda: all(file.is_whole_at(node) for file in files for node in cluster))
+    return files
+
+
+def test_a_running_node_fetches_what_is_damaged_or_removed(start_cluster):
+    cluster = start_cluster(3).nodes
+    first, second, _ = cluster
+    files = everywhere(cluster, len(HARMS))
+    wait_for("the first passes", lambda: has_checked(first), 0.5)
+    for file, harm in zip(files, HARMS):
+        harm(file.path(first))
+        assert file.get(first).status == 200
+    wait_for("the repairs", lambda: all(file.is_whole_at(first) for file in files))
+    assert [file.get(first).body for file in files] == [file.content for file in files]
+
+    shutil.rmtree(second.folder / "data/media")
+    wait_for("the folder", lambda: all(file.is_whole_at(second) for file in files))
+    wait_for("a status without damage", lambda: not {"damagedFiles", "dataLost"} & set(problems(first)), 0.5)
+
+
+def test_two_damaged_copies_make_a_whole_one_and_a_silent_owner_is_no_loss(start_cluster):
+    cluster = start_cluster(3).nodes
+    first, second, third = cluster
+    mixed, waiting = everywhere(cluster, 2, MIB + 1000)
+    for node in cluster:
+        node.kill()
+    mixed.flip(first)
+    mixed.flip(second, MIB + 5)
+    waiting.flip(first)
+    waiting.flip(second)
+    start(first, second)
+    wait_for("the repair", lambda: mixed.is_whole_at(first) and mixed.is_whole_at(second))
+    wait_for("the refusal", lambda: waiting.get(first).status == 503, 0.5)
+    wait_for("the warning", lambda: "damagedFiles" in problems(first), 0.5)
+    start(third)
+    wait_for("the repair", lambda: waiting.is_whole_at(first) and waiting.is_whole_at(second))
+    assert not lost_files(first)
+
+
+def test_a_single_node_records_each_loss_once(roost, start_cluster):
+    (node,) = start_cluster(1).nodes
+    data = node.folder / "data"
+    wait_for("a pass without files", lambda: has_checked(node), 0.5)
+    *lost, whole = everywhere([node], len(HARMS) + 1)
+    node.kill()
+    for file, harm in zip(lost, HARMS):
+        harm(file.path(node))
+    flip(whole.path(node).with_suffix(".info"), 20)
+    damaged = lost[0].path(node).read_bytes()
+    start(node)
+    wait_for("the losses", lambda: lost_files(node) == {file.id for file in lost}, 0.5)
+    wait_for("clear answers", lambda: {file.get(node).status for file in lost} == {404}, 0.5)
+    assert whole.get(node).body == whole.content
+    assert damaged in [path.read_bytes() for path in data.glob("damaged/*")]
+    wait_for("the status", lambda: "dataLost" in problems(node), 0.5)
+
+    recorded = [loss["id"] for loss in open_losses(node)]
+    node.kill()
+    start(node)
+    wait_for("another pass", lambda: has_checked(node), 0.5)
+    assert [loss["id"] for loss in open_losses(node)] == recorded
+    assert lost[0].path(node).read_bytes() == damaged
+    assert lost[1].begin(node).send(node).get(node).body == lost[1].content
+
+    run(roost, "losses", "accept", "--all", "--data", data)
+    wait_for("the deletion of what is left", lambda: len(list(data.glob("media/??/*"))) == 4)
+    node.kill()
+    start(node)
+    wait_for("another pass", lambda: has_checked(node), 0.5)
+    assert not open_losses(node) and lost[1].get(node).body == lost[1].content
+
+
+def test_a_missing_object_is_a_loss_and_the_status_names_what_is_not_read(start_cluster, tmp_path):
+    with MemoryS3(tmp_path) as s3:
+        (node,) = start_cluster(1, s3.node_options).nodes
+        lost, whole = everywhere([node], 2)
+        wait_for("the objects", lambda: len(s3.objects) == 2)
+        wait_for("a pass", lambda: has_checked(node), 0.5)
+        assert overview(node)["nodes"][0]["figures"]["hasBucket"]
+        node.kill()
+        for file in lost, whole:
+            file.path(node).unlink()
+        del s3.objects[next(key for key in s3.objects if key.endswith(lost.path(node).name))]
+        start(node)
+        assert wait_for("the loss", lambda: lost_files(node), 0.5) == {lost.id}
+        assert whole.get(node).body == whole.content
+
+
+def test_a_leaving_node_reads_the_copies_that_stay(roost, start_cluster):
+    cluster = start_cluster(2, slots=8).nodes
+    stays, leaves = cluster
+    files = everywhere(cluster, 3)
+    wait_for("the first passes", lambda: has_checked(stays), 0.5)
+    for file, damaged in zip(files, [[stays], [leaves], cluster]):
+        for node in damaged:
+            file.flip(node)
+    run(roost, "remove", "n1", "--yes", "--data", stays.folder / "data")
+    wait_for("the end of the removed node", lambda: leaves.process.poll() == 0)
+    assert files[0].is_whole_at(stays) and files[1].is_whole_at(stays)
+    wait_for("the loss", lambda: lost_files(stays) == {files[2].id}, 0.5)
