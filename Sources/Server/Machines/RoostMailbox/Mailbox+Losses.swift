@@ -18,22 +18,21 @@ extension Mailbox {
     }
 
     /// Marks all gaps as lost. Only for a slot's single remaining owner, because nobody else can have these messages.
-    /// - Returns: the runs to log, and how many numbers are newly lost.
+    /// - Returns: the runs to log, each with the count of its newly lost numbers.
     public mutating func closeGaps(
         freed: inout FreedSpace
-    ) -> (runs: [(key: StreamKey, sender: Address, run: LostNumbers)], numbers: UInt64) {
-        var runs: [(key: StreamKey, sender: Address, run: LostNumbers)] = []
-        var numbers: UInt64 = 0
+    ) -> [(key: StreamKey, sender: Address, run: LostNumbers, count: UInt64)] {
+        var runs: [(key: StreamKey, sender: Address, run: LostNumbers, count: UInt64)] = []
         for key in streams.keys.sorted() {
             guard let stream = streams[key] else { continue }
-            let known = stream.lost.reduce(0) { $0 + $1.count }
+            var known = stream.lost.reduce(0) { $0 + $1.count }
             for gap in stream.gaps {
                 guard let run = lose(key, from: stream.sender, gap, freed: &freed) else { continue }
-                runs.append((key, stream.sender, run))
+                let all: UInt64 = streams[key]?.lost.reduce(0) { $0 + $1.count } ?? 0
+                runs.append((key, stream.sender, run, all - exchange(&known, with: all)))
             }
-            numbers += (streams[key]?.lost.reduce(0) { $0 + $1.count } ?? 0) - known
         }
-        return (runs, numbers)
+        return runs
     }
 
     /// The gaps that only their senders can fill. A group's sequencer fills those of its streams itself.

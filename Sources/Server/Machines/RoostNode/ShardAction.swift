@@ -24,10 +24,11 @@ public enum ShardAction: Equatable, Sendable {
     case merged(Slot, version: SlotVersion)
     /// A damaged slot is repaired as far as possible, or no longer belongs to this node.
     case restored(Slot)
-    /// Data is lost for good: this node is the only owner left of damaged slots, so no other copy exists. `messages`
-    /// counts the missing numbers that later messages were waiting for; those are now delivered without them. Losses at
-    /// the end of a stream cannot be counted.
-    case lost(damagedSlots: Int, messages: UInt64)
+    /// No owner has a whole copy of this data. Record that on disk before the later appends, which make the shard
+    /// forget it.
+    indirect case lost(DataLoss)
+    /// Read the whole log from the disk, report its damage with `slotsDamaged`, and then answer with `logChecked`.
+    case checkLog
     /// The answer to a register request.
     case registerAnswer(token: UInt64, RegisterAnswer)
     /// The answer to a mailbox query.

@@ -420,7 +420,7 @@ public struct ShardMachine: Sendable {
             gateway.answered(reply, by: peer, now: now, into: &actions)
         case .sequencer:
             sequencer.replied(reply, from: peer, now: now)
-        case .copier, .comparer, .obsoleteCopies:
+        case .copier, .restorer, .comparer, .obsoleteCopies:
             if case .compared(let slot, true) = reply.kind { catchUp?.confirm([slot]) }
             handoff.replied(reply, from: peer, replica: &replica, now: now, into: &actions)
         case .gateway:
@@ -475,10 +475,15 @@ public struct ShardMachine: Sendable {
         schedule(now: now)
     }
 
-    /// Quarantines damaged slots: they accept messages, but report nothing until merged with other owners' copies.
+    /// Quarantines damaged slots: they accept messages, but report nothing until they have their data back.
     public mutating func slotsDamaged(_ slots: [SlotDamage], now: Instant, into actions: inout [ShardAction]) {
         handoff.damaged(slots, replica: &replica, now: now, into: &actions)
         replica.schedule(now: now)
+    }
+
+    /// Handles the end of a check that ``ShardAction/checkLog`` asked for.
+    public mutating func logChecked(now: Instant, into actions: inout [ShardAction]) {
+        handoff.logChecked(replica: &replica, now: now, into: &actions)
     }
 
     /// Sets whether new messages are refused because the disk is full.

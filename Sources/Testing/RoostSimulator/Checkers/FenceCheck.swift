@@ -42,7 +42,7 @@ struct FenceCheck: Sendable {
             case .send(_, .reply(let reply)):
                 if case .stale = reply.kind { continue }
                 return "\(replica) serves a request of \(request.version)"
-            case .send, .frame, .close, .read, .freed, .cleaned, .merged, .restored, .lost, .registerAnswer,
+            case .send, .frame, .close, .read, .freed, .cleaned, .merged, .restored, .lost, .checkLog, .registerAnswer,
                 .mailboxAnswer:
                 continue
             }

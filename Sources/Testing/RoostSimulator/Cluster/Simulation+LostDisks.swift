@@ -104,7 +104,9 @@ extension Simulation {
             saying: "n\(index) finds \(corruptions.count) parts damaged, of \(slots.count) slots")
         repaired(whole, on: index)
         node.disk.damagedSlots = Set(slots.map(\.slot))
-        shard(index) { machine, now, actions in machine.slotsDamaged(slots, now: now, into: &actions) }
+        shard(index) { machine, now, actions in
+            machine.slotsDamaged(slots.map { SlotDamage(slot: $0.slot, parts: $0.parts) }, now: now, into: &actions)
+        }
     }
 
     /// A damaged slot is complete again, or the node does not own it any more.

@@ -8,6 +8,7 @@ import RoostNode
 import RoostPeerCodec
 import RoostRegionLinks
 import RoostRing
+import RoostServerCore
 
 extension Simulation {
     /// The node's own monotonic clock.
@@ -338,10 +339,12 @@ extension Simulation {
             merged(slot, version: version, on: index)
         case .restored(let slot):
             restored(slot, on: index)
-        case .lost(let damagedSlots, let messages):
+        case .lost(let loss):
             trace.note(
-                now, .lost, UInt64(index), UInt64(damagedSlots), messages,
-                saying: "n\(index) gives up \(messages) messages and what \(damagedSlots) damaged slots held")
+                now, .lost, UInt64(index), UInt64(loss.unknownSlots.count), UInt64(loss.messages.count),
+                saying: "n\(index) gives up \(loss)")
+        case .checkLog:
+            shard(index) { machine, now, actions in machine.logChecked(now: now, into: &actions) }
         case .mailboxAnswer(let token, let answer) where token >= Guests.firstToken:
             if token == guests.token { guests.mailboxAnswer = answer }
         case .mailboxAnswer(let token, let answer):

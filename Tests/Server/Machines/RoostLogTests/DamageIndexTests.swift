@@ -8,7 +8,7 @@ import Testing
     private let slots = (0..<8).map { Slot($0) }
 
     private func hit(_ segment: UInt32, _ slots: LogCorruption.Slots) -> LogCorruption {
-        LogCorruption(segment: segment, range: 0..<10, slots: slots)
+        LogCorruption(segment: segment, range: 0..<10, slots: slots, hasLostHeads: true)
     }
 
     @Test func `a damaged segment is deleted when its last slot is restored`() {

@@ -37,20 +37,20 @@ struct LossTests {
     @Test mutating func `a single remaining owner gives up exactly the numbers that its messages lack`() throws {
         for number: StreamNumber in [4, 5, 8] { append(number) }
         let closed = mailbox.closeGaps(freed: &freed)
-        #expect(closed.numbers == 5)
-        #expect(closed.runs.map(\.run) == [LostNumbers(from: 1, upTo: 3), LostNumbers(from: 6, upTo: 7)])
+        #expect(closed.map(\.count) == [3, 2])
+        #expect(closed.map(\.run) == [LostNumbers(from: 1, upTo: 3), LostNumbers(from: 6, upTo: 7)])
         let stream = try #require(mailbox.streams[key])
         #expect((1...10).map { stream.lostFrom(before: $0) } == [0, 1, 1, 1, 0, 0, 6, 6, 0, 0])
         #expect((1...9).map { stream.isLost($0) } == [true, true, true, false, false, true, true, false, false])
         #expect(mailbox.pendingMessages == 3 && decide(4) == .alreadyHeld && decide(9) == .append)
         let again = mailbox.closeGaps(freed: &freed)
-        #expect(again.numbers == 0 && again.runs.isEmpty)
+        #expect(again.isEmpty)
     }
 
     @Test mutating func `messages stored by the devices are not lost`() {
         _ = mailbox.acknowledge(key, from: sender, by: .device(phone), upTo: 3, freed: &freed)
         append(4)
-        #expect(mailbox.closeGaps(freed: &freed).runs.isEmpty)
+        #expect(mailbox.closeGaps(freed: &freed).isEmpty)
     }
 
     @Test mutating func `a lost number is refused, even if the devices have stored later ones`() {

@@ -33,6 +33,7 @@ struct ShardHandoffTests {
         shard = ShardMachine(node: node, nodeName: "n2", shard: 0, random: SeededRandom(seed: 1))
         var actions: [ShardAction] = []
         shard.ringAdopted(table, now: now, into: &actions)
+        #expect(actions.count { $0 == .checkLog } == 1)
     }
 
     /// Lets time pass until the node requests a copy of the slot. Returns the token of the request.
@@ -91,11 +92,24 @@ struct ShardHandoffTests {
         #expect(ShardHandoffTests.append(.merged, in: actions) != nil)
     }
 
+    @Test(arguments: [false, true])
+    mutating func `a merge is reported only after the log was read and found whole`(isDamaged: Bool) throws {
+        let emitted = hears(.page(CopyPage(items: [], next: nil)), token: try pull())
+        let mark = try #require(ShardHandoffTests.append(.merged, in: emitted))
+        var actions: [ShardAction] = []
+        shard.appended(mark, locations: [LogLocation(segment: 1, blockOffset: 0, index: 0)], now: now, into: &actions)
+        #expect(!actions.contains(.merged(slot, version: version)))
+        if isDamaged { shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions) }
+        shard.logChecked(now: now, into: &actions)
+        #expect(actions.contains(.merged(slot, version: version)) != isDamaged)
+    }
+
     @Test mutating func `a slot that is damaged after its merge is merged again and not reported as complete`() throws {
         let emitted = hears(.page(CopyPage(items: [], next: nil)), token: try pull())
         let mark = try #require(ShardHandoffTests.append(.merged, in: emitted))
         var actions: [ShardAction] = []
         shard.appended(mark, locations: [LogLocation(segment: 1, blockOffset: 0, index: 0)], now: now, into: &actions)
+        shard.logChecked(now: now, into: &actions)
         #expect(actions.contains(.merged(slot, version: version)))
         actions = []
         shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions)

@@ -106,12 +106,19 @@ struct ShardLossTests {
 
     private let part = DamagedBytes(segment: 3, from: 64, upTo: 128)
 
+    private func report(_ cause: DataLoss.Cause, messages: UInt64) -> ShardAction {
+        var loss = DataLoss(cause: cause)
+        if messages > 0 { loss.messages = [.init(sender: alice, recipient: bob, count: messages)] }
+        if cause == .damagedLog { (loss.segments, loss.unknownSlots) = ([part.segment], [slot]) }
+        return .lost(loss)
+    }
+
     @Test mutating func `messages that were only on lost disks are given up, and later ones are delivered`() throws {
         try replay([message(4), message(5)])
         #expect(adopt(RingTable(three)).isEmpty)
         let adopted = adopt(try loss())
         #expect(try append(in: adopted).records == [lost])
-        #expect(adopted.last == .lost(damagedSlots: 0, messages: 3))
+        #expect(adopted.first == report(.lostOwners, messages: 3))
 
         let refusal = GatewayReply(token: 9, kind: .refused(.reused, at: 2))
         #expect(try asks(batch(2...2)) == [.send(peer, .reply(refusal))])
@@ -198,35 +205,63 @@ struct ShardLossTests {
         shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions)
         #expect(actions.isEmpty && shard.counts.slotsQuarantined == 1)
         let adopted = adopt(RingTable(one))
-        #expect(adopted.contains(.restored(slot)) && adopted.last == .lost(damagedSlots: 1, messages: 2))
+        #expect(adopted.contains(.restored(slot)) && adopted.first == report(.damagedLog, messages: 2))
         #expect(shard.counts.slotsQuarantined == 0)
         #expect(try asks(batch(3...3)) == [.send(peer, .reply(.init(token: 9, kind: .replicated)))])
 
         actions = []
         shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions)
-        #expect(actions == [.restored(slot), .lost(damagedSlots: 1, messages: 0)], "also while it is running")
+        #expect(actions == [report(.damagedLog, messages: 0), .restored(slot)], "also while it is running")
     }
 
-    @Test mutating func `a slot with a damaged single owner moves with its remaining messages`() throws {
-        let second = Member(id: peer, name: "n2", zone: "z", address: "a:2", clientAddress: "c:2")
-        let joint = try #require(try one.changed(.add(second)).advanced(hasMerged: { _, _ in false }))
-        let table = RingTable(joint)
-        let moving = try #require(table.slotCount.slots.first { table.owners(of: $0).isMoving })
+    /// Lets time pass with a working log. Returns all actions.
+    private mutating func pass(seconds: Int, isAnswered: Bool) -> [ShardAction] {
         var actions: [ShardAction] = []
-        shard.slotsDamaged([SlotDamage(slot: moving, parts: [part])], now: now, into: &actions)
-        #expect(adopt(table).contains(.restored(moving)))
-        var isMerged = false
-        for _ in 0..<100 where !isMerged {
-            actions = []
-            now = max(now, shard.nextDeadline)
+        var place = 0
+        for _ in 0..<20 * seconds {
+            now = now + .milliseconds(50)
             shard.timerFired(now: now, wallTime: 0, into: &actions)
-            for case .append(_, _, let token) in actions {
-                let place = LogLocation(segment: 1, blockOffset: 0, index: 0)
-                var ended: [ShardAction] = []
-                shard.appended(token, locations: [place], now: now, into: &ended)
-                if ended.contains(.merged(moving, version: table.version(of: moving))) { isMerged = true }
+            while place < actions.count {
+                defer { place += 1 }
+                switch actions[place] {
+                case .append(_, _, let token):
+                    let location = LogLocation(segment: 1, blockOffset: 0, index: 0)
+                    shard.appended(token, locations: [location], now: now, into: &actions)
+                case .send(peer, .request(let request)):
+                    guard isAnswered, case .pullChanges(let pull) = request.kind else { continue }
+                    let page = GatewayReply(token: pull.token, kind: .page(CopyPage(items: [], next: nil)))
+                    shard.peerSent(.reply(page), from: peer, now: now, into: &actions)
+                default: break
+                }
             }
         }
-        #expect(isMerged)
+        return actions
+    }
+
+    /// Adopts a ring in which slots move, and damages one of them.
+    private mutating func damageMoving(in record: EpochRecord) throws -> (Slot, SlotVersion) {
+        let table = RingTable(try #require(record.advanced(hasMerged: { _, _ in false })))
+        let moving = try #require(table.slotCount.slots.first { table.owners(of: $0).isMoving })
+        var actions: [ShardAction] = adopt(table)
+        shard.slotsDamaged([SlotDamage(slot: moving, parts: [part])], now: now, into: &actions)
+        shard.logChecked(now: now, into: &actions)
+        return (moving, table.version(of: moving))
+    }
+
+    @Test mutating func `a damaged single owner reads the joining node first, and then moves what is left`() throws {
+        let second = Member(id: peer, name: "n2", zone: "z", address: "a:2", clientAddress: "c:2")
+        let (moving, version) = try damageMoving(in: try one.changed(.add(second)))
+        #expect(!pass(seconds: 3, isAnswered: false).contains(.restored(moving)))
+        let actions = pass(seconds: 5, isAnswered: true)
+        #expect(actions.contains(.restored(moving)) && actions.contains(.merged(moving, version: version)))
+    }
+
+    @Test mutating func `a repair goes on without a leaving node that stays silent, and says so`() throws {
+        let (moving, version) = try damageMoving(in: try three.changed(.remove(UniqueID(high: 3, low: 3))))
+        #expect(!pass(seconds: 290, isAnswered: true).contains(.restored(moving)))
+        let actions = pass(seconds: 20, isAnswered: true)
+        var loss = DataLoss(cause: .damagedLog)
+        (loss.segments, loss.unknownSlots) = ([part.segment], [moving])
+        #expect(actions.contains(.lost(loss)) && actions.contains(.merged(moving, version: version)))
     }
 }

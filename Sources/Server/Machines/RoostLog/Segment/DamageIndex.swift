@@ -21,6 +21,7 @@ public struct DamageIndex: Equatable, Sendable {
         _ corruptions: [LogCorruption], of all: [Slot]
     ) -> (slots: [SlotDamage], whole: [UInt32]) {
         var parts: [Slot: [DamagedBytes]] = [:]
+        var withLostHeads: Set<Slot> = []
         for corruption in corruptions {
             let lost: [Slot] =
                 switch corruption.slots {
@@ -31,9 +32,12 @@ public struct DamageIndex: Equatable, Sendable {
                 segment: corruption.segment, from: UInt32(clamping: corruption.range.lowerBound),
                 upTo: UInt32(clamping: corruption.range.upperBound))
             for slot in lost { parts[slot, default: []].append(bytes) }
+            if corruption.hasLostHeads { withLostHeads.formUnion(lost) }
             missing[corruption.segment, default: []].formUnion(lost)
         }
-        let slots = parts.keys.sorted().map { SlotDamage(slot: $0, parts: parts[$0] ?? []) }
+        let slots = parts.keys.sorted().map {
+            SlotDamage(slot: $0, parts: parts[$0] ?? [], hasLostHeads: withLostHeads.contains($0))
+        }
         return (slots, takeWhole())
     }
 

@@ -72,8 +72,7 @@ extension ReplicaMachine {
             let run = entries.values[index].mailbox.lose(
                 gap.key, from: sender, LostNumbers(from: gap.from, upTo: gap.upTo), freed: &freed)
         else { return }
-        logMark(.lost(of: gap.user, gap.key, from: sender, run), slot: slot, into: &actions)
-        noteLoss(from: gap.from, upTo: gap.upTo, gap.key, sender: sender, user: gap.user)
-        if gap.user.isGroup { unsequencedGroups.append(gap.user) }
+        let record: ReplicaRecord = noteLost(run, gap.key, from: sender, to: gap.user)
+        logMark(record, slot: slot, into: &actions)
     }
 }

@@ -10,6 +10,8 @@ struct SlotCopier: Sendable {
     private static let timeout = TimeSpan.seconds(2)
     /// How long a source that was late is avoided if there are others.
     private static let silence = TimeSpan.seconds(30)
+    /// How long a repair waits for a leaving node. The ring does not say whether that was given up as dead.
+    private static let patience: TimeSpan = .seconds(300)
     /// How long to wait after a source had another version of the slot. One of the two will learn the newer one soon.
     private static let stalePause = TimeSpan.milliseconds(100)
 
@@ -22,6 +24,9 @@ struct SlotCopier: Sendable {
     private var allowanceAt = Instant.zero
     /// Sources that did not answer in time, and until when they are avoided.
     private var silentUntil: [NodeID: Instant] = [:]
+    private var silentSince: [NodeID: Instant] = [:]
+    /// Those that have been silent beyond the patience.
+    private var gone: Set<NodeID> = []
     private var brokenLinks: Set<NodeID> = []
     /// Bytes received in slot copies since the start.
     private(set) var bytesCopied = 0
@@ -36,6 +41,9 @@ struct SlotCopier: Sendable {
 
     func isCopying(_ slot: Slot) -> Bool { merges.index(forKey: slot) != nil }
 
+    /// The damaged slots that are being copied now.
+    var restoring: [Slot] { merges.values.prefix(SlotCopier.atOnce).filter { $0.purpose == .restore }.map(\.slot) }
+
     // MARK: Events
 
     /// Starts to copy a slot from enough owners to overlap with every possible majority. Together they have everything
@@ -43,9 +51,13 @@ struct SlotCopier: Sendable {
     mutating func start(_ slot: Slot, _ purpose: SlotMerge.Purpose, in ring: RingTable, replica: inout ReplicaMachine) {
         let owners = ring.owners(of: slot)
         let ownCopy = owners.isCurrent(node) && !replica.isQuarantined(slot) ? 1 : 0
-        merges[slot] = SlotMerge(
+        // What a single owner has lost may have reached the node that joins it.
+        let sources: [NodeID] = purpose == .restore && owners.currentCount == 1 ? owners.next : owners.current
+        var merge = SlotMerge(
             slot: slot, version: ring.version(of: slot), purpose: purpose,
-            sources: owners.current.filter { $0 != node }, needed: (owners.currentCount + 1) / 2 - ownCopy)
+            sources: sources.filter { $0 != node }, needed: (owners.currentCount + 1) / 2 - ownCopy)
+        if purpose == .restore { merge.leaving = ring.members.filter { $0.standing == .leaving }.map(\.id) }
+        merges[slot] = merge
     }
 
     /// Starts to copy a slot from one owner.
@@ -55,7 +67,15 @@ struct SlotCopier: Sendable {
 
     mutating func cancel(_ slot: Slot) { merges.removeValue(forKey: slot) }
 
-    mutating func reachable(_ peer: NodeID) { brokenLinks.remove(peer) }
+    mutating func reachable(_ peer: NodeID) {
+        brokenLinks.remove(peer)
+        heard(from: peer)
+    }
+
+    private mutating func heard(from peer: NodeID) {
+        silentSince[peer] = nil
+        gone.remove(peer)
+    }
 
     /// Ends the repairs from a node whose link has broken. The copies are compared again when it returns.
     mutating func unreachable(_ peer: NodeID) {
@@ -83,6 +103,7 @@ struct SlotCopier: Sendable {
             merges.values[index].sources.first == peer
         else { return }
         let slot = merges.keys[index]
+        heard(from: peer)
         switch reply.kind {
         case .page(let page):
             let wholes = OrderedSet(page.items.map { Whole(of: $0.cursor.user, in: slot) }).elements
@@ -112,26 +133,25 @@ struct SlotCopier: Sendable {
         resume(at: index, replica: &replica, now: now, into: &actions)
     }
 
-    /// Handles the log's answer to the records of a merge.
+    /// Handles the log's answer to the records of a merge. Returns the merge if it is complete.
     mutating func logAnswered(
         _ result: ReplicaMachine.MergeResult, in ring: RingTable, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
-    ) {
+    ) -> SlotMerge? {
         switch result {
         case .refused(let slot):
-            guard let purpose = merges[slot]?.purpose else { return }
+            guard let purpose = merges[slot]?.purpose else { break }
             start(slot, purpose, in: ring, replica: &replica)
             merges[slot]?.step = .waiting(until: now + SlotCopier.timeout)
         case .copied(let slot):
-            guard let index = merges.index(forKey: slot), merges.values[index].step == .logging else { return }
+            guard let index = merges.index(forKey: slot), merges.values[index].step == .logging else { break }
             resume(at: index, replica: &replica, now: now, into: &actions)
         case .merged(let slot, let version):
-            guard let merge = merges[slot], merge.version == version, merge.step == .ending else { return }
-            merges.removeValue(forKey: slot)
+            guard let merge = merges[slot], merge.version == version, merge.step == .ending else { break }
             replica.noteMerged(slot, at: version)
-            if merge.purpose == .restore { replica.liftQuarantine(of: slot, into: &actions) }
-            if ring.owners(of: slot).isMoving { actions.append(.merged(slot, version: version)) }
+            return merges.removeValue(forKey: slot)
         }
+        return nil
     }
 
     // MARK: Requests
@@ -141,11 +161,18 @@ struct SlotCopier: Sendable {
     private mutating func postponeUnanswered(now: Instant) {
         for (slot, var merge) in Array(merges.prefix(SlotCopier.atOnce)) {
             guard case .asking(_, let until) = merge.step, now >= until else { continue }
-            if let source = merge.sources.first { silentUntil[source] = now + SlotCopier.silence }
+            if let source = merge.sources.first { noteSilence(of: source, now: now) }
             merge.turnToNextSource(at: now)
             merges.removeValue(forKey: slot)
             merges[slot] = merge
         }
+    }
+
+    private mutating func noteSilence(of source: NodeID, now: Instant) {
+        // Silence counts only while the source is asked again and again.
+        let since: Instant = now < silentUntil[source] ?? .zero ? silentSince[source] ?? now : now
+        (silentSince[source], silentUntil[source]) = (since, now + SlotCopier.silence)
+        if now.since(since) >= SlotCopier.patience { gone.insert(source) }
     }
 
     /// Sends a merge's next request, unless it still waits for an answer.
@@ -159,6 +186,7 @@ struct SlotCopier: Sendable {
         case .logging: break
         case .asking, .ending: return
         }
+        merge.skip(gone)
         guard merge.needed > 0 else {
             merge.step = replica.isLoggingCopies(of: merge.slot) ? .logging : .ending
             if merge.step == .ending { replica.endMerge(of: merge.slot, version: merge.version, into: &actions) }
@@ -172,8 +200,11 @@ struct SlotCopier: Sendable {
         }
         guard let source = merge.sources.first else { return }
         lastToken = lastToken.next
-        merge.step = .asking(lastToken, until: now + SlotCopier.timeout)
-        actions.append(.send(source, .request(merge.request(to: source, token: lastToken, replica: &replica))))
+        let token: GatewayToken =
+            merge.purpose == .restore
+            ? lastToken.restoring(hasLostHeads: replica.missing[merge.slot].hasLostHeads) : lastToken
+        merge.step = .asking(token, until: now + SlotCopier.timeout)
+        actions.append(.send(source, .request(merge.request(to: source, token: token, replica: &replica))))
     }
 
     private mutating func spend(_ bytes: Int) {

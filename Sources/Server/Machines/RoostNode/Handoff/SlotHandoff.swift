@@ -1,3 +1,4 @@
+import OrderedCollections
 import RoostCore
 import RoostRing
 import RoostServerCore
@@ -7,6 +8,8 @@ import RoostServerCore
 struct SlotHandoff: Sendable {
     /// How often pending work is checked.
     private static let tickInterval = TimeSpan.milliseconds(50)
+    /// How many damaged slots load their idle accounts at a time.
+    private static let loadingMax: Int = 8
 
     private let node: NodeID
     private let shard: Int
@@ -15,6 +18,9 @@ struct SlotHandoff: Sendable {
     private var copier: SlotCopier
     private var comparer: SlotComparer
     private var obsolete: ObsoleteCopies
+    private var reports = MergeReports()
+    /// Damaged slots whose repair waits for the log: see ``ReplicaMachine/hasExamined(_:)``.
+    private var examining: OrderedSet<Slot> = []
     private var nextTick = Instant.distantFuture
 
     /// Makes a handoff whose tokens belong to the same shard and the same start as `token`.
@@ -43,74 +49,138 @@ struct SlotHandoff: Sendable {
     ) {
         let old = exchange(&self.ring, with: ring)
         if old == nil { comparer.begin(now: now) }
-        var loss = Loss()
+        var losses = Losses(before: actions)
         for slot in ring.slots(ofShard: shard, of: shardCount) where old?.version(of: slot) != ring.version(of: slot) {
             copier.cancel(slot)
             obsolete.cancel(slot)
-            if ring.owners(of: slot).contains(node) {
-                let hasLostMajority = ring.lossVersion(of: slot) != old?.lossVersion(of: slot) ?? 0
-                start(slot, in: ring, hasLostMajority: hasLostMajority, &loss, replica: &replica, into: &actions)
-            } else {
+            let owners = ring.owners(of: slot)
+            guard owners.contains(node) else {
                 replica.liftQuarantine(of: slot, into: &actions)
                 if replica.holdsAnything(of: slot) { obsolete.add(slot) }
+                continue
             }
+            if owners.currentCount == 1, owners.isCurrent(node),
+                ring.lossVersion(of: slot) != old?.lossVersion(of: slot) ?? 0
+            {
+                replica.closeGaps(of: slot, adding: &losses.ofOwners, into: &actions)
+            }
+            if owners.isNext(node) { reports.prepare(for: ring, now: now, into: &actions) }
+            start(slot, in: ring, &losses, replica: &replica, into: &actions)
         }
-        loss.report(into: &actions)
+        losses.report(into: &actions)
         schedule(now: now)
     }
 
-    /// Quarantines slots with unreadable parts: they report nothing until they are merged again.
+    /// Quarantines slots with unreadable parts: they report nothing until they have their data back.
     mutating func damaged(
         _ slots: [SlotDamage], replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
-        var loss = Loss()
+        var losses = Losses(before: actions)
+        let hasShares: Bool = replica.closeShares(in: Array(Set(slots.flatMap(\.parts))))
         for damage in slots where damage.slot.shard(of: shardCount) == shard {
-            guard replica.quarantine(damage, on: node, into: &actions), let ring else { continue }
+            guard replica.quarantine(damage, hasShares: hasShares, on: node, into: &actions), let ring else { continue }
             // A future owner may already have reported that it holds everything, and may become an owner at any moment.
             // It merges again.
-            start(damage.slot, in: ring, hasLostMajority: false, &loss, replica: &replica, into: &actions)
+            copier.cancel(damage.slot)
+            start(damage.slot, in: ring, &losses, replica: &replica, into: &actions)
         }
-        loss.report(into: &actions)
+        losses.report(into: &actions)
+        if ring != nil { replica.flushFreed(into: &actions) }
         schedule(now: now)
     }
 
     /// Handles the log's answers to merges. Call it after each answer of the log.
     mutating func logAnswered(replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]) {
         guard let results = replica.takeMergeResults(), let ring else { return }
-        for result in results { copier.logAnswered(result, in: ring, replica: &replica, now: now, into: &actions) }
+        var losses = Losses(before: actions)
+        for result in results {
+            guard let merge = copier.logAnswered(result, in: ring, replica: &replica, now: now, into: &actions) else {
+                continue
+            }
+            if merge.purpose == .restore {
+                endRepair(
+                    of: merge.slot, in: ring, hasReadAll: !merge.hasSkippedSource, &losses, replica: &replica,
+                    into: &actions)
+            }
+            if ring.owners(of: merge.slot).isMoving { reports.report(merge.slot, in: ring, into: &actions) }
+        }
+        losses.report(into: &actions)
         schedule(now: now)
     }
 
-    /// Data that no other node has.
-    private struct Loss {
-        var damagedSlots = 0
-        var messages: UInt64 = 0
+    mutating func logChecked(replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]) {
+        guard let ring else { return }
+        reports.checked(
+            in: ring, isMerged: { replica.isMerged($0, at: ring.version(of: $0)) }, now: now, into: &actions)
+    }
 
+    /// The data that one step gives up.
+    private struct Losses {
+        var ofDamage = DataLoss(cause: .damagedLog)
+        var ofOwners = DataLoss(cause: .lostOwners)
+        private let place: Int
+
+        init(before actions: [ShardAction]) { place = actions.count }
+
+        /// Puts the reports before the step's appends, and before the release of the damaged segments.
         func report(into actions: inout [ShardAction]) {
-            if damagedSlots > 0 || messages > 0 {
-                actions.append(.lost(damagedSlots: damagedSlots, messages: messages))
-            }
+            for loss in [ofDamage, ofOwners] where !loss.isEmpty { actions.insert(.lost(loss), at: place) }
         }
     }
 
     /// Starts the work on a slot that this node owns or will own: repairing lost log data, or copying the owners' data.
-    /// A single owner has nobody to copy from, so it continues with what it has.
     private mutating func start(
-        _ slot: Slot, in ring: RingTable, hasLostMajority: Bool, _ loss: inout Loss, replica: inout ReplicaMachine,
+        _ slot: Slot, in ring: RingTable, _ losses: inout Losses, replica: inout ReplicaMachine,
         into actions: inout [ShardAction]
     ) {
-        let (owners, version) = (ring.owners(of: slot), ring.version(of: slot))
-        if owners.isCurrent(node), owners.currentCount == 1, hasLostMajority || replica.isQuarantined(slot) {
-            loss.messages += replica.closeGaps(of: slot, into: &actions)
-            if replica.liftQuarantine(of: slot, into: &actions) { loss.damagedSlots += 1 }
+        let owners = ring.owners(of: slot)
+        if replica.isQuarantined(slot) {
+            if !replica.hasExamined(slot) {
+                examining.append(slot)
+                return
+            } else if replica.isWholeAgain(slot) {
+                replica.liftQuarantine(of: slot, into: &actions)
+                // It has ignored the comparisons of other owners meanwhile.
+                if owners.isCurrent(node) { comparer.add(slot, in: ring) { _ in true } }
+            } else if owners.count == 1 {
+                endRepair(of: slot, in: ring, hasReadAll: true, &losses, replica: &replica, into: &actions)
+            } else if owners.isCurrent(node) {
+                return copier.start(slot, .restore, in: ring, replica: &replica)
+            }
         }
-        if replica.isQuarantined(slot), owners.isCurrent(node) {
-            copier.start(slot, .restore, in: ring, replica: &replica)
-        } else if owners.isNext(node), replica.isMerged(slot, at: version) {
-            actions.append(.merged(slot, version: version))
-        } else if owners.isNext(node) {
+        guard owners.isNext(node) else { return }
+        if replica.isMerged(slot, at: ring.version(of: slot)) {
+            reports.report(slot, in: ring, into: &actions)
+        } else {
             copier.start(slot, .move, in: ring, replica: &replica)
         }
+    }
+
+    /// Lets a damaged slot go on with what it has: nobody is left to copy from.
+    private func endRepair(
+        of slot: Slot, in ring: RingTable, hasReadAll: Bool, _ losses: inout Losses, replica: inout ReplicaMachine,
+        into actions: inout [ShardAction]
+    ) {
+        let isSingle: Bool = ring.owners(of: slot).currentCount == 1
+        replica.giveUpMissing(
+            of: slot, hasReadOthers: hasReadAll && !isSingle, adding: &losses.ofDamage, into: &actions)
+        if isSingle { replica.closeGaps(of: slot, adding: &losses.ofDamage, into: &actions) }
+        replica.liftQuarantine(of: slot, into: &actions)
+    }
+
+    /// Goes on with repairs that have waited for the log. A repair that has all its messages back needs no further
+    /// source, so it also ends while an owner is away.
+    private mutating func continueRepairs(
+        in ring: RingTable, replica: inout ReplicaMachine, into actions: inout [ShardAction]
+    ) {
+        var losses = Losses(before: actions)
+        for slot in examining.prefix(SlotHandoff.loadingMax) { replica.loadIdleReaders(of: slot, into: &actions) }
+        let waiting: [Slot] = exchange(&examining, with: []).filter { !copier.isCopying($0) }
+        for slot in waiting + copier.restoring.filter(replica.isWholeAgain) where replica.isQuarantined(slot) {
+            copier.cancel(slot)
+            start(slot, in: ring, &losses, replica: &replica, into: &actions)
+        }
+        losses.report(into: &actions)
     }
 
     // MARK: Time
@@ -121,6 +191,7 @@ struct SlotHandoff: Sendable {
         comparer.timerFired(in: ring, now: now)
         if now >= nextTick {
             nextTick = .distantFuture
+            continueRepairs(in: ring, replica: &replica, into: &actions)
             let limit = ring.bytesPerSecondMax
             let share = limit == 0 ? 0 : max(1, limit / UInt64(shardCount))
             copier.tick(bytesPerSecond: share, replica: &replica, now: now, into: &actions)
@@ -132,7 +203,8 @@ struct SlotHandoff: Sendable {
     }
 
     private mutating func schedule(now: Instant) {
-        guard nextTick == .distantFuture, copier.isBusy || comparer.isBusy || obsolete.count > 0 else { return }
+        guard nextTick == .distantFuture, copier.isBusy || comparer.isBusy || obsolete.count > 0 || !examining.isEmpty
+        else { return }
         nextTick = now + SlotHandoff.tickInterval
     }
 
@@ -201,6 +273,8 @@ struct SlotHandoff: Sendable {
         guard let ring, slot.shard(of: shardCount) == shard else { return }
         let owners = ring.owners(of: slot)
         guard owners.isCurrent(node), owners.isCurrent(peer), peer != node else { return }
+        // The end of a damaged slot's repair compares it again.
+        guard !examining.contains(slot) else { return }
         if copier.isCopying(slot) {
             comparer.add(slot, in: ring) { $0 == peer }
         } else {

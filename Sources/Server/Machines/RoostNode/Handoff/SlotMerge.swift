@@ -31,6 +31,9 @@ struct SlotMerge: Sendable {
     private(set) var sources: [NodeID]
     /// How many more sources are required.
     private(set) var needed: Int
+    /// Sources that are leaving the cluster. A repair goes on without one that seems to be gone for good.
+    var leaving: [NodeID] = []
+    private(set) var hasSkippedSource: Bool = false
     /// The position in each source's copy, once it has begun.
     private var cursors: [NodeID: CopyCursor] = [:]
     /// Whether the cursors are those of ``ReplicaRequest/PullChanges``, which has another order.
@@ -88,6 +91,16 @@ struct SlotMerge: Sendable {
         guard next == nil else { return cursors[sources[0]] = next }
         sources.removeFirst()
         needed -= 1
+    }
+
+    /// Goes on without those of these nodes that are leaving.
+    mutating func skip(_ gone: Set<NodeID>) {
+        for source in leaving where gone.contains(source) {
+            guard let place = sources.firstIndex(of: source) else { continue }
+            sources.remove(at: place)
+            if place == 0 { runs = [] }
+            (needed, hasSkippedSource) = (min(needed, sources.count), true)
+        }
     }
 
     /// Switches to the next source, because this one does not answer or cannot read its data.

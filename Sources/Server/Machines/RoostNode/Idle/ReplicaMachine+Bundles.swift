@@ -3,7 +3,7 @@ import RoostCore
 import RoostMailbox
 import RoostServerCore
 
-/// Bundles in the log: moved by the cleaner, damaged, or dropped with their slot.
+/// Bundles in the log: moved by the cleaner, or dropped with their slot.
 extension ReplicaMachine {
     // MARK: Cleaning
 
@@ -72,39 +72,6 @@ extension ReplicaMachine {
         (row.location, row.state) = (location, .idle)
         bundles[whole.address, in: whole.slot] = row
         expiryQueue.note(row.summary.expiry, in: whole.address)
-    }
-
-    // MARK: Damage
-
-    /// Forgets unreadable bundles, so that other owners' copies replace them. What is in memory is logged again.
-    mutating func forgetBundles(in damage: SlotDamage) {
-        for row in bundles.rows(of: damage.slot) where row.state != .moving {
-            let (segment, offset): (UInt32, UInt32) = (row.location.segment, row.location.blockOffset)
-            guard damage.parts.contains(where: { $0.segment == segment && $0.from <= offset && offset < $0.upTo })
-            else { continue }
-            bundles[row.whole, in: damage.slot] = nil
-            if row.state != .outdated { freed.add(segment: segment, bytes: row.bytes) }
-            guard cache.use(row.whole) else { continue }
-            var records: [ReplicaRecord] = []
-            for index in indices(of: row.whole) {
-                records += section(at: index).items.map(\.record)
-                // A start would skip the earlier records that the bundle refers to, so they are copied again too.
-                for held in entries.values[index].mailbox.held {
-                    guard let at = held.message.location, at.rangeInBundle != nil || at < row.location else { continue }
-                    entries.values[index].mailbox.forgetUnreadable(held.key, number: held.message.number, freed: &freed)
-                }
-            }
-            let copies: [LogRecord] = records.map { $0.logRecord(slot: damage.slot) }
-            stalledRelocations.append(Relocation(records: records, copies: copies, segment: LogLocation.bundleSegment))
-        }
-    }
-
-    /// Whether records of a damaged bundle of this slot are not on disk again yet.
-    func isRewritingBundles(of slot: Slot) -> Bool {
-        guard quarantined.contains(slot) else { return false }
-        var relocations: [Relocation] = stalledRelocations
-        for case .moved(let relocation) in appends.values { relocations.append(relocation) }
-        return relocations.contains { $0.segment == LogLocation.bundleSegment && $0.copies.first?.slot == slot }
     }
 
     // MARK: Dropping

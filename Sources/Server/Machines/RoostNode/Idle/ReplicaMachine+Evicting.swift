@@ -151,7 +151,9 @@ extension ReplicaMachine {
     /// Whether no session, timer or held event has work with an account.
     private func isAtRest(_ whole: Whole) -> Bool {
         let name: Address = whole.address
-        guard let resident = cache.residents[name], homes.marks[name]?.isUnderWay != true else { return false }
+        guard let resident = cache.residents[name], homes.marks[name]?.isUnderWay != true, !missing.needs(whole) else {
+            return false
+        }
         for address in resident.addresses {
             guard let index = entries.index(forKey: address), entries.values[index].subscriptions.isEmpty,
                 !entries.values[index].isUnchecked, entries.values[index].mailbox.isSettled,

@@ -19,6 +19,7 @@ public struct GatewayToken: OpaqueID {
     private static let roundBit: UInt64 = 1 << 55
     private static let inRound: UInt64 = 0xFFFF
     private static let partShift: UInt64 = 52
+    private static let lostHeadsBit: UInt64 = 1 << 51
 
     /// The part of a shard that gets the answers to a token.
     enum Part: UInt64 {
@@ -30,6 +31,8 @@ public struct GatewayToken: OpaqueID {
         case obsoleteCopies
         case deletionCheck
         case moves
+        /// The copier, for a damaged slot. Other owners read this part too; release 0.7 ignores it.
+        case restorer
         case sequencer = 8
 
         var asksOtherRegions: Bool { self == .gateway || self == .calls || self == .moves || self == .sequencer }
@@ -42,6 +45,14 @@ public struct GatewayToken: OpaqueID {
 
     /// The first token of a part, given that of the gateway.
     func first(of part: Part) -> GatewayToken { GatewayToken(rawValue | part.rawValue << GatewayToken.partShift) }
+
+    /// A token of the copier, marked as that of a damaged owner.
+    func restoring(hasLostHeads: Bool) -> GatewayToken {
+        GatewayToken(first(of: .restorer).rawValue | (hasLostHeads ? GatewayToken.lostHeadsBit : 0))
+    }
+
+    /// Whether the damaged owner does not know what it has lost.
+    var tellsOfLostHeads: Bool { rawValue & GatewayToken.lostHeadsBit != 0 }
 
     /// The first token of this token's round.
     var round: GatewayToken { GatewayToken(rawValue & ~GatewayToken.inRound) }

@@ -119,7 +119,11 @@ extension ReplicaMachine {
         }
         forgetBundles(of: relocation.unpacked, in: relocation.segment)
         readWanted(into: &actions)
-        if relocation.segment != LogLocation.bundleSegment { cleaned(relocation.segment, into: &actions) }
+        if relocation.segment != LogLocation.bundleSegment {
+            cleaned(relocation.segment, into: &actions)
+        } else if let slot = relocation.copies.first?.slot {
+            missing.endRewrite(of: slot)
+        }
     }
 
     /// Notes a record's location in the log. If the record is obsolete, its bytes are counted as dead.

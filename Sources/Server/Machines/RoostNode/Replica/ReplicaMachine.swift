@@ -69,6 +69,7 @@ struct ReplicaMachine: Sendable {
     var quarantined: Set<Slot> = []
     /// Where the lost data of the quarantined slots was.
     var damage: [Slot: [DamagedBytes]] = [:]
+    var missing = MissingData()
     /// Unreadable parts whose data was copied from other owners, now or, according to the log, before a restart.
     var repairs: [Slot: RepairedParts] = [:]
     /// The damage reported to this replica before its first ring.
@@ -187,6 +188,7 @@ struct ReplicaMachine: Sendable {
     struct Relocation: Sendable {
         let records: [ReplicaRecord]
         let copies: [LogRecord]
+        /// That of bundles if the records replace damaged ones: then no cleaner waits for them.
         let segment: UInt32
         /// The accounts whose bundles these records replace.
         var unpacked: [Whole] = []
@@ -297,7 +299,7 @@ struct ReplicaMachine: Sendable {
     /// Carries out a request that has passed the version check.
     mutating func handle(_ request: ReplicaRequest, from gateway: NodeID, into actions: inout [ShardAction]) {
         let slot = request.slot
-        guard request.kind.needsNoPast || !quarantined.contains(slot) else { return }
+        guard request.kind.needsNoPast || answersFromPast(request) else { return }
         switch request.kind {
         case .replicate(let batch):
             store(batch, slot: slot, version: request.version, from: gateway, into: &actions)

@@ -23,10 +23,20 @@ public struct SlotDamage: Equatable, Sendable {
     public let slot: Slot
     /// The damaged parts.
     public let parts: [DamagedBytes]
+    /// Whether the start could not replay the records of a part, so that nobody knows what they were.
+    public let hasLostHeads: Bool
 
     /// Creates an entry.
-    public init(slot: Slot, parts: [DamagedBytes]) {
+    public init(slot: Slot, parts: [DamagedBytes], hasLostHeads: Bool = true) {
         self.slot = slot
         self.parts = parts
+        self.hasLostHeads = hasLostHeads
+    }
+}
+
+extension [DamagedBytes] {
+    /// Whether a record is in one of these parts.
+    public func cover(_ location: LogLocation) -> Bool {
+        contains { $0.segment == location.segment && $0.from <= location.blockOffset && location.blockOffset < $0.upTo }
     }
 }

@@ -135,12 +135,12 @@ public struct NodeServer: Sendable {
         let machines = ReplayedShards(count: loops.count) { makeMachine(shard: $0, of: loops.count, on: local) }
         let logRouter = LogCompletionRouter()
         let losses = LossLedger(directory: directory, node: local.name, logger: logger)
-        let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, logger: logger)
+        let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, losses: losses, logger: logger)
         var options = LogOptions(shardCount: loops.count, freeBytesMin: settings.freeBytesMin)
         options.syncInterval = settings.syncInterval
         options.wallTime = { Clock.wallTime }
         options.keyring = dataKey?.keyring
-        options.onCorruption = { logRouter.damaged(repairs.damaged($0)) }
+        options.onCorruption = { logRouter.damaged(repairs.damaged($0), delivered: repairs.delivered) }
         options.onSync = Timer(label: "roost_log_sync_seconds").record(span:)
         options.onProgress = { health.replayed(records: $0) }
         let log = try machines.openLog(in: directory, options: options, router: logRouter, logger: logger)
@@ -151,7 +151,9 @@ public struct NodeServer: Sendable {
             node: local.id, boot: local.boot, process: process, memory: memory(in: directory), log: log,
             offer: settings.offer)
         repairs.connect(log)
-        if !log.report.corruptions.isEmpty { machines.note(repairs.damaged(log.report.corruptions)) }
+        let damage: [SlotDamage] = repairs.damaged(log.report.corruptions)
+        machines.note(damage)
+        repairs.delivered(damage)
         clock.begin()
         try await serve(
             group: group, controlLoop: controlLoop, machines: machines, logRouter: logRouter, log: log,

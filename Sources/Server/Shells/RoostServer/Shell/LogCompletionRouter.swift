@@ -1,5 +1,6 @@
 import NIOCore
 import RoostCore
+import RoostNode
 import RoostServerCore
 import RoostStorage
 import Synchronization
@@ -26,9 +27,18 @@ final class LogCompletionRouter: Sendable {
         }
     }
 
-    /// Tells the shards which slots have damaged records in the log.
-    func damaged(_ slots: [SlotDamage]) {
-        for shard in state.withLock({ $0.shards }) { shard.loop.execute { shard.slotsDamaged(slots) } }
+    /// Tells the shards which of their slots have damaged records in the log, and calls `delivered` in their steps.
+    func damaged(_ slots: [SlotDamage], delivered: @escaping @Sendable ([SlotDamage]) -> Void) {
+        let shards: [ShardShell] = state.withLock { $0.shards }
+        for shard in shards {
+            let own: [SlotDamage] = slots.filter { $0.slot.shard(of: shards.count) == shard.shard }
+            shard.loop.execute {
+                shard.stepInTurn { machine, actions in
+                    delivered(own)
+                    machine.slotsDamaged(own, now: Clock.now, into: &actions)
+                }
+            }
+        }
     }
 
     func deliver(_ completions: [LogCompletion], to index: Int) {

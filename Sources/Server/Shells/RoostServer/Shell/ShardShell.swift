@@ -250,8 +250,10 @@ final class ShardShell: @unchecked Sendable {
             slotMerged(slot, version)
         case .restored(let slot):
             repairs?.restored(slot)
-        case .lost(let damagedSlots, let messages):
-            repairs?.lost(damagedSlots: damagedSlots, messages: messages)
+        case .lost(let loss):
+            repairs?.lost(loss)
+        case .checkLog:
+            log.check { [self] in loop.execute { self.stepInTurn { $0.logChecked(now: Clock.now, into: &$1) } } }
         case .registerAnswer(let token, let answer):
             registerAnswers.removeValue(forKey: token)?(answer)
         case .mailboxAnswer(let token, let answer):
@@ -399,11 +401,6 @@ final class ShardShell: @unchecked Sendable {
                 stepInTurn { $0.logAnswered(completion, now: Clock.now, into: &$1) }
             }
         }
-    }
-
-    /// Handles damage in the log of these slots.
-    func slotsDamaged(_ slots: [SlotDamage]) {
-        stepInTurn { machine, actions in machine.slotsDamaged(slots, now: Clock.now, into: &actions) }
     }
 
     /// The state of a user's queue in this shard; `nil` if it has no copy.

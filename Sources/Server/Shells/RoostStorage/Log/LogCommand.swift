@@ -19,6 +19,8 @@ enum LogCommand: Sendable {
     case seal(segment: UInt32)
     /// Write both lists of segments again: either may be damaged or missing by now.
     case renewLists
+    /// Work that must be done before the later commands.
+    case run(@Sendable () -> Void)
     /// The active key may have changed.
     case keysChanged
     /// The shards are ready for results that they did not ask for.

@@ -143,6 +143,12 @@ public final class LogService: Sendable {
         status.idleShards.add(isIdle ? 1 : -1, ordering: .relaxed)
     }
 
+    /// Runs `work` on the writer's thread, before later appends are written and before later repairs delete a segment.
+    /// All writes wait for it.
+    public func runBeforeLaterWrites(_ work: @escaping @Sendable () -> Void) {
+        writing.push(.run(work), .urgent)
+    }
+
     /// Ends a series of appends or releases.
     public func finish() {
         writing.finish()

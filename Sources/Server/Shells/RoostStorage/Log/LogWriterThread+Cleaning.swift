@@ -40,6 +40,8 @@ extension LogWriterThread {
                 $0.deadBytes = $0.accountedBytes
             }
             isCleanerDue = true
+        case .run(let work):
+            work()
         case .begin:
             break
         case .keysChanged:

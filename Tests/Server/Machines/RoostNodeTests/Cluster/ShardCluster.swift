@@ -64,6 +64,7 @@ struct ShardCluster {
     var areReadsFailing: Bool = false
     /// How many segments the nodes have deleted.
     private(set) var cleanings: Int = 0
+    private(set) var losses: [DataLoss] = []
     private(set) var ring: RingTable
     private var farRing: RingTable?
 
@@ -242,17 +243,24 @@ struct ShardCluster {
     mutating func clean(_ node: Int) {
         let old: UInt32 = segment
         segment += 1
-        let records = logs[node, default: []].filter { $1.segment == old }.map { StoredRecord($0, at: $1) }
+        let records = logs[node, default: []].filter { $1.segment == old && bodies[Int($1.index)] != nil }
+            .map { StoredRecord($0, at: $1) }
         act(at: node) { $0.clean(segment: old, records, into: &$2) }
     }
 
-    /// Makes a slot's bundles unreadable, and tells the node.
-    mutating func damageBundles(of slot: Slot, on node: Int) {
-        let lost = removeRecords(on: node) { record, _ in
-            record.slot == slot && record.kind == ReplicaRecord.Kind.bundle.rawValue
+    /// Makes records of a slot unreadable, and tells the node. A restart still replays their heads, as from an index.
+    mutating func damage(_ slot: Slot, on node: Int, hasLostHeads: Bool = false, where isHit: (ReplicaRecord) -> Bool) {
+        var parts: [DamagedBytes] = []
+        for (record, at) in logs[node, default: []] where record.slot == slot {
+            guard let decoded = try? ReplicaRecord(kind: record.kind, head: record.head), isHit(decoded) else {
+                continue
+            }
+            bodies[Int(at.index)] = nil
+            parts.append(DamagedBytes(segment: at.segment, from: at.blockOffset, upTo: at.blockOffset + 1))
         }
-        let parts = lost.map { DamagedBytes(segment: $0.segment, from: $0.blockOffset, upTo: $0.blockOffset + 1) }
-        act(at: node) { $0.slotsDamaged([SlotDamage(slot: slot, parts: parts)], now: $1, into: &$2) }
+        #expect(!parts.isEmpty)
+        let damage = SlotDamage(slot: slot, parts: parts, hasLostHeads: hasLostHeads)
+        act(at: node) { $0.slotsDamaged([damage], now: $1, into: &$2) }
     }
 
     /// Restarts a node with an empty log.
@@ -261,12 +269,10 @@ struct ShardCluster {
         try restart(node)
     }
 
-    @discardableResult
-    private mutating func removeRecords(on node: Int, where isGone: (LogRecord, LogLocation) -> Bool) -> [LogLocation] {
+    private mutating func removeRecords(on node: Int, where isGone: (LogRecord, LogLocation) -> Bool) {
         let gone: [LogLocation] = logs[node, default: []].filter { isGone($0, $1) }.map(\.location)
         logs[node]?.removeAll { gone.contains($0.location) }
         for location in gone { bodies[Int(location.index)] = nil }
-        return gone
     }
 
     // MARK: Time
@@ -363,7 +369,8 @@ struct ShardCluster {
             case .cleaned(let segment):
                 cleanings += 1
                 removeRecords(on: place.node) { $1.segment == segment }
-            case .freed, .merged, .restored, .lost: break
+            case .lost(let loss): losses.append(loss)
+            case .freed, .merged, .restored, .checkLog: break
             }
         }
     }

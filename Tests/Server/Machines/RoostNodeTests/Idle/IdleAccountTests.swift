@@ -8,17 +8,17 @@ import Testing
 /// The nodes have no cache. Bodies go into bundles, or stay outside if `inside` is 0.
 @Suite("Idle accounts")
 struct IdleAccountTests {
-    private struct World {
+    struct World {
         var cluster: ShardCluster
         let ann: UserName
         let bob: UserName
         private var sent: StreamNumber = 0
 
-        init(nodes: Int = 1, inside: Int = 1000) throws {
+        init(nodes: Int = 1, inside: Int = 1000, evicts: Bool = true) throws {
             var cluster = try ShardCluster(nodes: nodes)
             var policy = CachePolicy(accountsMax: 0, idleTime: .milliseconds(100))
             policy.insideBytesMax = inside
-            cluster.setCache(policy)
+            if evicts { cluster.setCache(policy) }
             ann = try cluster.createUser("ann", devices: [1])
             bob = try cluster.createUser("bob", devices: [3])
             self.cluster = cluster
@@ -146,7 +146,7 @@ struct IdleAccountTests {
         world.send(2)
         try world.rest()
         if isLoaded { _ = world.cluster.connect(world.bob, 3) }
-        world.cluster.damageBundles(of: world.slot, on: 0)
+        world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }
         world.cluster.wait(milliseconds: 1000)
         #expect(world.stored(key, for: world.bob) == [1, 2])
         world.cluster.clean(0)

@@ -18,9 +18,16 @@ extension ReplicaMachine {
 
     /// Quarantines a slot with unreadable parts, and returns whether it did. Parts that were repaired earlier do not
     /// count, although their segment still exists. Nor do slots of other nodes.
-    mutating func quarantine(_ found: SlotDamage, on node: NodeID, into actions: inout [ShardAction]) -> Bool {
+    mutating func quarantine(
+        _ found: SlotDamage, hasShares: Bool, on node: NodeID, into actions: inout [ShardAction]
+    ) -> Bool {
         let slot = found.slot
-        forgetBundles(in: found)
+        if ring?.contains(slot) == false {
+            actions.append(.restored(slot))
+            return false
+        }
+        forgetUnreadable(found, hasShares: hasShares, into: &actions)
+        defer { if !isQuarantined(slot) { missing.forget(slot) } }
         if ring == nil { damageReportedAtStart.formUnion(found.parts) }
         let parts = found.parts.filter { !isRepaired($0, of: slot) }
         guard !parts.isEmpty else {
@@ -33,29 +40,42 @@ extension ReplicaMachine {
             return false
         }
         mergedVersions[slot] = nil
-        damage[slot, default: []].append(contentsOf: parts)
-        if let ring, !ring.contains(slot) || !ring.owners(of: slot).contains(node) {
+        if let ring, !ring.owners(of: slot).contains(node) {
             actions.append(.restored(slot))
             return false
         }
+        damage[slot, default: []].append(contentsOf: parts)
         quarantined.insert(slot)
         return true
     }
 
-    /// Forgets a slot's damage. Returns whether the slot was quarantined.
-    @discardableResult
-    mutating func liftQuarantine(of slot: Slot, into actions: inout [ShardAction]) -> Bool {
-        damage[slot] = nil
-        guard quarantined.remove(slot) != nil else { return false }
-        actions.append(.restored(slot))
+    /// Whether a request that needs a slot's earlier data is answered. A damaged owner answers only the repair of
+    /// another one, which reads all owners anyway. Otherwise the two would wait for each other.
+    mutating func answersFromPast(_ request: ReplicaRequest) -> Bool {
+        let token: GatewayToken? =
+            switch request.kind {
+            case .pull(let token, _): token
+            case .pullChanges(let pull): pull.token
+            case .fetch(let fetch): fetch.token
+            default: nil
+            }
+        guard let token, token.part == .restorer else { return !quarantined.contains(request.slot) }
+        missing.noteDamagedOwner(of: request.slot, hasLostHeads: token.tellsOfLostHeads)
         return true
+    }
+
+    /// Forgets a slot's damage.
+    mutating func liftQuarantine(of slot: Slot, into actions: inout [ShardAction]) {
+        damage[slot] = nil
+        missing.forget(slot)
+        if quarantined.remove(slot) != nil { actions.append(.restored(slot)) }
     }
 
     /// Copying competes with messages for the disk, so it stops when the disk is full.
     var acceptsCopies: Bool { !isDiskFull }
 
     /// Whether the log has yet to answer for copied data of a slot.
-    func isLoggingCopies(of slot: Slot) -> Bool { copying[slot] != nil || isRewritingBundles(of: slot) }
+    func isLoggingCopies(of slot: Slot) -> Bool { copying[slot] != nil || missing.isRewriting(slot) }
 
     /// Whether a copy must wait for the disk. Otherwise it could fill the log's queue, and messages would be refused.
     func isAheadOfLog(_ slot: Slot) -> Bool { copying[slot] ?? 0 >= 8 }

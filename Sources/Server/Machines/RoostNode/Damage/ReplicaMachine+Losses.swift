@@ -1,0 +1,74 @@
+import OrderedCollections
+import RoostCore
+import RoostMailbox
+import RoostRing
+import RoostServerCore
+
+/// Gives up messages that no owner has. Later ones would wait for them. The records come before everything logged later
+/// about the slot, and so before everything reported about it.
+extension ReplicaMachine {
+    /// Closes the gaps in a slot's streams. Only its single owner may do that: nobody else can supply the messages.
+    mutating func closeGaps(of slot: Slot, adding loss: inout DataLoss, into actions: inout [ShardAction]) {
+        var records: [ReplicaRecord] = []
+        for user in users(of: slot) {
+            guard let index = entries.index(forKey: user) else { continue }
+            for (key, sender, run, count) in entries.values[index].mailbox.closeGaps(freed: &freed) {
+                records.append(noteLost(run, key, from: sender, to: user))
+                loss.messages.append(.init(sender: sender, recipient: user, count: count))
+            }
+        }
+        log(losses: records, of: slot, into: &actions)
+    }
+
+    /// Gives up what a repair has not brought back.
+    ///
+    /// If all other owners were read and whole, what they lack was never confirmed to anybody. Its sender may still be
+    /// sending it, so it must not count as lost.
+    mutating func giveUpMissing(
+        of slot: Slot, hasReadOthers: Bool, adding loss: inout DataLoss, into actions: inout [ShardAction]
+    ) {
+        guard !hasReadOthers || missing.isDamagedElsewhere(slot) else { return }
+        let data: MissingData.OfSlot = missing[slot]
+        var records: [ReplicaRecord] = []
+        for message in data.messages where lacks(message) {
+            let number = LostNumbers(from: message.number, upTo: message.number)
+            guard let index = entries.index(forKey: message.user),
+                stream(message.key, of: message.user)?.entry(message.number) == nil,
+                let run = entries.values[index].mailbox.lose(message.key, from: message.sender, number, freed: &freed)
+            else { continue }
+            records.append(noteLost(run, message.key, from: message.sender, to: message.user))
+            loss.messages.append(.init(sender: message.sender, recipient: message.user, count: 1))
+        }
+        log(losses: records, of: slot, into: &actions)
+        // Records after a bundle leave a part of its account, which only another owner can complete.
+        let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
+        loss.accounts += data.accounts.filter { bundles[$0, in: slot] == nil && (isSingle || registers[$0] == nil) }
+        if data.hasLostHeads, !hasReadOthers || data.sharesLostHeads { loss.unknownSlots.append(slot) }
+        loss.segments.formUnion((damage[slot] ?? []).map(\.segment))
+    }
+
+    /// Has the sender told, and returns the record to log.
+    mutating func noteLost(_ run: LostNumbers, _ key: StreamKey, from sender: Address, to user: Address)
+        -> ReplicaRecord
+    {
+        noteLoss(from: run.from, upTo: run.upTo, key, sender: sender, user: user)
+        if user.isGroup { unsequencedGroups.append(user) }
+        return .lost(of: user, key, from: sender, run)
+    }
+
+    private mutating func log(losses: [ReplicaRecord], of slot: Slot, into actions: inout [ShardAction]) {
+        var rest = losses[...]
+        while !rest.isEmpty {
+            logMarks(rest.prefix(ReplicaMachine.marksAtOnce).map { ($0, slot) }, into: &actions)
+            rest = rest.dropFirst(ReplicaMachine.marksAtOnce)
+        }
+        flushFreed(into: &actions)
+    }
+}
+
+extension ReplicaRecord {
+    /// The record for a run of lost numbers.
+    static func lost(of user: Address, _ key: StreamKey, from sender: Address, _ run: LostNumbers) -> ReplicaRecord {
+        .lost(Loss(user: user, sender: sender, key: key, from: run.from, upTo: run.upTo))
+    }
+}

@@ -1,0 +1,114 @@
+import RoostCore
+import RoostFrames
+import RoostNode
+import RoostRing
+import RoostServerCore
+import Testing
+
+/// Records become unreadable, while memory and the indexes still name them. Ann has sent three messages to Bob.
+@Suite("Damaged records")
+struct DamagedRecordTests {
+    private typealias World = IdleAccountTests.World
+    private let key = StreamKey(device: 1, stream: 1)
+
+    /// An idle Bob's bundle refers to the messages.
+    private func world(nodes: Int, isIdle: Bool = false) throws -> World {
+        var world = try World(nodes: nodes, inside: 0, evicts: isIdle)
+        world.send(3)
+        if isIdle { try world.rest() }
+        return world
+    }
+
+    private func damage(_ number: StreamNumber, on node: Int, in world: inout World, hasLostHeads: Bool = false) {
+        world.cluster.damage(world.slot, on: node, hasLostHeads: hasLostHeads) {
+            if case .message(let head) = $0 { head.number == number } else { false }
+        }
+    }
+
+    private func deleteSegmentAndRestart(_ world: inout World) throws {
+        world.cluster.wait(milliseconds: 1000)
+        #expect(world.counts.slotsQuarantined == 0)
+        world.cluster.clean(0)
+        try world.cluster.restart(0)
+    }
+
+    private func expectLoss(of number: StreamNumber, in world: inout World) {
+        world.cluster.wait(milliseconds: 1000)
+        let lost = DataLoss.Messages(sender: Address(world.ann), recipient: Address(world.bob), count: 1)
+        #expect(world.cluster.losses.first?.messages == [lost])
+        #expect(
+            world.cluster.losses.allSatisfy { $0.segments == [2] && $0.unknownSlots.isEmpty && $0.accounts.isEmpty })
+        let ann = world.cluster.connect(world.ann, 1)
+        #expect(
+            world.cluster.receipts(ann).last?.expired.runs.map { [$0.from, $0.upTo] } == [[number, number]])
+        world.cluster.leave(ann)
+        world.send(1)
+        #expect(world.waiting() == [1, 2, 3, 4].filter { $0 != number.rawValue })
+    }
+
+    @Test(arguments: [false, true]) func `a message is fetched again although its head is known`(isIdle: Bool) throws {
+        var world = try world(nodes: 3, isIdle: isIdle)
+        damage(2, on: 0, in: &world)
+        try deleteSegmentAndRestart(&world)
+        #expect(world.stored(key, for: world.bob) == [1, 2, 3])
+        #expect(world.cluster.losses.isEmpty)
+    }
+
+    @Test func `one whole copy repairs a message while the third owner is away`() throws {
+        var world = try world(nodes: 3)
+        world.cluster.setLinks(of: 1, areUp: false)
+        damage(2, on: 0, in: &world)
+        try deleteSegmentAndRestart(&world)
+        #expect(world.stored(key, for: world.bob) == [1, 2, 3])
+    }
+
+    @Test(arguments: [1, 3]) func `an account in memory outlives its damaged record`(nodes: Int) throws {
+        var world = try world(nodes: nodes)
+        let digest = world.cluster.machines[0][0].digest(of: world.slot)
+        world.cluster.damage(world.slot, on: 0) { if case .register = $0 { true } else { false } }
+        try deleteSegmentAndRestart(&world)
+        #expect(world.cluster.machines[0][0].digest(of: world.slot) == digest)
+        #expect(world.cluster.losses.isEmpty)
+    }
+
+    @Test(arguments: [2, 3]) func `damaged owners repair each other`(nodes: Int) throws {
+        var world = try world(nodes: nodes)
+        damage(1, on: 0, in: &world)
+        damage(2, on: 1, in: &world)
+        try deleteSegmentAndRestart(&world)
+        #expect(world.cluster.machines[1][0].counts.slotsQuarantined == 0)
+        #expect(world.stored(key, for: world.bob) == [1, 2, 3])
+        #expect(world.cluster.losses.isEmpty)
+    }
+
+    @Test(arguments: [false, true])
+    func `unknown damage is a loss only if a second owner has such damage`(isOnBoth: Bool) throws {
+        var world = try world(nodes: 3)
+        damage(1, on: 0, in: &world, hasLostHeads: true)
+        damage(2, on: 1, in: &world, hasLostHeads: isOnBoth)
+        try deleteSegmentAndRestart(&world)
+        #expect(world.stored(key, for: world.bob) == [1, 2, 3])
+        #expect(Set(world.cluster.losses.flatMap(\.unknownSlots)) == (isOnBoth ? [world.slot] : []))
+    }
+
+    @Test(arguments: [2, 3] as [StreamNumber], [false, true])
+    func `a single owner names a lost message, tells its sender, and delivers the others`(
+        number: StreamNumber, isIdle: Bool
+    ) throws {
+        var world = try world(nodes: 1, isIdle: isIdle)
+        damage(number, on: 0, in: &world)
+        expectLoss(of: number, in: &world)
+    }
+
+    @Test func `a message that is damaged on all owners is given up in the same way`() throws {
+        var world = try world(nodes: 2)
+        for node in 0..<2 { damage(3, on: node, in: &world) }
+        expectLoss(of: 3, in: &world)
+    }
+
+    @Test func `a single owner names the account of a damaged bundle`() throws {
+        var world = try world(nodes: 1, isIdle: true)
+        world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }
+        #expect(world.cluster.losses.map(\.accounts) == [[Address(world.bob)]])
+    }
+}
