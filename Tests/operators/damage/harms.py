@@ -19,7 +19,7 @@ class Damage:
     files: dict = dataclasses.field(default_factory=dict)
     # The records of the log that are no longer whole.
     records: list = dataclasses.field(default_factory=list)
-    # The names of the stored files whose bytes or record have changed.
+    # The names of the stored files whose bytes have changed. Their records have a second copy.
     media: set = dataclasses.field(default_factory=set)
 
     @property
@@ -92,5 +92,5 @@ def apply(target, harm, root, story, random, older):
         for block in segments.blocks(content):
             if left.get(path, b"")[block.start:block.end] != block.stored:
                 damage.records += block.records
-    damage.media = {path.stem for path, content in media.items() if left.get(path) != content}
+    damage.media = {path.name for path, content in media.items() if left.get(path) != content and not path.suffix}
     return damage

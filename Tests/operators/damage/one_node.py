@@ -8,8 +8,6 @@ from .servers import REFUSED, SLOTS, data, eventually, is_running
 from .story import PASSWORD, SENDER, Fact, File, Message, ask, error
 from .trial import Trial
 
-[MESSAGE] = [target for target in targets.RECORDS if target.name == "message"]
-
 
 def whole(address):
     return address.partition("/")[0]
@@ -22,7 +20,7 @@ def slot_of(address):
 class OneNode(Trial):
     def run(self):
         case = self.case
-        if case.target and case.target.follows == "loss":
+        if case.target and case.target.follows:
             self.harm_after_a_loss()
         elif case.moment == "running":
             self.run_for_a_while()
@@ -57,9 +55,11 @@ class OneNode(Trial):
 
     def harm_after_a_loss(self):
         def is_recorded():
-            assert self.site.losses(self.victim) and len(targets.both("losses").paths(data(self.victim))) == 2
+            assert self.site.losses(self.victim) and len(targets.BY_NAME["both-losses"].paths(data(self.victim))) == 2
+            assert self.kept() and self.case.target.paths(data(self.victim))
 
-        self.damage = first = self.harm(MESSAGE, "flip")
+        self.damage = first = self.harm(targets.BY_NAME[self.case.target.follows], "flip")
+        first.files = {}
         self.site.start(self.victim)
         eventually(is_recorded)
         self.expect_repair(has_peers=False)

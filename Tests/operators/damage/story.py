@@ -124,6 +124,8 @@ class Story:
         self.write(node, ACKER, 2)
         self.write(node, self.group, 3)
         self.store(node, PHOTO)
+        # A second holder changes the file's record.
+        self.append(node, self.begin_upload(node, PICTURE, ACKER), PICTURE, 0, user=ACKER).ok()
         self.upload = self.begin_upload(node, UNFINISHED)
         self.append(node, self.upload, UNFINISHED, 0, UNFINISHED_BYTES).ok()
         self.write(node, READER, 3)
@@ -149,14 +151,14 @@ class Story:
             reader.write("ack", device=frame["device"], stream=frame["stream"], upTo=frame["n"])
             sender.read(lambda kind, fields: kind == "receipt" and fields["reader"] == message.owner)
 
-    def begin_upload(self, node, file):
+    def begin_upload(self, node, file, user=SENDER):
         metadata = f"id {base64.b64encode(file.owner.encode()).decode()}"
         terms = {"Upload-Length": len(file.body), "Upload-Metadata": metadata}
-        return ask(node, "POST", "/v1/media", self.tokens[SENDER], headers=TUS | terms).ok().headers["Location"]
+        return ask(node, "POST", "/v1/media", self.tokens[user], headers=TUS | terms).ok().headers["Location"]
 
-    def append(self, node, place, file, start, end=None):
+    def append(self, node, place, file, start, end=None, user=SENDER):
         terms = {"Content-Type": "application/offset+octet-stream", "Upload-Offset": start}
-        return ask(node, "PATCH", place, self.tokens[SENDER], file.body[start:end], TUS | terms)
+        return ask(node, "PATCH", place, self.tokens[user], file.body[start:end], TUS | terms)
 
     def store(self, node, file):
         self.append(node, self.begin_upload(node, file), file, 0).ok()

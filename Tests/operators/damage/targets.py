@@ -17,6 +17,7 @@ SEGMENT = r"log/\d{10}-[0-9a-f]{16}\.segment"
 PACK = r"backup-\d{6}-[0-9a-f]{16}\.pack"
 INDEX = r"backup-\d{6}\.index"
 STORED = r"media/[0-9a-f]{2}/[0-9a-f]{64}"
+SECOND = r"media-records/[0-9a-f]{2}/[0-9a-f]{64}"
 
 
 def first(paths, story):
@@ -45,7 +46,7 @@ class Target:
     heals: bool = False
     # Whether commands or the node's writes need it, so that a running node must restart before anything else.
     needs_restart: bool = False
-    # "loss" or "refusal", if the file exists only after one.
+    # If the file exists only after a loss: the target whose flipped bit causes that. Or "refusal".
     follows: str = ""
 
     def paths(self, root):
@@ -128,11 +129,8 @@ DATA = [
     Target("first-segment", SEGMENT, LASTING),
     Target("last-segment", SEGMENT, ALL, last),
     Target("photo", STORED, LASTING, of_file(PHOTO)),
-    Target("photo.info", STORED + r"\.info", LASTING, of_file(PHOTO), heals=True, sizes=(3,)),
-    Target("picture.info", STORED + r"\.info", LASTING, of_file(PICTURE), sizes=(1,)),
     Target("log-folder", "log", FOLDER, needs_restart=True),
     Target("media-folder", "media", FOLDER),
-    Target("photo-folder", "media/[0-9a-f]{2}", ("remove",), of_file(PHOTO)),
 ]
 OTHERS = [
     Target("data-folder", r"\.", FOLDER, needs_restart=True),
@@ -147,15 +145,24 @@ OTHERS = [
     Target("admin-token", "admin-token", LASTING, needs_restart=True),
     Target("reserve", "reserve", ("cut", "remove")),
     Target("log-reserve", "log/reserve", ("cut", "remove"), moments=("kill",)),
+    *control("clock", ("flip", "remove")),
+    Target("picture.info", STORED + r"\.info", ALL, of_file(PICTURE), heals=True),
+    Target("photo-folder", "media/[0-9a-f]{2}", ("remove",), of_file(PHOTO)),
+    Target("second-info", SECOND + r"\.info", ALL, of_file(PICTURE), heals=True),
+    Target("second-info-folder", "media-records/[0-9a-f]{2}", ("remove",), of_file(PHOTO)),
+    Target("media-records-folder", "media-records", FOLDER),
+    Target("media-records-boot", "media-records/boot"),
+    Target("photo.lost", SECOND + r"\.lost", ("remove",), follows="photo", sizes=(1,)),
     Target("upload", r"media/uploads/[\w-]+", LASTING, unfinished),
     Target("upload.part", r"media/uploads/[\w-]+\.part", LASTING, unfinished),
     Target("uploads-folder", "media/uploads", ("remove",)),
-    *control("losses", LASTING, follows="loss", sizes=(1,)), both("losses", follows="loss", sizes=(1,)),
-    Target("damaged-folder", "damaged", ("remove",), follows="loss", sizes=(1,)),
-    Target("damaged-files", "damaged/loss-.*", ("remove",), each, follows="loss", sizes=(1,)),
+    *control("losses", LASTING, follows="message", sizes=(1,)), both("losses", follows="message", sizes=(1,)),
+    Target("damaged-folder", "damaged", ("remove",), follows="message", sizes=(1,)),
+    Target("damaged-files", "damaged/loss-.*", ("remove",), each, follows="photo", sizes=(1,)),
     Target("refused", r"refused(\.copy)?", LASTING, moments=("term",), follows="refusal", sizes=(3,)),
 ]
 OF_NODES = RECORDS + PARTS + DATA + OTHERS
+BY_NAME = {target.name: target for target in OF_NODES}
 # These are read only by the process that is writing them.
 PASSING = r".*\.new|media/copies(/.*)?"
 
