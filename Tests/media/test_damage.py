@@ -2,9 +2,10 @@
 
 import os
 import shutil
+import urllib.parse
 
 from harness.memory_s3 import MemoryS3
-from harness.nodes import MIB, register
+from harness.nodes import MIB, Node, register
 from harness.operating import run
 from harness.waiting import wait_for
 
@@ -30,7 +31,7 @@ def test_a_running_node_fetches_what_is_damaged_or_removed(start_cluster):
     first, second, _ = cluster
     files = everywhere(cluster, len(HARMS))
     wait_for("the first passes", lambda: has_checked(first), 0.5)
-    for file, harm in zip(files, HARMS):
+    for file, harm in zip(files, HARMS, strict=True):
         harm(file.path(first))
         assert file.get(first).status == 200
     wait_for("the repairs", lambda: all(file.is_whole_at(first) for file in files))
@@ -66,7 +67,7 @@ def test_a_single_node_records_each_loss_once(roost, start_cluster):
     wait_for("a pass without files", lambda: has_checked(node), 0.5)
     *lost, whole = everywhere([node], len(HARMS) + 1)
     node.kill()
-    for file, harm in zip(lost, HARMS):
+    for file, harm in zip(lost, HARMS, strict=True):
         harm(file.path(node))
     flip(whole.path(node).with_suffix(".info"), 20)
     damaged = lost[0].path(node).read_bytes()
@@ -114,10 +115,29 @@ def test_a_leaving_node_reads_the_copies_that_stay(roost, start_cluster):
     stays, leaves = cluster
     files = everywhere(cluster, 3)
     wait_for("the first passes", lambda: has_checked(stays), 0.5)
-    for file, damaged in zip(files, [[stays], [leaves], cluster]):
+    for file, damaged in zip(files, [[stays], [leaves], cluster], strict=True):
         for node in damaged:
             file.flip(node)
     run(roost, "remove", "n1", "--yes", "--data", stays.folder / "data")
     wait_for("the end of the removed node", lambda: leaves.process.poll() == 0)
     assert files[0].is_whole_at(stays) and files[1].is_whole_at(stays)
     wait_for("the loss", lambda: lost_files(stays) == {files[2].id}, 0.5)
+
+
+def test_the_only_copy_is_damaged_and_its_node_can_still_leave(roost, start_cluster):
+    cluster = start_cluster(1, slots=8)
+    (old,) = cluster.nodes
+    lost, whole = everywhere([old], 2)
+    wait_for("the first pass", lambda: has_checked(old), 0.5)
+    lost.flip(old)
+    port = urllib.parse.urlsplit(old.url).port
+    new = Node(roost, cluster.folder, 1, port, f"127.0.0.1:{port + 1}", [])
+    cluster.nodes.append(new)
+    new.start()
+    wait_for("the new node", lambda: len(overview(old)["nodes"]) == 2, 0.5)
+    run(roost, "add", "n1", "--yes", "--data", old.folder / "data")
+    new.wait_until_ready()
+    run(roost, "remove", "n0", "--yes", "--data", new.folder / "data")
+    wait_for("the end of the removed node", lambda: old.process.poll() == 0)
+    assert whole.is_whole_at(new) and lost_files(new) == {lost.id}
+    assert lost.get(new).status == 404
