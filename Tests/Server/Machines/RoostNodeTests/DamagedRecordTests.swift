@@ -106,6 +106,15 @@ struct DamagedRecordTests {
         expectLoss(of: 3, in: &world)
     }
 
+    @Test func `the owner that ends its repair first records the loss`() throws {
+        var world = try world(nodes: 2)
+        for node in 0..<2 { damage(3, on: node, in: &world) }
+        // Only node 0's timer runs, so node 1 asks for nothing.
+        world.cluster.act(at: 0) { $0.timerFired(now: $1 + .milliseconds(100), wallTime: 0, into: &$2) }
+        #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [0, 1])
+        #expect(world.cluster.losses.count == 1)
+    }
+
     @Test func `a single owner names the account of a damaged bundle`() throws {
         var world = try world(nodes: 1, isIdle: true)
         world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }

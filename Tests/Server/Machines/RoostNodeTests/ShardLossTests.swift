@@ -106,10 +106,10 @@ struct ShardLossTests {
 
     private let part = DamagedBytes(segment: 3, from: 64, upTo: 128)
 
-    private func report(_ cause: DataLoss.Cause, messages: UInt64) -> ShardAction {
-        var loss = DataLoss(cause: cause)
+    private func report(messages: UInt64) -> ShardAction {
+        var loss = DataLoss(cause: .damagedLog)
         if messages > 0 { loss.messages = [.init(sender: alice, recipient: bob, count: messages)] }
-        if cause == .damagedLog { (loss.segments, loss.unknownSlots) = ([part.segment], [slot]) }
+        (loss.segments, loss.unknownSlots) = ([part.segment], [slot])
         return .lost(loss)
     }
 
@@ -118,7 +118,9 @@ struct ShardLossTests {
         #expect(adopt(RingTable(three)).isEmpty)
         let adopted = adopt(try loss())
         #expect(try append(in: adopted).records == [lost])
-        #expect(adopted.first == report(.lostOwners, messages: 3))
+        guard case .lost(let told) = adopted.first else { throw NothingLogged() }
+        #expect(told.cause == .lostOwners && told.unknownSlots.contains(slot))
+        #expect(told.messages == [.init(sender: alice, recipient: bob, count: 3)])
 
         let refusal = GatewayReply(token: 9, kind: .refused(.reused, at: 2))
         #expect(try asks(batch(2...2)) == [.send(peer, .reply(refusal))])
@@ -205,13 +207,13 @@ struct ShardLossTests {
         shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions)
         #expect(actions.isEmpty && shard.counts.slotsQuarantined == 1)
         let adopted = adopt(RingTable(one))
-        #expect(adopted.contains(.restored(slot)) && adopted.first == report(.damagedLog, messages: 2))
+        #expect(adopted.contains(.restored(slot)) && adopted.first == report(messages: 2))
         #expect(shard.counts.slotsQuarantined == 0)
         #expect(try asks(batch(3...3)) == [.send(peer, .reply(.init(token: 9, kind: .replicated)))])
 
         actions = []
         shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions)
-        #expect(actions == [report(.damagedLog, messages: 0), .restored(slot)], "also while it is running")
+        #expect(actions == [report(messages: 0), .restored(slot)], "also while it is running")
     }
 
     /// Lets time pass with a working log. Returns all actions.

@@ -16,7 +16,8 @@ struct MissingData: Sendable {
         var accounts: [Address] = []
         /// Whether records are gone of which nothing is known.
         var hasLostHeads: Bool = false
-        /// Whether that is so on another owner too.
+        /// Whether another owner's copy is damaged at the same time, and whether both have lost heads.
+        fileprivate(set) var isDamagedElsewhere: Bool = false
         fileprivate(set) var sharesLostHeads: Bool = false
         /// Whether idle accounts may refer to unreadable messages.
         var hasIdleReaders: Bool = false
@@ -24,8 +25,6 @@ struct MissingData: Sendable {
     }
 
     private var slots: [Slot: OfSlot] = [:]
-    /// Slots that another owner has asked for because its own copy was damaged.
-    private var damagedElsewhere: Set<Slot> = []
     /// Appends of state that only memory has whole, until the log confirms them.
     private var rewrites: [Slot: Int] = [:]
 
@@ -44,19 +43,12 @@ struct MissingData: Sendable {
         slots[whole.slot].map { $0.hasIdleReaders || $0.users.contains(whole.address) } ?? false
     }
 
-    mutating func forget(_ slot: Slot) {
-        slots[slot] = nil
-        damagedElsewhere.remove(slot)
-    }
-
-    // MARK: Other owners
+    mutating func forget(_ slot: Slot) { slots[slot] = nil }
 
     mutating func noteDamagedOwner(of slot: Slot, hasLostHeads: Bool) {
-        damagedElsewhere.insert(slot)
+        slots[slot, default: OfSlot()].isDamagedElsewhere = true
         if hasLostHeads, slots[slot]?.hasLostHeads == true { slots[slot]?.sharesLostHeads = true }
     }
-
-    func isDamagedElsewhere(_ slot: Slot) -> Bool { damagedElsewhere.contains(slot) }
 
     // MARK: Rewriting
 

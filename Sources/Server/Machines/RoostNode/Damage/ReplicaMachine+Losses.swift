@@ -27,8 +27,8 @@ extension ReplicaMachine {
     mutating func giveUpMissing(
         of slot: Slot, hasReadOthers: Bool, adding loss: inout DataLoss, into actions: inout [ShardAction]
     ) {
-        guard !hasReadOthers || missing.isDamagedElsewhere(slot) else { return }
         let data: MissingData.OfSlot = missing[slot]
+        guard !hasReadOthers || data.isDamagedElsewhere else { return }
         var records: [ReplicaRecord] = []
         for message in data.messages where lacks(message) {
             let number = LostNumbers(from: message.number, upTo: message.number)

@@ -51,17 +51,22 @@ extension ReplicaMachine {
 
     /// Whether a request that needs a slot's earlier data is answered. A damaged owner answers only the repair of
     /// another one, which reads all owners anyway. Otherwise the two would wait for each other.
-    mutating func answersFromPast(_ request: ReplicaRequest) -> Bool {
-        let token: GatewayToken? =
-            switch request.kind {
-            case .pull(let token, _): token
-            case .pullChanges(let pull): pull.token
-            case .fetch(let fetch): fetch.token
-            default: nil
-            }
-        guard let token, token.part == .restorer else { return !quarantined.contains(request.slot) }
-        missing.noteDamagedOwner(of: request.slot, hasLostHeads: token.tellsOfLostHeads)
-        return true
+    mutating func answersFromPast(_ request: ReplicaRequest, by peer: NodeID, into actions: inout [ShardAction]) -> Bool
+    {
+        let slot: Slot = request.slot
+        guard quarantined.contains(slot) else { return true }
+        guard let token = request.kind.token, token.part == .restorer else { return false }
+        missing.noteDamagedOwner(of: slot, hasLostHeads: token.tellsOfLostHeads)
+        switch request.kind {
+        case .pull, .pullChanges, .fetch:
+            // The asker learns of this damage before it gets the answer, so whoever ends first knows of both.
+            let notice: GatewayToken = GatewayToken.shard(0).restoring(hasLostHeads: missing[slot].hasLostHeads)
+            actions.append(
+                .send(peer, .request(.init(slot: slot, version: request.version, kind: .confirm(token: notice)))))
+            return true
+        default:
+            return false
+        }
     }
 
     /// Forgets a slot's damage.

@@ -62,7 +62,10 @@ struct SlotHandoff: Sendable {
             if owners.currentCount == 1, owners.isCurrent(node),
                 ring.lossVersion(of: slot) != old?.lossVersion(of: slot) ?? 0
             {
-                replica.closeGaps(of: slot, adding: &losses.ofOwners, into: &actions)
+                // A start repeats this. New gaps then come from damage, which nobody has accepted.
+                if old != nil { losses.ofOwners.unknownSlots.append(slot) }
+                let cause: WritableKeyPath<Losses, DataLoss> = replica.isQuarantined(slot) ? \.ofDamage : \.ofOwners
+                replica.closeGaps(of: slot, adding: &losses[keyPath: cause], into: &actions)
             }
             if owners.isNext(node) { reports.prepare(for: ring, now: now, into: &actions) }
             start(slot, in: ring, &losses, replica: &replica, into: &actions)

@@ -6,7 +6,7 @@ public struct DataLoss: Equatable, Sendable {
     public enum Cause: String, Sendable {
         /// A part of the log cannot be read.
         case damagedLog
-        /// A majority of the owners was given up with `roost accept-loss`.
+        /// A majority of the owners was given up with `roost forget --accept-loss`.
         case lostOwners
         /// A stored file cannot be read.
         case damagedFile
