@@ -55,6 +55,18 @@ def test_a_single_node_that_has_lost_both_rings_keeps_its_data(roost, start_clus
         request("GET", node.url + "/v1/me", token=each).ok()
 
 
+@pytest.mark.parametrize("byte", [b"\x00", b"\x11", b"\xe1"])
+def test_a_start_replaces_a_damaged_admin_token(roost, start_cluster, byte):
+    node = start_cluster(1).nodes[0]
+    node.kill()
+    path = node.folder / "data/admin-token"
+    path.write_bytes(byte + path.read_bytes()[1:])
+    node.start()
+    node.wait_until_ready()
+    assert "serving" in run(roost, "status", "--data", node.folder / "data")
+    assert "admin-token is damaged" in (node.folder / "log").read_text()
+
+
 def test_the_status_says_when_the_log_was_read(roost, start_cluster):
     node = start_cluster(1).nodes[0]
     status = [roost, "status", "--data", node.folder / "data"]

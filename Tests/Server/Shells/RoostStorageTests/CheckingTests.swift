@@ -86,6 +86,24 @@ import Testing
         #expect(clean(log) { !files.exists(path) } == [0, 1, 3, 4, 5, 7, 8, 9])
     }
 
+    @Test func `a damaged segment stays while the disk has no space for the record of its loss`() throws {
+        let (log, blocks, path) = try filled(isSealed: true)
+        defer { log.close() }
+        try Harm.flip.apply(to: path, at: Int(blocks[2].blockOffset))
+        log.check()
+        let attempts = Atomic(0)
+        let hasSpace = Atomic(false)
+        log.service.runBeforeLaterWrites {
+            attempts.add(1, ordering: .relaxed)
+            return hasSpace.load(ordering: .relaxed)
+        }
+        log.service.repaired(segment: 1)
+        let early: [Int] = clean(log) { attempts.load(ordering: .relaxed) >= 3 }
+        #expect(early.isEmpty && files.exists(path) && log.service.isDiskFull)
+        hasSpace.store(true, ordering: .relaxed)
+        #expect(clean(log) { !files.exists(path) }.count == 9)
+    }
+
     @Test func `a page that the disk cannot read costs one block, and a lack of memory none`() throws {
         let (log, blocks, path) = try filled(isSealed: true)
         defer { log.close() }

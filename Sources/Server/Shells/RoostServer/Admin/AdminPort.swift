@@ -35,7 +35,7 @@ final class AdminPort: Sendable {
     static func open(
         _ settings: NodeSettings, in directory: DataDirectory, health: any HealthService, logger: Logger
     ) async throws -> AdminPort {
-        let token = try token(in: directory)
+        let token = try token(in: directory, logger)
         guard let (host, port) = HostPort.split(settings.access.adminListen, portMin: 0) else {
             throw SettingsError.invalid("admin-listen", settings.access.adminListen, "host:port")
         }
@@ -139,10 +139,14 @@ final class AdminPort: Sendable {
         _ = await running.result
     }
 
-    /// Reads the token from the data directory, or creates one.
-    private static func token(in directory: DataDirectory) throws -> String {
+    /// Reads the token from the data directory, or creates one. It replaces one that no request could carry.
+    private static func token(in directory: DataDirectory, _ logger: Logger) throws -> String {
         let known = try directory.readText(NodePorts.tokenFileName)?.filter { !$0.isWhitespace } ?? ""
-        guard known.utf8.count < tokenBytes else { return known }
+        if known.unicodeScalars.contains(where: { $0.properties.generalCategory == .control || $0 == "\u{FFFD}" }) {
+            logger.warning("\(NodePorts.tokenFileName) is damaged, and gets a new token: copy it to other machines")
+        } else if known.utf8.count >= tokenBytes {
+            return known
+        }
         let token: String = newSecret()
         try directory.writeText(NodePorts.tokenFileName, token + "\n")
         return token

@@ -4,8 +4,13 @@ import RoostLog
 import RoostStorage
 
 /// The folder `damaged` of a data directory. For each open loss, it has the empty file `loss-KEY`, and this node's
-/// damaged files as `loss-KEY-NAME`. Neither takes new space, so they tell of a loss also on a full disk.
+/// damaged files as `loss-KEY-NAME`, which are hard links. They also tell of a loss whose record is gone.
 struct KeptFiles: Sendable {
+    /// Unlike a full disk, this is no reason for the log to wait.
+    private struct TooLittleSpace: Error, CustomStringConvertible {
+        let description: String = "a copy needs a fifth of the disk to be free"
+    }
+
     let dataPath: String
     private let files = SystemFiles()
 
@@ -37,9 +42,10 @@ struct KeptFiles: Sendable {
         let target: String = "\(folder)/loss-\(key)-\(path.split(separator: "/").last ?? "")"
         guard files.exists(path), !files.exists(target) else { return }
         if link(path, target) != 0 {
+            guard errno != ENOSPC, errno != EDQUOT else { throw StorageError.noSpace(path: target) }
             // Media may have a disk of their own. Their copies must not fill that of the log.
             let space: DiskSpace = try files.space(at: folder)
-            guard space.freeBytes > space.totalBytes / 5 else { throw StorageError.noSpace(path: target) }
+            guard space.freeBytes > space.totalBytes / 5 else { throw TooLittleSpace() }
             try FileManager.default.copyItem(atPath: path, toPath: target)
             let copy: OpenFile = try files.open(target, .read)
             defer { files.close(copy) }

@@ -16,7 +16,12 @@ final class LossLedger: Sendable {
         var saved: LossBook? = LossBook()
         /// The last loss of owners in this run, with the lists that the book drops.
         var ofOwners: Loss?
-        var hasWarned: Bool = false
+        /// What has failed since the last success. Each is logged once, because it is tried again and again.
+        var failures: Set<String> = []
+    }
+
+    private enum Outcome {
+        case done, noSpace, failed
     }
 
     private static let fileName: String = "losses"
@@ -32,18 +37,22 @@ final class LossLedger: Sendable {
     private let gauge = Gauge(label: "roost_losses")
     private let signal = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-    /// Reads the record. It writes nothing, because the start may still be refused.
-    init(directory: DataDirectory, node: String, logger: Logger) {
+    /// Reads the record. It writes nothing, because the start may still be refused. It throws for a record that may be
+    /// whole but cannot be opened, which must not be overwritten.
+    init(directory: DataDirectory, node: String, logger: Logger) throws {
         (self.directory, self.node, self.logger) = (directory, node, logger)
         kept = KeptFiles(dataPath: directory.path)
         var stored = LossBook()
         var keys: Set<String> = []
-        let isRead: Bool = attempt("read the record of losses") {
-            guard let bytes = try directory.read(Self.fileName) else { return }
-            stored = try JSONDecoder().decode(LossBook.self, from: Data(bytes))
-        }
         attempt("list the folder damaged") { keys = try kept.keys() }
-        if !isRead, keys.isEmpty { keys = [Self.newKey()] }
+        do {
+            if let bytes = try directory.read(Self.fileName) {
+                stored = try JSONDecoder().decode(LossBook.self, from: Data(bytes))
+            }
+        } catch StorageError.controlFileDamaged(_), is DecodingError {
+            logger.error("both copies of the record of losses are damaged: see roost losses")
+            if keys.isEmpty { keys = [Self.newKey()] }
+        }
         state.withLock { ($0.book, $0.saved) = (stored, keys == Set(stored.open.map(\.key)) ? stored : nil) }
         // These have the lowest version, so the real entry wins, from the file or from another node.
         edit { book in for key in keys { book.take(newLoss(Loss.lostRecord, key: key)) } }
@@ -55,23 +64,29 @@ final class LossLedger: Sendable {
     var changes: AsyncStream<Void> { signal.stream }
 
     /// Records a loss, and keeps its segments and `paths`, so that the caller may delete its own. Blocks until that is
-    /// on disk. If the disk refuses, the loss shows all the same, and ``save()`` tries again.
-    func record(_ loss: DataLoss, keeping paths: [String] = []) {
-        guard !loss.isEmpty else { return }
-        guard loss.cause != .lostOwners else { return recordAccepted(loss) }
+    /// on disk. If the disk refuses, the loss shows all the same, and ``save()`` tries again to store it.
+    /// - Returns: false if the disk had no space for all of that. The call can be repeated.
+    @discardableResult
+    func record(_ loss: DataLoss, keeping paths: [String] = []) -> Bool {
+        guard !loss.isEmpty else { return true }
+        guard loss.cause != .lostOwners else {
+            recordAccepted(loss)
+            return true
+        }
         let before: LossBook.Versions = book.versions
         let entry: Loss = edit { $0.record(LostData(loss), in: newLoss(loss.cause.rawValue)) }
         if before[entry.key] == nil {
             logger.error("data is lost: see roost losses", metadata: ["so-far": "\(entry.summary)"])
         }
-        disk.sync {
-            _ = write()
-            guard book.open.contains(where: { $0.key == entry.key }) else { return }
+        let outcomes: [Outcome] = disk.sync {
+            var outcomes: [Outcome] = [write()]
+            guard book.open.contains(where: { $0.key == entry.key }) else { return outcomes }
             var all: [String] = paths
-            attempt("mark the loss in the folder damaged") { try kept.mark(entry.key) }
+            outcomes.append(attempt("mark the loss in the folder damaged") { try kept.mark(entry.key) })
             attempt("find the damaged segments") { all += try kept.paths(ofSegments: loss.segments) }
-            for path in all { attempt("keep a damaged file") { try kept.keep(path, for: entry.key) } }
+            return outcomes + all.map { path in attempt("keep a damaged file") { try kept.keep(path, for: entry.key) } }
         }
+        return !outcomes.contains(.noSpace)
     }
 
     /// Changes the book in memory.
@@ -90,7 +105,9 @@ final class LossLedger: Sendable {
     @discardableResult
     func save() async -> Bool {
         if state.withLock({ $0.book == $0.saved }) { return true }
-        return await withCheckedContinuation { waiter in disk.async { waiter.resume(returning: self.write()) } }
+        return await withCheckedContinuation { waiter in
+            disk.async { waiter.resume(returning: self.write() == .done) }
+        }
     }
 
     private func recordAccepted(_ loss: DataLoss) {
@@ -108,33 +125,31 @@ final class LossLedger: Sendable {
     }
 
     /// Runs on `disk`.
-    private func write() -> Bool {
+    private func write() -> Outcome {
         let (book, saved): (LossBook, LossBook?) = state.withLock { ($0.book, $0.saved) }
-        guard book != saved else { return true }
+        guard book != saved else { return .done }
         // First, because it frees space for the record. Its failure must not keep a new loss from the disk.
         let deletion = Result { try kept.delete(book.accepted.map(\.key)) }
-        do {
+        return attempt("store the record of losses") {
             try directory.write(Self.fileName, Array(try JSONEncoder().encode(book)))
             try deletion.get()
             for loss in book.open { try kept.mark(loss.key) }
-            state.withLock { ($0.saved, $0.hasWarned) = (book, false) }
-            return true
-        } catch {
-            if !state.withLock({ exchange(&$0.hasWarned, with: true) }) {
-                logger.error("cannot store the record of losses: trying again", metadata: ["error": "\(error)"])
-            }
-            return false
+            state.withLock { $0.saved = book }
         }
     }
 
     @discardableResult
-    private func attempt(_ what: String, _ work: () throws -> Void) -> Bool {
+    private func attempt(_ what: String, _ work: () throws -> Void) -> Outcome {
         do {
             try work()
-            return true
+            state.withLock { _ = $0.failures.remove(what) }
+            return .done
         } catch {
-            logger.error("cannot \(what): check the disk", metadata: ["error": "\(error)"])
-            return false
+            if state.withLock({ $0.failures.insert(what).inserted }) {
+                logger.error("cannot \(what): check the disk", metadata: ["error": "\(error)"])
+            }
+            guard case StorageError.noSpace = error else { return .failed }
+            return .noSpace
         }
     }
 

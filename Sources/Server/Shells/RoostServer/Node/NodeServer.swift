@@ -134,7 +134,7 @@ public struct NodeServer: Sendable {
             directory: directory, wait: .seconds(UInt64(settings.clockJumpWaitSeconds)), logger: logger)
         let machines = ReplayedShards(count: loops.count) { makeMachine(shard: $0, of: loops.count, on: local) }
         let logRouter = LogCompletionRouter()
-        let losses = LossLedger(directory: directory, node: local.name, logger: logger)
+        let losses = try LossLedger(directory: directory, node: local.name, logger: logger)
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, losses: losses, logger: logger)
         var options = LogOptions(shardCount: loops.count, freeBytesMin: settings.freeBytesMin)
         options.syncInterval = settings.syncInterval
@@ -300,10 +300,10 @@ public struct NodeServer: Sendable {
         }.get()
         try await control.files.close()
         log.close()
-        await losses.save()
+        let isSaved: Bool = await losses.save()
         clock.close()
         directory.close()
-        logger.notice("stopped; everything is on disk")
+        logger.notice("stopped; everything is on disk\(isSaved ? "" : " except for the record of losses")")
         if let refusal { throw refusal }
     }
 

@@ -144,8 +144,8 @@ public final class LogService: Sendable {
     }
 
     /// Runs `work` on the writer's thread, before later appends are written and before later repairs delete a segment.
-    /// All writes wait for it.
-    public func runBeforeLaterWrites(_ work: @escaping @Sendable () -> Void) {
+    /// All writes wait for it. If it returns false, the disk is full: the log releases its reserve, and repeats it.
+    public func runBeforeLaterWrites(_ work: @escaping @Sendable () -> Bool) {
         writing.push(.run(work), .urgent)
     }
 

@@ -41,7 +41,9 @@ extension LogWriterThread {
             }
             isCleanerDue = true
         case .run(let work):
-            work()
+            try waitingForSpace { () throws(StorageError) in
+                guard work() else { throw .noSpace(path: dataDirectory) }
+            }
         case .begin:
             break
         case .keysChanged:

@@ -40,7 +40,7 @@ final class LogWriterThread {
     var deletions: [UInt32] = []
     private let list: SegmentList
     private let lengths: LogLengthsWriter
-    private let dataDirectory: String
+    let dataDirectory: String
     /// Segments whose files were missing at the start, and whose data is not restored yet.
     var lost: [UInt32]
     /// Whether the list of segments must be written again.
@@ -203,7 +203,7 @@ final class LogWriterThread {
     }
 
     /// Retries `body` while the disk is full. Accepted records must be written, and none is acknowledged before that.
-    private func waitingForSpace<Result>(
+    func waitingForSpace<Result>(
         _ body: () throws(StorageError) -> Result
     ) throws(StorageError) -> Result {
         while true {

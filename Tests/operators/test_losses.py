@@ -1,0 +1,212 @@
+"""The record of losses on real nodes: where a loss shows, what it closes, and how it ends."""
+
+import base64
+import json
+import re
+import shutil
+import signal
+import urllib.parse
+
+import pytest
+
+from harness import build, nodes, people
+from harness.http_client import Refusal, request
+from harness.operating import admin_port, admin_request, fetch, finish, run
+from harness.waiting import wait_for
+
+
+def operate(node, *words, code=0):
+    return run(build.ROOST, *words, "--data", node.folder / "data", code=code)
+
+
+def losses(node):
+    return json.loads(operate(node, "losses", "--json"))
+
+
+def open_loss(node):
+    """The one open loss, once nothing more can be added to it."""
+    def look():
+        answer = losses(node)
+        return answer["isComplete"] and answer["losses"]
+    [loss] = wait_for("a loss", look, pause=0.3)
+    return loss
+
+
+def gauge(node):
+    return float(re.search(r"(?m)^roost_losses (\S+)", admin_request(node, "/metrics"))[1])
+
+
+def kept(node):
+    return list(node.folder.glob("data/damaged/*"))
+
+
+def sign_up(node, name):
+    """`None`, or the code of the refusal."""
+    answer = request("POST", node.url + "/v1/users", {"name": name, "password": "correct horse"})
+    return None if answer.status == 201 else answer.json()["error"]["code"]
+
+
+def start(node):
+    node.start()
+    node.wait_until_ready()
+
+
+def doctor(node):
+    settings = node.folder / "roost.yaml"
+    settings.write_text(f"data: {node.folder / 'data'}\n")
+    result = finish(build.ROOST, "doctor", "--config", settings, code=None)
+    return result.returncode, result.stdout
+
+
+@pytest.fixture
+def without_accounts(start_cluster):
+    """A single node whose segment with the account of alice is gone."""
+    node = start_cluster(1, slots=8).nodes[0]
+    nodes.register(node, "alice")
+    node.kill(signal.SIGTERM)
+    [segment] = node.folder.glob("data/log/*.segment")
+    segment.unlink()
+    start(node)
+    return node
+
+
+@pytest.fixture
+def without_message(start_cluster):
+    """A cluster of one node, with one flipped bit in a message from alice that waits for bob."""
+    cluster = start_cluster(1, slots=8)
+    [node] = cluster.nodes
+    nodes.register(node, "bob")
+    body = nodes.RANDOM.randbytes(300)
+    alice = people.PlainClient("alice", node)
+    with alice.socket:
+        alice.write({"send": {"to": "bob", "stream": "1", "n": "1", "body": base64.b64encode(body).decode()}})
+        alice.read_until(b'"sent"')
+    node.kill(signal.SIGTERM)
+    [segment] = node.folder.glob("data/log/*.segment")
+    content = bytearray(segment.read_bytes())
+    content[content.index(body[100:120])] ^= 1
+    segment.write_bytes(content)
+    start(node)
+    return cluster, bytes(content)
+
+
+def test_a_loss_shows_everywhere_until_it_is_accepted(without_message):
+    cluster, damaged = without_message
+    [node] = cluster.nodes
+    loss = open_loss(node)
+    assert (loss["node"], loss["cause"]) == ("n0", "damagedLog")
+    assert loss["lost"]["messages"] == [{"sender": "alice", "recipient": "bob", "count": 1}]
+    wait_for("the log is rid of the damage", lambda: not list(node.folder.glob("data/log/0000000001-*")))
+
+    for end in signal.SIGKILL, signal.SIGTERM:
+        node.kill(end)
+        start(node)
+        assert open_loss(node) == loss and gauge(node) == 1
+    assert damaged in [path.read_bytes() for path in kept(node)]
+    assert "messages from alice to bob: at least 1" in operate(node, "losses")
+    code, findings = doctor(node)
+    assert code == 1
+    for text in operate(node, "status", "--check", code=2), operate(node, "status"), findings:
+        assert "n0 has lost at least 1 message" in text and f"The loss {loss['id']} concerns alice and bob" in text
+    view = json.loads(admin_request(node, "/admin/v1/overview"))
+    assert (view["severity"], view["problems"][0]["kind"]) == ("critical", "dataLost")
+    assert 'roost_problem{kind="dataLost",severity="critical"} 1' in admin_request(node, "/metrics")
+    assert sign_up(node, "carol") is None, "no account is lost"
+
+    assert f"Accepted {loss['id']}" in operate(node, "losses", "accept", loss["id"].upper())
+    assert not kept(node) and gauge(node) == 0
+    assert loss["id"] in operate(node, "audit")
+    node.kill()
+    start(node)
+    answer = losses(node)
+    assert (answer["losses"], [each["id"] for each in answer["accepted"]]) == ([], [loss["id"]])
+    assert not any(b"alice" in path.read_bytes() for path in node.folder.glob("data/losses*"))
+    assert "has lost" not in operate(node, "status") + doctor(node)[1]
+
+
+def test_only_an_operator_gives_out_a_lost_name(without_accounts):
+    node = without_accounts
+    open_loss(node)
+    assert [sign_up(node, name) for name in ("alice", "bob")] == ["SIGN_UP_CLOSED"] * 2
+    operate(node, "user", "add", "alice")
+    assert sign_up(node, "alice") == "NAME_TAKEN"
+    operate(node, "losses", "accept", "--all")
+    assert sign_up(node, "bob") is None
+
+
+def test_a_wrong_id_or_token_accepts_nothing(without_accounts):
+    node = without_accounts
+    loss = open_loss(node)
+    for ids in ["nonsense"], [loss["key"]], [f"{loss['key']}-{loss['revision'] - 1}"], [loss["id"], "../ring"], [""]:
+        assert "NO_SUCH_LOSS" in operate(node, "losses", "accept", *ids, code=1)
+    for words in [], ["--all", loss["id"]]:
+        assert "either the ids" in operate(node, "losses", "accept", *words, code=64)
+    with pytest.raises(Refusal, match="400"):
+        admin_request(node, "/admin/v1/losses/accept", {"ids": loss["id"]})
+    reader = operate(node, "read-token").strip()
+    with pytest.raises(Refusal, match="403"):
+        fetch(f"http://127.0.0.1:{admin_port(node)}/admin/v1/losses/accept", reader, {"ids": [loss["id"]]})
+    assert open_loss(node) == loss
+
+
+def test_a_loss_spreads_and_outlives_its_finder(without_message):
+    cluster, _ = without_message
+    [finder] = cluster.nodes
+    loss = open_loss(finder)
+    port = urllib.parse.urlsplit(finder.url).port
+    second, third = (nodes.Node(build.ROOST, cluster.folder, n, port, f"127.0.0.1:{port + 1}", []) for n in (1, 2))
+    for node in second, third:
+        cluster.nodes.append(node)
+        node.start()
+    wait_for("the new nodes", lambda: "roost add n1 n2" in operate(finder, "status"), pause=0.5)
+    operate(finder, "add", "n1", "n2", "--yes")
+    wait_for("the record on each disk", lambda: all(kept(node) for node in cluster.nodes))
+
+    for node in cluster.nodes:
+        node.kill()
+    for node in second, third:
+        node.start()
+    for node in second, third:
+        node.wait_until_ready()
+    answer = losses(third)
+    assert (answer["losses"], answer["isComplete"], answer["unreached"]) == ([loss], False, ["n0"])
+    assert "n0 has lost at least 1 message" in operate(second, "status", "--check", code=2)
+    assert "n0 learns of it when it answers again" in operate(third, "losses", "accept", loss["id"])
+    wait_for("n1 to know", lambda: gauge(second) == 0)
+
+    start(finder)
+    wait_for("the finder to delete its files", lambda: not kept(finder))
+    assert [losses(node)["losses"] for node in cluster.nodes] == [[]] * 3
+
+
+@pytest.mark.parametrize("gone", [["losses"], ["damaged"], ["losses", "losses.copy"]], ids="+".join)
+def test_a_loss_outlives_damage_to_its_record(without_accounts, gone):
+    node = without_accounts
+    loss = open_loss(node)
+    # Otherwise the next start finds the damage again.
+    wait_for("the log is whole", lambda: "missing" not in finish(
+        build.ROOST, "log", "inspect", node.folder / "data", code=None).stdout, pause=0.3)
+    node.kill()
+    for name in gone:
+        path = node.folder / "data" / name
+        shutil.rmtree(path) if path.is_dir() else path.write_bytes(b"damaged")
+    start(node)
+    found = open_loss(node)
+    assert (found["key"], found["cause"]) == (loss["key"], "damagedLog" if len(gone) == 1 else "lostRecord")
+    assert sign_up(node, "alice") == "SIGN_UP_CLOSED"
+    wait_for("the mark", lambda: kept(node))
+
+
+def test_a_record_that_cannot_be_opened_ends_the_start_and_stays(without_accounts):
+    node = without_accounts
+    loss = open_loss(node)
+    node.kill(signal.SIGTERM)
+    record, aside = node.folder / "data/losses", node.folder / "aside"
+    record.rename(aside)
+    record.mkdir()
+    result = finish(*node.command, code=None)
+    assert result.returncode != 0 and str(record) in result.stderr
+    record.rmdir()
+    aside.rename(record)
+    start(node)
+    assert open_loss(node) == loss
