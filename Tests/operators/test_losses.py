@@ -14,6 +14,19 @@ from harness.http_client import Refusal, request
 from harness.operating import admin_port, admin_request, fetch, finish, run
 from harness.waiting import wait_for
 
+# The first format of the file `losses`: an accepted loss of unknown data, and an open one of a message.
+SAMPLE = """
+UlNDTAEAAADcAgAAWCyuC3sibG9zc2VzIjpbeyJpZCI6ImZiN2FkODE0LTEiLCJub2RlIjoibjAiLCJjYXVzZSI6ImRhbWFnZWRMb2ciLCJmb3VuZEF0TXMi
+OjE3OTg2NzE2Nzg3NDEsImFjY2VwdGVkQXRNcyI6MTc5ODY3MTY4NDUzMCwibG9zdCI6eyJ1bmtub3duU2xvdHMiOltdLCJhY2NvdW50cyI6W10sImlzQ3V0
+IjpmYWxzZSwiaG9sZHNBbGxOYW1lcyI6ZmFsc2UsIm1lc3NhZ2VzIjpbXSwiZmlsZXMiOltdfSwicmV2aXNpb24iOjEsIm5vZGVJRCI6ImU2NTQ2MjFjLTJl
+N2ItNDhkNi1hMDBmLWNiN2Q0YjA5ZjU5OSIsImxhc3RGb3VuZEF0TXMiOjE3OTg2NzE2Nzg3NDEsInN1bW1hcnkiOiJ1bmtub3duIGRhdGEgaW4gOCBzbG90
+cyIsImtleSI6ImZiN2FkODE0In0seyJpZCI6ImZiNmQ4ZTJkLTEiLCJub2RlIjoibjAiLCJjYXVzZSI6ImRhbWFnZWRMb2ciLCJmb3VuZEF0TXMiOjE3OTg2
+NzE2ODY3MjEsImxvc3QiOnsidW5rbm93blNsb3RzIjpbXSwiYWNjb3VudHMiOltdLCJpc0N1dCI6ZmFsc2UsImhvbGRzQWxsTmFtZXMiOmZhbHNlLCJtZXNz
+YWdlcyI6W3siY291bnQiOjEsInJlY2lwaWVudCI6ImJvYiIsInNlbmRlciI6ImFsaWNlIn1dLCJmaWxlcyI6W119LCJyZXZpc2lvbiI6MSwibm9kZUlEIjoi
+ZTY1NDYyMWMtMmU3Yi00OGQ2LWEwMGYtY2I3ZDRiMDlmNTk5IiwibGFzdEZvdW5kQXRNcyI6MTc5ODY3MTY4NjcyMSwic3VtbWFyeSI6ImF0IGxlYXN0IDEg
+bWVzc2FnZSIsImtleSI6ImZiNmQ4ZTJkIn1dfQ==
+"""
+
 
 def operate(node, *words, code=0):
     return run(build.ROOST, *words, "--data", node.folder / "data", code=code)
@@ -128,7 +141,7 @@ def test_only_an_operator_gives_out_a_lost_name(without_accounts):
     node = without_accounts
     open_loss(node)
     assert [sign_up(node, name) for name in ("alice", "bob")] == ["SIGN_UP_CLOSED"] * 2
-    operate(node, "user", "add", "alice")
+    run(build.ROOST, "user", "add", "alice", "--data", node.folder / "data", input="correct horse\n")
     assert sign_up(node, "alice") == "NAME_TAKEN"
     operate(node, "losses", "accept", "--all")
     assert sign_up(node, "bob") is None
@@ -189,7 +202,10 @@ def test_a_loss_outlives_damage_to_its_record(without_accounts, gone):
     node.kill()
     for name in gone:
         path = node.folder / "data" / name
-        shutil.rmtree(path) if path.is_dir() else path.write_bytes(b"damaged")
+        if path.is_dir():
+            shutil.rmtree(path)
+        else:
+            path.write_bytes(b"damaged")
     start(node)
     found = open_loss(node)
     assert (found["key"], found["cause"]) == (loss["key"], "damagedLog" if len(gone) == 1 else "lostRecord")
@@ -210,3 +226,14 @@ def test_a_record_that_cannot_be_opened_ends_the_start_and_stays(without_account
     aside.rename(record)
     start(node)
     assert open_loss(node) == loss
+
+
+def test_the_first_format_of_the_record_is_read(start_cluster):
+    node = start_cluster(1, slots=8).nodes[0]
+    node.kill()
+    (node.folder / "data/losses").write_bytes(base64.b64decode(SAMPLE))
+    start(node)
+    loss = open_loss(node)
+    assert (loss["id"], loss["cause"], loss["foundAtMs"]) == ("fb6d8e2d-1", "damagedLog", 1798671686721)
+    assert loss["lost"]["messages"] == [{"sender": "alice", "recipient": "bob", "count": 1}]
+    assert [each["summary"] for each in losses(node)["accepted"]] == ["unknown data in 8 slots"]
