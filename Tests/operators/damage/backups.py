@@ -25,9 +25,8 @@ class DamagedBackups:
         case = self.case
         if case.target:
             self.damage = harms.apply(case.target, case.harm, self.site.backups, self.story, self.random, self.older)
-        # Without the cluster, nothing shows that the newest backup is gone as a whole.
-        self.is_older = self.name == "folder" or (self.name, case.harm) == ("last-index", "remove")
-        if case.target and not self.is_older:
+        # Without the cluster, nothing shows that a folder is an older copy.
+        if case.target and self.name != "folder":
             output = self.verify(code=UNUSABLE)
             assert all(path.name in output for path in self.damage.files), f"verify names no file:\n{output}"
         else:
@@ -59,13 +58,15 @@ class DamagedBackups:
 
     def restore(self):
         restored = self.site.spare()
-        if self.name in ("nothing", "first-index") or self.is_older:
+        if self.name in ("nothing", "first-index"):
             self.site.restore(restored)
-            return (self.prepared.early_story if self.is_older else self.story).expect_all(restored, "the backup")
-        refusal = self.site.restore(restored, *self.key, code=UNUSABLE)
-        if self.name == "last-index":
+            return self.story.expect_all(restored, "the backup")
+        if self.name in ("folder", "last-index"):
+            if self.name == "last-index" and self.case.harm != "remove":
+                self.site.restore(restored, code=UNUSABLE)
             self.site.restore(restored, "--number", 1)
             return self.prepared.early_story.expect_all(restored, "the first backup")
+        refusal = self.site.restore(restored, *self.key, code=UNUSABLE)
         assert PARTIAL in refusal.stdout + refusal.stderr, f"no way to what is whole:\n{refusal.stderr}"
         result = self.site.restore(restored, *self.key, PARTIAL, code=None)
         output = result.stdout + result.stderr
