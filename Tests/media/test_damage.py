@@ -4,6 +4,7 @@ import os
 import shutil
 import urllib.parse
 
+from harness.http_client import request
 from harness.memory_s3 import MemoryS3
 from harness.nodes import MIB, Node, register
 from harness.operating import run
@@ -24,6 +25,19 @@ def everywhere(cluster, count, length=1000):
     files = [upload(cluster[0], token, length) for _ in range(count)]
     wait_for("all copies", lambda: all(file.is_whole_at(node) for file in files for node in cluster))
     return files
+
+
+def grow(roost, cluster):
+    """Adds a second node."""
+    (old,) = cluster.nodes
+    port = urllib.parse.urlsplit(old.url).port
+    new = Node(roost, cluster.folder, 1, port, f"127.0.0.1:{port + 1}", [])
+    cluster.nodes.append(new)
+    new.start()
+    wait_for("the new node", lambda: len(overview(old)["nodes"]) == 2, 0.5)
+    run(roost, "add", "n1", "--yes", "--data", old.folder / "data")
+    new.wait_until_ready()
+    return new
 
 
 def test_a_running_node_fetches_what_is_damaged_or_removed(start_cluster):
@@ -124,19 +138,32 @@ def test_a_leaving_node_reads_the_copies_that_stay(roost, start_cluster):
     wait_for("the loss", lambda: lost_files(stays) == {files[2].id}, 0.5)
 
 
+def test_a_node_that_has_missed_a_deletion_can_leave(roost, start_cluster):
+    cluster = start_cluster(1, slots=8)
+    (old,) = cluster.nodes
+    deleted, kept = everywhere([old], 2)
+    new = grow(roost, cluster)
+    wait_for("the copies", lambda: deleted.is_whole_at(new) and kept.is_whole_at(new))
+    # While this folder is a file, the new node cannot fetch a file again. So the old one stays.
+    obstacle = new.folder / "data/media/copies"
+    obstacle.rmdir()
+    obstacle.touch()
+    deleted.path(new).unlink()
+    run(roost, "remove", "n0", "--yes", "--data", new.folder / "data")
+    wait_for("the handoff", lambda: "waiting for other nodes to copy files" in (old.folder / "log").read_text())
+    assert deleted.is_whole_at(old)
+    request("DELETE", f"{new.url}/v1/media/{deleted.id}", token=deleted.token).ok()
+    wait_for("the end of the removed node", lambda: old.process.poll() == 0)
+    assert kept.is_whole_at(new) and deleted.get(new).status == 404 and not lost_files(new)
+
+
 def test_the_only_copy_is_damaged_and_its_node_can_still_leave(roost, start_cluster):
     cluster = start_cluster(1, slots=8)
     (old,) = cluster.nodes
     lost, whole = everywhere([old], 2)
     wait_for("the first pass", lambda: has_checked(old), 0.5)
     lost.flip(old)
-    port = urllib.parse.urlsplit(old.url).port
-    new = Node(roost, cluster.folder, 1, port, f"127.0.0.1:{port + 1}", [])
-    cluster.nodes.append(new)
-    new.start()
-    wait_for("the new node", lambda: len(overview(old)["nodes"]) == 2, 0.5)
-    run(roost, "add", "n1", "--yes", "--data", old.folder / "data")
-    new.wait_until_ready()
+    new = grow(roost, cluster)
     run(roost, "remove", "n0", "--yes", "--data", new.folder / "data")
     wait_for("the end of the removed node", lambda: old.process.poll() == 0)
     assert whole.is_whole_at(new) and lost_files(new) == {lost.id}

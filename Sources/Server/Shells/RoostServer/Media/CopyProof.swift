@@ -14,7 +14,8 @@ struct CopyProof {
     let gateway: MediaGateway
     let listing: MediaListing
 
-    /// Whether each of these nodes has a whole copy. Wrong parts get this node's bytes, so a later call can succeed.
+    /// Whether each of these nodes has a whole copy, or knows that nobody keeps the file. Wrong parts get this node's
+    /// bytes, so a later call can succeed.
     func holds(at owners: some Sequence<NodeID>) async -> Bool {
         if let bucket = gateway.bucket {
             guard listing.hasBytes else { return true }
@@ -32,6 +33,7 @@ struct CopyProof {
         for part in 0..<listing.record.partCount {
             guard !Task.isCancelled, let theirs = await read(part, from: owner) else { return false }
             if listing.record.isPart(part, theirs.readableBytesView) { continue }
+            if theirs.readableBytes == 0, await hasEnded(at: owner) { return true }
             isWhole = false
             guard let own = await read(part, from: node), listing.record.isPart(part, own.readableBytesView) else {
                 gateway.store.suspect(listing.file)
@@ -42,6 +44,15 @@ struct CopyProof {
                 timeout: MediaKeeper.timeout)
         }
         return isWhole
+    }
+
+    /// A former owner hears of no deletion. And after a long stop, it keeps files that the others have let expire.
+    private func hasEnded(at owner: NodeID) async -> Bool {
+        var record: StoredFile = listing.record
+        if case .file(let theirs)? = await gateway.reply(to: .describe(listing.file), of: owner)?.answer {
+            record.merge(theirs)
+        }
+        return !record.isKept(at: Clock.wallTime)
     }
 
     private func read(_ part: Int, from source: NodeID) async -> ByteBuffer? {
