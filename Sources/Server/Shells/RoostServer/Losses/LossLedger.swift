@@ -78,13 +78,21 @@ final class LossLedger: Sendable {
         if before[entry.key] == nil {
             logger.error("data is lost: see roost losses", metadata: ["so-far": "\(entry.summary)"])
         }
-        let outcomes: [Outcome] = disk.sync {
+        var all: [String] = paths
+        var isOpen: Bool { book.open.contains { $0.key == entry.key } }
+        var outcomes: [Outcome] = disk.sync {
             var outcomes: [Outcome] = [write()]
-            guard book.open.contains(where: { $0.key == entry.key }) else { return outcomes }
-            var all: [String] = paths
+            guard isOpen else { return outcomes }
             outcomes.append(attempt("mark the loss in the folder damaged") { try kept.mark(entry.key) })
             attempt("find the damaged segments") { all += try kept.paths(ofSegments: loss.segments) }
-            return outcomes + all.map { path in attempt("keep a damaged file") { try kept.keep(path, for: entry.key) } }
+            return outcomes
+        }
+        // One turn for each file: media may need long copies, and all writes wait while the log records a loss.
+        for path in all {
+            disk.sync {
+                guard isOpen else { return }
+                outcomes.append(attempt("keep a damaged file") { try kept.keep(path, for: entry.key) })
+            }
         }
         return !outcomes.contains(.noSpace)
     }
