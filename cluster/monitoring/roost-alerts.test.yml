@@ -53,6 +53,15 @@ tests:
       - {eval_time: 1m, expr: *firing, exp_samples: [{labels: '{alertname="RoostLogDamaged"}', value: 1}]}
       - {eval_time: 2m, expr: *firing, exp_samples: []}
 
+  - name: files are damaged, and repaired
+    interval: 1m
+    input_series:
+      - {series: 'roost_problem{job="roost", instance="n1", kind="damagedFiles"}', values: 1 1 stale}
+    promql_expr_test:
+      - {eval_time: 0m, expr: *firing, exp_samples: []}
+      - {eval_time: 1m, expr: *firing, exp_samples: [{labels: '{alertname="RoostFilesDamaged"}', value: 1}]}
+      - {eval_time: 2m, expr: *firing, exp_samples: []}
+
   - name: a loss raises one alert until it is accepted
     interval: 1m
     input_series:
@@ -164,6 +173,16 @@ tests:
       - {eval_time: 5m, expr: *firing, exp_samples: [{labels: '{alertname="RoostWrongClock"}', value: 1}]}
       - {eval_time: 6m, expr: *firing, exp_samples: [{labels: '{alertname="RoostWrongClock"}', value: 1}]}
       - {eval_time: 7m, expr: *firing, exp_samples: []}
+
+  - name: a clock jumps far, and a short stop raises nothing
+    interval: 1m
+    input_series:
+      - {series: 'roost_problem{job="roost", instance="n1", kind="clockJump", severity="warning"}', values: 1 1 stale}
+      - {series: 'roost_problem{job="roost-test", instance="n1", kind="clockJump", severity="notice"}', values: 1x3}
+    promql_expr_test:
+      - {eval_time: 0m, expr: *firing, exp_samples: []}
+      - {eval_time: 1m, expr: *firing, exp_samples: [{labels: '{alertname="RoostClockJump"}', value: 1}]}
+      - {eval_time: 2m, expr: *firing, exp_samples: []}
 
   - name: a setting is wrong
     interval: 1m

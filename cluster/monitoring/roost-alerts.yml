@@ -115,6 +115,15 @@ groups:
           summary: The clock of {{ $labels.instance }} differs from the others by {{ $value | humanizeDuration }}.
           command: sudo timedatectl set-ntp true
 
+      # A stop of some hours looks like a jump too, but is only a notice.
+      - alert: RoostClockJump
+        expr: max by (job) (roost_problem{kind="clockJump", severity="warning"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The time of a node is a day or more later than expected. Check its clock before it deletes by it.
+          command: roost status --check
+
       - alert: RoostWrongSettings
         expr: roost_setting_mistakes > 0
         for: 5m
@@ -180,6 +189,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A node repairs a damaged log from the other owners. Its disk may be failing.
+          command: roost status --check
+
+      - alert: RoostFilesDamaged
+        expr: max by (job) (roost_problem{kind="damagedFiles"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A node has damaged or missing files that are not repaired yet. Its disk may be failing.
           command: roost status --check
 
       - alert: RoostBackupOld
