@@ -19,6 +19,7 @@ extension Simulation {
         case refused(node: Int, incarnation: Int, token: UInt64)
         case read(node: Int, incarnation: Int, token: UInt64, bodies: [[UInt8]?])
         case clean(node: Int, incarnation: Int)
+        case checked(node: Int, incarnation: Int, segments: [UInt32], isAsked: Bool)
         case deletion(node: Int, incarnation: Int, segment: UInt32, upTo: VirtualLog.Position)
         case ringSynced(node: Int, incarnation: Int, EpochRecord)
         case restart(node: Int)
@@ -62,6 +63,7 @@ extension Simulation {
     /// Faults, and their repairs.
     enum Fault {
         case changeRing
+        case shrink
         case changeSettings
         case finalizeUpgrade
         case away(person: Int, Bool)
@@ -77,7 +79,7 @@ extension Simulation {
         case diskFull(node: Int, Bool)
         case clockJump(node: Int, seconds: Int)
         case wipe(node: Int)
-        case bitRot(node: Int)
+        case bitRot(node: Int, isRuinous: Bool)
         case loseMajority
         case copyDirectory(node: Int)
         case restore(node: Int)
@@ -107,6 +109,8 @@ extension Simulation {
         case .read(let node, let incarnation, let token, let bodies):
             readDone(node, incarnation: incarnation, token: token, bodies: bodies)
         case .clean(let node, let incarnation): clean(on: node, incarnation: incarnation)
+        case .checked(let node, let incarnation, let segments, let isAsked):
+            checked(node, incarnation: incarnation, segments: segments, isAsked: isAsked)
         case .deletion(let node, let incarnation, let segment, let position):
             deleteSegment(segment, on: node, incarnation: incarnation, upTo: position)
         case .ringSynced(let node, let incarnation, let record): ringSynced(node, incarnation: incarnation, record)
@@ -158,7 +162,7 @@ extension Simulation {
         switch event {
         case .nodeTimer(let node, _, _), .synced(let node, _, _, _, _), .written(let node, _, _, _),
             .refused(let node, _, _), .read(let node, _, _, _), .clean(let node, _),
-            .deletion(let node, _, _, _),
+            .deletion(let node, _, _, _), .checked(let node, _, _, _),
             .ringSynced(let node, _, _), .clientFrame(let node, _, _, _), .clientGone(let node, _, _),
             .voteSynced(let node, _, _, _), .claimed(let node, _, _),
             .account(let node, _), .changeGroup(let node, _), .takeHandle(let node), .useChain(let node):
@@ -185,6 +189,7 @@ extension Simulation {
     private mutating func handle(_ fault: Fault) {
         switch fault {
         case .changeRing: changeRing()
+        case .shrink: shrink()
         case .changeSettings: changeSettings()
         case .finalizeUpgrade: finalizeUpgrade()
         case .away(let person, let isAway): setAway(person, isAway)
@@ -200,7 +205,7 @@ extension Simulation {
         case .diskFull(let node, let isFull): setDiskFull(node, isFull)
         case .clockJump(let node, let seconds): clockJump(node, seconds: seconds)
         case .wipe(let node): wipe(occupant(for: node))
-        case .bitRot(let node): rot(occupant(for: node))
+        case .bitRot(let node, let isRuinous): rot(occupant(for: node), isRuinous: isRuinous)
         case .loseMajority: loseMajority()
         case .copyDirectory(let node): copyDirectory(of: occupant(for: node))
         case .restore(let node): restore(occupant(for: node))

@@ -34,6 +34,10 @@ public struct Simulation {
         public var ordered: Int
         /// Messages that were `sent` but only on lost disks, when operators accepted the loss of two of three.
         public var lost: Int
+        /// How often a disk has damaged a log.
+        public var injuries: Int
+        /// How often a node has reported that damage took a last copy.
+        public var lossReports: Int
         /// Starts and processes that ended because of an outdated or copied data directory.
         public var refused: Int
         /// Messages about presence and typing between nodes.
@@ -66,6 +70,8 @@ public struct Simulation {
     var chainRandom: SeededRandom
     /// For the actions of hostile clients.
     var hostileRandom: SeededRandom
+    /// For what disks damage, and when nodes find it.
+    var damageRandom: SeededRandom
     var trace: Trace
     var now = Instant.zero
     var eventQueue = EventQueue<Event>()
@@ -93,6 +99,8 @@ public struct Simulation {
     /// Whether people connect only to their home regions.
     var staysAtHome: Bool = false
     var fence = FenceCheck()
+    var repairs = RepairCheck()
+    var losses = LossCheck()
     var mutantMemory = MutantMemory()
     var accounts = AccountLoad()
     var groupLoad = GroupLoad()
@@ -141,6 +149,7 @@ public struct Simulation {
         handleRandom = SeededRandom(seed: seed ^ 0x4A9D)
         chainRandom = SeededRandom(seed: seed ^ 0xC4A1)
         hostileRandom = SeededRandom(seed: seed ^ 0x8057_11E)
+        damageRandom = SeededRandom(seed: seed ^ 0xBAD_B17)
         trace = Trace(isPrinting: isPrinting)
     }
 
@@ -185,6 +194,7 @@ public struct Simulation {
             sent: people.reduce(0) { $0 + $1.sentCount }, delivered: people.reduce(0) { $0 + $1.receivedCount },
             repeated: repeated, ordered: groupLoad.groups.reduce(0) { $0 + $1.order.count },
             lost: record.excused.values.reduce(0) { $0 + $1.count },
+            injuries: record.injuries, lossReports: losses.reportCount,
             refused: record.refused, presenceMessages: record.presenceMessages,
             loads: nodes.reduce(record.loads) { $0 + $1.shard.counts.loads },
             evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, moves: homes.moves,
@@ -249,5 +259,6 @@ public struct Simulation {
         if options.lateLink > 0 { linkRegions() }
         registerClaimants()
         registerChainOwners()
+        for name in bystanders { register(name) }
     }
 }

@@ -9,10 +9,11 @@ extension SimulationOptions {
         ]
         let faults: [WritableKeyPath<SimulationOptions, Int>] = [
             \.crashes, \.pauses, \.partitions, \.clogs, \.disconnects, \.ringChanges, \.spares, \.slowDisks,
-            \.fullDisks, \.clockJumps, \.bitRots,
+            \.fullDisks, \.clockJumps, \.bitRots, \.ruins,
         ]
         for path in load { self[keyPath: path] = (self[keyPath: path] + 3) / 4 }
         for path in faults { self[keyPath: path] = (self[keyPath: path] + 1) / 2 }
+        if bitRots + ruins > 0 { passSeconds = (passSeconds + 3) / 4 }
         slots = min(slots, 8)
         plainGossip = 1
     }

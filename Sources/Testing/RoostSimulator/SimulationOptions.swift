@@ -27,6 +27,8 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
     public var slots = 1024
     /// Changes of the ring that operators request in the safety phase.
     public var ringChanges = 0
+    /// Times that an operator removes a member, down to a single node.
+    public var shrinks: Int = 0
     /// Changes of a ring setting, which move no data, at several nodes at once.
     public var settingChanges = 0
     /// People. Each has a device, sends to some others and reads what arrives.
@@ -124,9 +126,12 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
     public var wipes = 0
     /// Times that two disks are lost at once. The promises do not cover this: operators accept the loss.
     public var lostMajorities = 0
-    /// Times that a node is killed and some of its synced data is damaged at the next start. Never more at a time than
-    /// the promises allow.
+    /// Times that synced bytes of a log are damaged while other nodes have whole copies.
     public var bitRots = 0
+    /// Times that they are damaged whatever other nodes have. Such a run can only have chats between two devices.
+    public var ruins: Int = 0
+    /// The longest time until the slow pass in the background meets damage.
+    public var passSeconds: Int = 10
     /// Data directories that are replaced by an earlier state and started.
     public var restores = 0
     /// Copies of data directories that are started on another machine, next to the original or while it is down.
@@ -196,20 +201,7 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
         if random.below(6) == 0 { settingChanges = 1 + random.below(10) }
         if nodes >= 5, random.below(4) == 0 {
             lostMajorities = 1
-            // The accounts on lost disks are lost.
-            accountOperations = 0
-            // A group whose sequence is lost cannot continue.
-            groups = 0
-            groupMessages = 0
-            memberChanges = 0
-            // The owners may lose the fact that there is another device.
-            devices = 0
-            // They may also lose which messages a device has missed.
-            laggingMessages = 0
-            // They may also lose contacts, blocks and erasures.
-            dropRelations()
-            // The loss of hostile clients' messages cannot be checked.
-            hostileClients = 0
+            keepOnlyChats()
         }
         // Drawn last, so that the earlier random values of a seed stay the same.
         if random.below(4) == 0 { restores = 1 + random.below(3) }
@@ -309,7 +301,8 @@ extension SimulationOptions {
         ("unreadable-percent", \.unreadablePercent), ("segment-records", \.segmentRecords),
         ("skew-seconds", \.skewSeconds), ("clock-jumps", \.clockJumps), ("small-windows", \.smallWindows),
         ("setting-changes", \.settingChanges), ("wipes", \.wipes),
-        ("lost-majorities", \.lostMajorities), ("bit-rots", \.bitRots), ("restores", \.restores),
+        ("lost-majorities", \.lostMajorities), ("bit-rots", \.bitRots), ("ruins", \.ruins),
+        ("pass-seconds", \.passSeconds), ("shrinks", \.shrinks), ("restores", \.restores),
         ("clones", \.clones), ("gap-seconds", \.gapSeconds), ("loss-story", \.lossStory),
         ("cache", \.cacheAccounts), ("idle-ms", \.idleMilliseconds), ("inside-bytes", \.insideBytes),
         ("absences", \.absences), ("upgrade", \.upgrade), ("plain-gossip", \.plainGossip),

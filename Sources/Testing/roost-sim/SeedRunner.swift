@@ -12,6 +12,8 @@ struct SeedRunner: Sendable {
     var options: SimulationOptions?
     /// The size of the cache in all runs; `nil` for that of the options.
     var cache: Int?
+    /// Whether all runs damage logs.
+    var hasDamage: Bool = false
     /// Whether the runs have several regions.
     var hasRegions: Bool = false
     /// Whether the runs are shortened.
@@ -24,6 +26,7 @@ struct SeedRunner: Sendable {
         var options: SimulationOptions =
             self.options ?? scenario?.options(seed: seed) ?? mutant?.options(seed: seed) ?? .init(seed: seed)
         if let cache { options.useCache(of: cache, seed: seed) }
+        if hasDamage { options.useDamage(seed: seed) }
         if hasRegions { options.useRegions(seed: seed) }
         if isShort { options.shorten() }
         guard let scenario else {

@@ -1,6 +1,7 @@
 /// The rules that must always hold. The simulator checks each one as early as it can.
 public enum Invariant: String, CaseIterable, Sendable {
     /// Every `sent` message that is not delivered yet is on the synced disks of a majority of its owners.
+    /// Unreadable bytes are no copy. Damage excuses an owner until its repair, but never the loss of the last copy.
     case sentDurable = "I1 sent is durable"
     /// First deliveries of a stream come in order and without gaps.
     case order = "I2 order"
@@ -53,6 +54,11 @@ public enum Invariant: String, CaseIterable, Sendable {
     case wire = "wire"
     /// The log returns every synced record and cuts off torn ones.
     case log = "log"
+    /// After a repair, the node's own disk has every damaged message, register and mark again. In the end no damaged
+    /// segment is left.
+    case repaired = "damage is repaired"
+    /// A node reports a loss if damage has taken the last copy, and only then. The senders are told.
+    case lossReports = "losses are reported"
     /// No message is deleted while a device of the account still needs it.
     case dropped = "I13 nothing is dropped early"
     /// After all faults have healed, the owners of a slot have equal copies, and no other node has one.

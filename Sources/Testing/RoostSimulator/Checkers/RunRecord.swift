@@ -23,7 +23,7 @@ struct RunRecord {
     var isTellingNothing = false
     /// Messages about presence and typing between nodes.
     var presenceMessages = 0
-    /// Slots that lost the majority of their disks, where the loss was accepted.
+    /// Slots that lost the majority of their disks, where the loss was accepted. After ruinous damage, all slots.
     var withoutMajority: Set<Slot> = []
     /// Messages that were `sent` but only on lost disks, when the loss was accepted.
     var excused: [Stream: Set<StreamNumber>] = [:]
@@ -33,6 +33,8 @@ struct RunRecord {
     var sentAtLoss: [Stream: StreamNumber] = [:]
     /// Numbers that readers were told are lost.
     var reportedLost: [Stream: Set<StreamNumber>] = [:]
+    /// How often a disk has damaged a log.
+    var injuries: Int = 0
     /// How often a data directory was refused.
     var refused = 0
     /// The loads and evictions of the processes before the current ones.

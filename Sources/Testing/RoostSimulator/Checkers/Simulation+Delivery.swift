@@ -50,10 +50,11 @@ extension Simulation {
         let stream = RunRecord.Stream(sender: sender, reader: reader)
         let lost = (watermark.next..<message.number).filter { !isWaived(stream, $0) }
         guard !lost.isEmpty else { return true }
-        guard message.lostFrom > 0, message.lostFrom <= watermark.next, record.sentAtLoss[stream] != nil else {
-            return false
-        }
+        guard message.lostFrom > 0, message.lostFrom <= watermark.next else { return false }
         record.reportedLost[stream, default: []].formUnion(lost)
-        return record.kept[stream]?.isDisjoint(with: lost) ?? true
+        if losses.isBeyondPromises {
+            return lost.allSatisfy { $0 > record.sent[stream] ?? 0 || losses.mayBeLost(self.message($0, of: stream)) }
+        }
+        return record.sentAtLoss[stream] != nil && record.kept[stream]?.isDisjoint(with: lost) != false
     }
 }

@@ -13,7 +13,7 @@ extension Simulation {
                     : node.incarnation == 0 || node.isRemoved || node.isLost || node.foreignDirectory == .clone
             } && untoldEnd == nil && groupLoad.open.isEmpty && !relations.isWaiting
             && !handleLoad.isBusy && !chainLoad.isBusy && unfinishedGroup == nil && unequalCopies == nil
-            && uncleanDisk == nil && isUpgraded && unfinishedMove == nil
+            && uncleanDisk == nil && isUpgraded && unfinishedMove == nil && unrepairedDisk == nil && hiddenLoss == nil
     }
 
     private func isDone(_ person: Person) -> Bool {
@@ -92,6 +92,8 @@ extension Simulation {
                 "n\(node.index) still keeps \(node.shard.counts.fullyAckedMessages) messages that every device has stored"
             )
         }
+        if let unrepairedDisk { violate(.repaired, unrepairedDisk) }
+        if let hiddenLoss { violate(.lossReports, hiddenLoss) }
         if let untoldEnd { violate(.expiry, untoldEnd) }
         if let missingOnDevice { violate(.liveness, missingOnDevice) }
         if let unfinishedRing { violate(.liveness, unfinishedRing) }

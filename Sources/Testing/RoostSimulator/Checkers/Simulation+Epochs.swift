@@ -8,12 +8,15 @@ extension Simulation {
         // The ring of an outdated directory is not one that its node has adopted last.
         guard nodes[index].foreignDirectory == nil else { return }
         let region: Int = region(of: index)
+        repairs.adopted(table, by: nodes[index].id, on: index)
         let isNew = epochs[region].record(of: ring.number) == nil
         violate(epochs[region].adopt(ring, table, by: nodes[index].id, index: index))
         guard isNew else { return }
         noteLostMajority(ring, in: region)
         for user in homes.movers { checkSingleHome(of: user) }
-        if ring.number == epochs[region].ring?.epoch { checkKept("epoch \(ring.number) is current") }
+        guard ring.number == epochs[region].ring?.epoch else { return }
+        noteRingForLosses(ring)
+        checkKept("epoch \(ring.number) is current")
     }
 
     /// A loss was accepted: messages that none of the remaining owners has may be missing from now on, and no others.

@@ -46,7 +46,9 @@ extension Simulation {
         let reader = people[author].outbox[stream].to
         for run in receipt.expired.runs {
             for number in run.from...run.upTo where number <= people[author].outbox[stream].written {
-                let mayBeLost = isWaived(.init(sender: author, reader: reader), number) || options.lostMajorities > 0
+                let mayBeLost =
+                    isWaived(.init(sender: author, reader: reader), number) || options.lostMajorities > 0
+                    || losses.isBeyondPromises
                 if !mayBeLost, !mayHaveExpired(from: author, to: reader, number: number) {
                     violate(.expiry, "\(people[author].name) was told that \(number) has expired, before its time")
                 }
@@ -84,6 +86,6 @@ extension Simulation {
     /// Whether a node may have died before it could report an expiry, or a disk was lost with the record of it.
     var hasLosses: Bool {
         options.crashes + options.crashesAll + options.wipes + options.bitRots + options.lostMajorities
-            + options.restores + options.clones + options.ringChanges > 0
+            + options.restores + options.clones + options.ringChanges + options.ruins + options.shrinks > 0
     }
 }

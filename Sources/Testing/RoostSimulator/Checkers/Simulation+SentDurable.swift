@@ -57,24 +57,24 @@ extension Simulation {
         let stored = doneUpTo(key, reader: mailbox)
         guard upTo > stored, upTo >= from, let ring = homeRing(of: reader.user) else { return }
         let slot = ring.slot(of: reader.user)
-        let owners = ring.owners(of: slot).current
-        let lost = owners.count { owner in
-            places[owner].map { nodes[$0].isLost || nodes[$0].disk.damagedSlots.contains(slot) } ?? false
-        }
+        let owners: [SimulatedNode] = ring.owners(of: slot).current.compactMap { places[$0].map { nodes[$0] } }
         for number in max(from, stored.next)...upTo {
             let message = DiskIndex.Message(recipient: reader.user, key: key, number: number)
-            let holders = owners.filter { owner in
-                places[owner].map { nodes[$0].disk.index.holds(message) } ?? false
+            let holders: Int = owners.count { $0.disk.holdsWhole(message) }
+            guard holders <= owners.count / 2 else { continue }
+            let lost: Int = owners.count { owner in
+                owner.isLost || owner.disk.damagedSlots.contains(slot)
+                    || owner.disk.index.holds(message) && !owner.disk.holdsWhole(message)
             }
-            guard holders.count < owners.count / 2 + 1 - lost, record.excused[stream]?.contains(number) != true,
+            let least: Int = owners.contains { $0.isLost || $0.foreignDirectory != nil } ? 0 : 1
+            guard holders < max(least, owners.count / 2 + 1 - lost - losses.hitsBeforeSent(of: message)),
+                record.excused[stream]?.contains(number) != true, !losses.mayBeLost(message),
                 !isWaived(stream, number, copies: key.isCopy)
-            else {
-                continue
-            }
+            else { continue }
             let name = "\(people[stream.sender].name) → \(reader.name) \(number)"
             return violate(
                 .sentDurable,
-                "\(reason): \(holders.count) of \(owners.count) owners, \(lost) lost or damaged, have \(name) on disk")
+                "\(reason): \(holders) of \(owners.count) owners, \(lost) lost or damaged, have \(name) on disk")
         }
     }
 }

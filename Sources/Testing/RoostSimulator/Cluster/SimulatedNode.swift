@@ -84,6 +84,9 @@ final class SimulatedNode {
     /// Whether it accepts events now.
     var isRunning: Bool { isUp && !isPaused }
 
+    /// Whether a part of the cluster's data is damaged on its disk.
+    var isHarmed: Bool { !isRemoved && (isUp || foreignDirectory != .clone) && disk.isHarmed }
+
     /// When the shard's next timer is due.
     var shardDeadline: Instant { shard.nextDeadline }
 

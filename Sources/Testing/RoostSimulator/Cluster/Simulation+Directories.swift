@@ -36,8 +36,7 @@ extension Simulation {
     mutating func copyDirectory(of index: Int) {
         let node = nodes[index]
         guard node.incarnation > 0, !node.isLost, !node.isRemoved, node.foreignDirectory == nil,
-            node.disk.damagedSlots.isEmpty,
-            node.disk.ring != nil
+            !node.disk.isHarmed, node.disk.ring != nil
         else { return }
         guard let copy = directory(of: index) else { return }
         copies[node.host] = copy

@@ -99,7 +99,9 @@ extension Simulation {
         }
         for _ in 0..<options.wipes { eventQueue.add(.fault(.wipe(node: anyNode())), at: moment()) }
         for _ in 0..<options.lostMajorities { eventQueue.add(.fault(.loseMajority), at: moment()) }
-        for _ in 0..<options.bitRots { eventQueue.add(.fault(.bitRot(node: anyNode())), at: moment()) }
+        for number in 0..<(options.bitRots + options.ruins) {
+            eventQueue.add(.fault(.bitRot(node: anyNode(), isRuinous: number >= options.bitRots)), at: moment())
+        }
     }
 
     /// The safety phase is over: no new faults happen, and all current ones are repaired.

@@ -1,11 +1,8 @@
 import RoostConsensus
 import RoostCore
-import RoostLog
-import RoostNode
 import RoostRing
-import RoostServerCore
 
-/// Disks that are lost or damaged, within the promises: one at a time, until all of its slots are complete elsewhere.
+/// Disks that are lost, within the promises: one at a time, until all of its slots are complete elsewhere.
 extension Simulation {
     /// With fewer members, one disk could contain the only copy of a slot, or the only vote.
     private static let membersMin = 3
@@ -26,9 +23,11 @@ extension Simulation {
             ring.members.contains(where: { $0.id == nodes[index].id && $0.standing == .member }),
             solidMembers(of: ring) >= Simulation.membersMin
         else { return false }
-        let isAnyDamaged = nodes.contains { !$0.disk.damagedSlots.isEmpty }
-        let isAnyLost = nodes.contains(where: \.isLost)
-        return !isAnyDamaged && (!isAnyLost || ring.isAtRest && !ring.members.contains { isLost($0.id) })
+        return !nodes.contains(where: \.isHarmed) && hasReplacedLostDisks(in: ring)
+    }
+
+    func hasReplacedLostDisks(in ring: EpochRecord) -> Bool {
+        !nodes.contains(where: \.isLost) || ring.isAtRest && !ring.members.contains { isLost($0.id) }
     }
 
     func isLost(_ node: NodeID) -> Bool { places[node].map { nodes[$0].isLost } ?? false }
@@ -61,7 +60,7 @@ extension Simulation {
     mutating func loseMajority() {
         guard let ring = epochs[0].ring, let members = epochs[0].record?.members, epochs[0].record?.isAtRest == true,
             members.count >= Simulation.membersOfTwoLosses, !members.contains(where: { isLost($0.id) }),
-            !nodes.contains(where: { !$0.disk.damagedSlots.isEmpty })
+            !nodes.contains(where: \.isHarmed)
         else { return }
         let owners = ring.owners(of: slot(of: people[random.below(people.count)].name)).current
         let staying = random.below(owners.count)
@@ -73,55 +72,5 @@ extension Simulation {
         }
         guard isSafe else { return }
         for index in lost { loseDisk(of: index) }
-    }
-
-    /// A node dies, and a part of its synced data is damaged.
-    mutating func rot(_ index: Int) {
-        let node = nodes[index]
-        guard mayLose(index), let ring = epochs[region(of: index)].record,
-            let segment = node.disk.log.rot(random: &random)
-        else {
-            return
-        }
-        trace.note(
-            now, .rotten, UInt64(index), UInt64(segment), saying: "n\(index)'s disk damages segment \(segment)")
-        node.disk.rotten.insert(segment)
-        // All slots are possibly damaged until the start finds out which.
-        node.disk.damagedSlots = Set(ring.slots.indices.map { Slot($0) })
-        crash(index)
-    }
-
-    /// A starting node has found damage: its machine learns of it before it has a ring, as in production.
-    mutating func reportDamage(_ corruptions: [LogCorruption], of slotCount: Int, on index: Int) {
-        let node = nodes[index]
-        node.disk.damage = DamageIndex()
-        if node.foreignDirectory != .olderState { node.disk.damagedSlots = [] }
-        guard !corruptions.isEmpty else { return }
-        if mutant == .quarantineIgnored { return checkKept("n\(index) starts without what was damaged") }
-        let (slots, whole) = node.disk.damage.damaged(corruptions, of: (0..<slotCount).map { Slot($0) })
-        trace.note(
-            now, .damaged, UInt64(index), UInt64(slots.count), UInt64(corruptions.count),
-            saying: "n\(index) finds \(corruptions.count) parts damaged, of \(slots.count) slots")
-        repaired(whole, on: index)
-        node.disk.damagedSlots = Set(slots.map(\.slot))
-        shard(index) { machine, now, actions in
-            machine.slotsDamaged(slots.map { SlotDamage(slot: $0.slot, parts: $0.parts) }, now: now, into: &actions)
-        }
-    }
-
-    /// A damaged slot is complete again, or the node does not own it any more.
-    mutating func restored(_ slot: Slot, on index: Int) {
-        let node = nodes[index]
-        trace.note(now, .restored, UInt64(index), UInt64(slot.index), saying: "n\(index) has restored slot \(slot)")
-        repaired(node.disk.damage.restored(slot), on: index)
-        guard node.foreignDirectory == nil, node.disk.damagedSlots.remove(slot) != nil, node.disk.damagedSlots.isEmpty
-        else { return }
-        checkKept("n\(index) has restored the lost data of its disk")
-    }
-
-    private mutating func repaired(_ segments: [UInt32], on index: Int) {
-        for segment in segments { nodes[index].disk.log.repaired(segment: segment) }
-        guard !segments.isEmpty else { return }
-        eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
     }
 }

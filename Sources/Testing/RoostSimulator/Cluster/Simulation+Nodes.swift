@@ -8,7 +8,6 @@ import RoostNode
 import RoostPeerCodec
 import RoostRegionLinks
 import RoostRing
-import RoostServerCore
 
 extension Simulation {
     /// The node's own monotonic clock.
@@ -72,7 +71,7 @@ extension Simulation {
             now, .start, UInt64(index), node.disk.boot.rawValue, UInt64(node.disk.log.recordCount),
             saying: "n\(index) starts, incarnation \(node.disk.boot), \(node.disk.log.recordCount) records")
         shard(index) { machine, now, actions in machine.replayed(readBundle: node.disk.log.body, into: &actions) }
-        reportDamage(corruptions, of: ring?.slots.count ?? 0, on: index)
+        reportDamage(atStart: corruptions, on: index)
         control(index) { machine, now, actions in machine.start(now: now, into: &actions) }
     }
 
@@ -96,6 +95,7 @@ extension Simulation {
             node.stalled = []
             node.disk.cleaning = nil
             node.disk.log.crash(random: &random)
+            losses.interrupted()
             trace.note(now, .crash, UInt64(index), UInt64(node.disk.log.end.bytes), saying: "n\(index) is killed")
             for session in node.sessions.values.sorted(by: { $0.connection < $1.connection }) {
                 eventQueue.add(
@@ -340,11 +340,9 @@ extension Simulation {
         case .restored(let slot):
             restored(slot, on: index)
         case .lost(let loss):
-            trace.note(
-                now, .lost, UInt64(index), UInt64(loss.unknownSlots.count), UInt64(loss.messages.count),
-                saying: "n\(index) gives up \(loss)")
+            lost(loss, on: index)
         case .checkLog:
-            shard(index) { machine, now, actions in machine.logChecked(now: now, into: &actions) }
+            checkLog(on: index)
         case .mailboxAnswer(let token, let answer) where token >= Guests.firstToken:
             if token == guests.token { guests.mailboxAnswer = answer }
         case .mailboxAnswer(let token, let answer):

@@ -17,6 +17,7 @@ struct Trace: Sendable {
         case linked
         case revoked, story
         case abroad, regionNews, home
+        case checked
     }
 
     private(set) var hash: UInt64 = 0xCBF2_9CE4_8422_2325

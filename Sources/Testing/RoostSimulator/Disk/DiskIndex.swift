@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostLog
 import RoostNode
 import RoostRing
 import RoostServerCore
@@ -126,6 +127,21 @@ struct DiskIndex: Sendable {
         }
     }
 
+    /// The node has learned that these parts are unreadable, and must not count on messages or bundles there.
+    mutating func forget(_ corruptions: [LogCorruption]) {
+        func isHit(_ location: LogLocation) -> Bool {
+            corruptions.contains { $0.segment == location.segment && $0.range.contains(Int(location.blockOffset)) }
+        }
+        messages = messages.filter { !isHit($0.value.location) }
+        bodiesBySegment = bodiesBySegment.mapValues { $0.filter { !isHit($0) } }
+        for (whole, all) in bundles {
+            for place in all.indices where isHit(all[place].location) {
+                bundles[whole]?[place].messages = [:]
+                for key in all[place].registers.keys { bundles[whole]?[place].registers[key]?.isFormer = true }
+            }
+        }
+    }
+
     private func bundledKeys(of whole: Address) -> [Address] { bundles[whole]?.last?.registers.map(\.key) ?? [] }
 
     private mutating func setBack(among keys: [Address], by change: (inout DiskIndex) -> Void) -> [Address] {
@@ -153,6 +169,11 @@ struct DiskIndex: Sendable {
     func holds(_ message: Message) -> Bool { copy(of: message) != nil }
 
     func holds(_ message: Message, hash: UInt64) -> Bool { copy(of: message).map { $0.hash ?? hash == hash } ?? false }
+
+    /// The record that names a message, and then the one with its body if that is another.
+    func places(of message: Message) -> [LogLocation] {
+        copy(of: message).map { [$0.location, $0.body].compactMap { $0 } } ?? []
+    }
 
     /// Whether the node has synced that the message is not meant for its mailbox.
     func hasSkipped(_ message: Message) -> Bool {

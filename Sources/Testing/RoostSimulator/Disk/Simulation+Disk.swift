@@ -59,12 +59,12 @@ extension Simulation {
         }
     }
 
-    private static func text(_ record: LogRecord) -> String {
+    static func text(_ record: LogRecord) -> String {
         guard let (first, items) = record.contents else { return "what cannot be read" }
         return items.isEmpty ? "\(first)" : "\(first) with \(items)"
     }
 
-    private mutating func sync(_ position: VirtualLog.Position, on index: Int) {
+    mutating func sync(_ position: VirtualLog.Position, on index: Int) {
         for stored in nodes[index].disk.log.sync(position) {
             let lost: [Address] = takeIntoIndex(stored, on: index)
             if stored.record.isBundle { checkRemoval(lost: lost, on: index, "synced a bundle") }
@@ -176,6 +176,8 @@ extension Simulation {
 
     mutating func readDone(_ index: Int, incarnation: Int, token: UInt64, bodies: [[UInt8]?]) {
         guard nodes[index].isUp, nodes[index].incarnation == incarnation else { return }
+        // The log reports damage before it answers the read.
+        reportDamage(examine(nodes[index].disk.log.takeFailedReads(), on: index), on: index)
         shard(index) { machine, now, actions in machine.read(token, bodies: bodies, now: now, into: &actions) }
     }
 
@@ -192,7 +194,7 @@ extension Simulation {
         for corruption in corruptions where !node.disk.rotten.contains(corruption.segment) {
             violate(.log, "n\(index) treats a torn write as damage: \(corruption)")
         }
-        if !corruptions.isEmpty { node.disk.index = DiskIndex() }
+        if corruptions.contains(where: \.hasLostHeads) { node.disk.index = DiskIndex() }
         node.disk.index.beginReplay()
         do throws(ByteReaderError) {
             for bundle in stored where bundle.record.isBundle {
@@ -230,6 +232,11 @@ extension Simulation {
         else {
             return
         }
+        // The cleaner does not read the header.
+        guard !victim.damage.unnoticed.contains(where: { $0.upperBound > LogFormat.segmentHeaderBytes }) else {
+            eventQueue.add(.clean(node: index, incarnation: incarnation), at: now)
+            return reportDamage(examine([victim.name.number], on: index), on: index)
+        }
         node.disk.cleaning = victim.name.number
         trace.note(
             now, .cleaned, UInt64(index), UInt64(victim.name.number),
@@ -237,7 +244,8 @@ extension Simulation {
         if mutant == .cleanWithoutMoving {
             return delete(victim.name.number, on: index)
         }
-        let records: [StoredRecord] = victim.records.compactMap {
+        guard !victim.isGone else { return cleaned(victim.name.number, on: index) }
+        let records: [StoredRecord] = victim.records.filter { node.disk.log.isWhole($0.location) }.compactMap {
             isOverlooked($0.record, on: index) ? nil : StoredRecord($0.record, at: $0.location)
         }
         shard(index) { machine, _, actions in machine.clean(segment: victim.name.number, records, into: &actions) }
@@ -247,6 +255,10 @@ extension Simulation {
     /// storage.
     mutating func cleaned(_ segment: UInt32, on index: Int) {
         guard nodes[index].disk.cleaning == segment else { return }
+        guard !nodes[index].disk.log.isUnderRepair(segment) else {
+            nodes[index].disk.cleaning = nil
+            return eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
+        }
         let position = nodes[index].disk.log.end
         let done = syncEnd(index)
         eventQueue.add(
@@ -266,5 +278,6 @@ extension Simulation {
         nodes[index].disk.log.delete(segment: segment)
         eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
         checkRemoval(lost: nodes[index].disk.index.remove(segment: segment), on: index, "deleted a segment")
+        if nodes[index].disk.rotten.contains(segment) { checkRepaired(on: index) }
     }
 }

@@ -23,13 +23,21 @@ struct VirtualDisk {
     var cleaning: UInt32?
     /// Segments that were damaged on purpose: all others must be readable.
     var rotten: Set<UInt32> = []
-    /// Slots that may lack synced records.
+    /// Slots that are known to lack synced records, and are not restored yet.
     var damagedSlots: Set<Slot> = []
     /// The damage that the current incarnation has found.
     var damage = DamageIndex()
 
     init(log: VirtualLog) {
         self.log = log
+    }
+
+    /// Whether the disk lacks something, known to its node or not.
+    var isHarmed: Bool { !damagedSlots.isEmpty || !log.unnoticedSegments.isEmpty }
+
+    /// Whether the message is on stable storage, in bytes that can be read.
+    func holdsWhole(_ message: DiskIndex.Message) -> Bool {
+        index.holds(message) && (rotten.isEmpty || index.places(of: message).allSatisfy { log.isWhole($0) })
     }
 
     /// A copy of the whole directory.

@@ -36,9 +36,11 @@ final class VirtualLog {
         var deadBytes = 0
         /// Records whose writes have not been confirmed. The cleaner waits for these, as in production.
         var unanswered = 0
-        /// A part of the segment is unreadable, and its slots have not been copied from other owners yet: the segment
-        /// stays.
-        var isDamaged = false
+        var damage = SegmentDamage()
+        /// The file was removed. Its bytes are read as a filler.
+        var isMissing: Bool = false
+        /// A start has not found the file, so the cleaner has nothing to offer.
+        var isGone: Bool = false
     }
 
     /// The result of a scan at the start of a node.
@@ -48,6 +50,7 @@ final class VirtualLog {
     }
 
     static let sectorBytes = 512
+    private static let filler: UInt8 = 0xA5
 
     private let node: NodeID
     private let segmentRecords: Int
@@ -61,6 +64,8 @@ final class VirtualLog {
     /// The position in the header of a segment that production has already begun and this log has not: production
     /// begins a new one as soon as the last is full.
     private var headerPosition: UInt64 = 1
+    /// The segments in which reads have met damage.
+    private var failedReads: Set<UInt32> = []
 
     init(node: NodeID, segmentRecords: Int) {
         self.node = node
@@ -115,13 +120,18 @@ final class VirtualLog {
             segments[last].accountedBytes += record.countedBytes
         }
         segments[last].unanswered += records.count
-        if segments[last].records.count >= segmentRecords {
-            writer?.seal()
-            flushWriter()
-            segments[last].isSealed = true
-            writer = nil
-        }
+        if segments[last].records.count >= segmentRecords { _ = seal(segments[last].name.number) }
         return locations
+    }
+
+    /// Ends a segment if it is the open one, and returns whether it was.
+    func seal(_ number: UInt32) -> Bool {
+        guard writer != nil, number == end.segment else { return false }
+        writer?.seal()
+        flushWriter()
+        segments[segments.count - 1].isSealed = true
+        writer = nil
+        return true
     }
 
     /// Moves the writer's finished bytes to the file.
@@ -174,52 +184,81 @@ final class VirtualLog {
         }
     }
 
-    /// Reads the log as a start does: it scans every file, cuts off a torn end, and begins a new segment.
+    /// Reads the log as a start does: it cuts off a torn end and seals that segment. It reports no damaged block of a
+    /// segment whose indexes are whole, because it takes the heads from there.
     func recover(_ visit: (Stored) -> Void) throws(LogError) -> Recovery {
         var recovery = Recovery()
-        nextLSN = headerPosition
+        (nextLSN, failedReads) = (headerPosition, [])
+        writer = nil
         for index in segments.indices {
-            var records: [Stored] = []
-            var accountedBytes = 0
-            let name = segments[index].name
-            // A real log always keeps the header of a later segment, even if that has no records.
-            let isLast = index == segments.count - 1 && name.number >= synced.segment
-            let scan = try VirtualLog.scan(segments[index].bytes, name, isLast: isLast) { block in
-                for place in 0..<block.count {
-                    let stored = Stored(
-                        location: block.location(of: place, in: name.number), record: block.record(at: place),
-                        end: block.header.end, next: block.header.lsn + UInt64(place) + 1)
-                    records.append(stored)
-                    accountedBytes += stored.record.countedBytes
-                    visit(stored)
-                }
-            }
-            segments[index].records = records
-            segments[index].accountedBytes = accountedBytes
-            segments[index].deadBytes = 0
-            segments[index].unanswered = 0
-            segments[index].isSealed = true
-            segments[index].isDamaged = !scan.corruptions.isEmpty
-            segments[index].bytes.removeLast(scan.tornBytes)
-            recovery.tornBytes += scan.tornBytes
-            recovery.corruptions += scan.corruptions
-            nextLSN = max(nextLSN, scan.nextLSN)
+            segments[index].damage.restart()
+            let found: [LogCorruption] =
+                segments[index].isMissing ? giveUp(at: index) : try survey(at: index, tornBytes: &recovery.tornBytes)
+            recovery.corruptions += segments[index].damage.report(found)
+            segments[index].accountedBytes = segments[index].records.reduce(0) { $0 + $1.record.countedBytes }
+            (segments[index].deadBytes, segments[index].unanswered, segments[index].isSealed) = (0, 0, true)
+            for stored in segments[index].records { visit(stored) }
         }
         segments.removeAll { $0.bytes.isEmpty }
-        writer = nil
         // The last segments may have been deleted: their numbers are not used again.
         synced = max(synced, end)
         durablePosition = nextLSN
         return recovery
     }
 
+    private func giveUp(at index: Int) -> [LogCorruption] {
+        let loss = LogCorruption(
+            segment: segments[index].name.number, range: 0..<2 * Limits.segmentBytesMax, slots: .all, hasLostHeads: true
+        )
+        (segments[index].records, segments[index].isGone) = ([], true)
+        segments[index].damage.update([loss])
+        return [loss]
+    }
+
+    /// Finds the records that a start replays of a segment, and the damage that it reports.
+    private func survey(at index: Int, tornBytes: inout Int) throws(LogError) -> [LogCorruption] {
+        let segment: Segment = segments[index]
+        let number: UInt32 = segment.name.number
+        // A real log always keeps the header of a later segment, even if that has no records.
+        let isLast: Bool = index == segments.count - 1 && number >= synced.segment
+        // Without the noted length, which a power failure may undo, a whole log must recover too.
+        let noted: SegmentExtent? = segment.damage.unreadable.isEmpty ? nil : syncedExtent(of: segment)
+        var blocks: [RecordBlock] = []
+        let scan = try VirtualLog.scan(segment, isLast: isLast, synced: noted) { blocks.append($0) }
+        segments[index].bytes.removeLast(scan.tornBytes)
+        segments[index].damage.update(scan.corruptions)
+        tornBytes += scan.tornBytes
+        nextLSN = max(nextLSN, scan.nextLSN)
+        if !scan.corruptions.isEmpty, scan.header != nil, scan.isSealed,
+            scan.footer?.indexOffsets.allSatisfy(segments[index].damage.spares) == true
+        {
+            return []
+        }
+        segments[index].records = blocks.flatMap { block in
+            (0..<block.count).map { place in
+                Stored(
+                    location: block.location(of: place, in: number), record: block.record(at: place),
+                    end: block.header.end, next: block.header.lsn + UInt64(place) + 1)
+            }
+        }
+        if isLast, !scan.isSealed, !blocks.isEmpty, scan.corruptions.isEmpty, let header = scan.header {
+            var ending = SegmentWriter(resuming: header, at: scan.validBytes)
+            for block in blocks { ending.adopt(block) }
+            ending.seal()
+            ending.withPendingBytes { segments[index].bytes.append(contentsOf: $0) }
+        }
+        return scan.corruptions.map {
+            LogCorruption(segment: number, range: $0.range, slots: $0.slots, hasLostHeads: $0.slots != .these([]))
+        }
+    }
+
     private static func scan(
-        _ bytes: [UInt8], _ name: SegmentName, isLast: Bool, visit: (RecordBlock) -> Void
+        _ segment: Segment, isLast: Bool, synced: SegmentExtent?, visit: (RecordBlock) -> Void
     ) throws(LogError) -> SegmentScan {
         // `withUnsafeBytes` does not pass typed throws through a visitor that does not throw, so this uses a result.
-        let result: Result<SegmentScan, LogError> = bytes.withUnsafeBytes { buffer in
+        let result: Result<SegmentScan, LogError> = segment.bytes.withUnsafeBytes { buffer in
             do throws(LogError) {
-                return .success(try SegmentScan(buffer, of: name, isLast: isLast, visit: visit))
+                return .success(try SegmentScan(buffer, of: segment.name, isLast: isLast, synced: synced, visit: visit))
             } catch {
                 return .failure(error)
             }
@@ -229,9 +268,13 @@ final class VirtualLog {
 
     // MARK: Reading and cleaning
 
-    /// The body of a record; `nil` when its segment is gone.
+    /// The body of a record; `nil` when its segment is gone, or its block is damaged.
     func body(at location: LogLocation) -> [UInt8]? {
         guard let segment = segments.first(where: { $0.name.number == location.segment }) else { return nil }
+        guard segment.damage.spares(Int(location.blockOffset)) else {
+            failedReads.insert(location.segment)
+            return nil
+        }
         return segment.records.first { $0.location == location }?.record.body
     }
 
@@ -251,7 +294,7 @@ final class VirtualLog {
 
     /// The next segment to empty, by the rule of production.
     func victim(policy: CleanerPolicy) -> Segment? {
-        let usages = segments.filter { $0.isSealed && $0.unanswered == 0 && !$0.isDamaged }.map {
+        let usages = segments.filter { $0.isSealed && $0.unanswered == 0 && !$0.damage.isUnderRepair }.map {
             CleanerPolicy.Usage(
                 segment: $0.name.number, accountedBytes: $0.accountedBytes, deadBytes: $0.deadBytes)
         }
@@ -268,7 +311,7 @@ final class VirtualLog {
     var sealedBytes: (messages: Int, all: Int) {
         var messages = 0
         var all = 0
-        for segment in segments where segment.isSealed && !segment.isDamaged {
+        for segment in segments where segment.isSealed && !segment.damage.isUnderRepair {
             all += segment.accountedBytes
             for stored in segment.records { messages += stored.record.messageBytes }
         }
@@ -277,24 +320,79 @@ final class VirtualLog {
 
     // MARK: Damage
 
-    /// Damages some synced bytes, but never in the newest segment, where damage looks like a torn write. Returns the
-    /// damaged segment, if there is one.
-    func rot(random: inout SeededRandom) -> UInt32? {
-        let newest = min(synced.segment, end.segment)
-        let old = segments.indices.filter { segments[$0].name.number < newest && !segments[$0].bytes.isEmpty }
-        guard !old.isEmpty else { return nil }
-        let segment = old[random.below(old.count)]
-        let first = random.below(segments[segment].bytes.count)
-        let last = min(first + random.below(VirtualLog.sectorBytes), segments[segment].bytes.count - 1)
-        for place in first...last { segments[segment].bytes[place] ^= UInt8(1 + random.below(255)) }
-        return segments[segment].name.number
+    /// Whether every block is readable.
+    var isWhole: Bool { segments.allSatisfy(\.damage.unreadable.isEmpty) }
+
+    func isWhole(_ location: LogLocation) -> Bool {
+        segments.first { $0.name.number == location.segment }?.damage.spares(Int(location.blockOffset)) ?? true
     }
+
+    func isUnderRepair(_ number: UInt32) -> Bool {
+        segments.contains { $0.name.number == number && $0.damage.isUnderRepair }
+    }
+
+    /// The segments with damage that the process has not met.
+    var unnoticedSegments: [UInt32] { segments.compactMap { $0.damage.unnoticed.isEmpty ? nil : $0.name.number } }
+
+    /// The records on stable storage that a start would replay, or that this process has written.
+    var syncedRecords: [Stored] {
+        segments.flatMap { segment in segment.records.prefix { $0.end <= syncedBytes(of: segment) } }
+    }
+
+    var wholeRecords: [Stored] { syncedRecords.filter { isWhole($0.location) } }
+
+    func syncedBytes(of segment: Segment) -> Int {
+        if segment.name.number == synced.segment { return synced.bytes }
+        return segment.name.number < synced.segment ? segment.bytes.count : 0
+    }
+
+    private func syncedExtent(of segment: Segment) -> SegmentExtent {
+        extent(of: segment, bytes: syncedBytes(of: segment))
+    }
+
+    private func extent(of segment: Segment, bytes: Int) -> SegmentExtent {
+        SegmentExtent(
+            bytes: bytes, records: segment.damage.hasLostHeads ? nil : segment.records.count { $0.end <= bytes })
+    }
+
+    func suffer(_ injury: Injury, random: inout SeededRandom) throws(LogError) {
+        guard let index = segments.firstIndex(where: { $0.name.number == injury.segment }) else { return }
+        // Production notes the position in another file.
+        headerPosition = durablePosition
+        if injury.kind == .file {
+            segments[index].isMissing = true
+            segments[index].bytes = [UInt8](repeating: VirtualLog.filler, count: segments[index].bytes.count)
+        } else {
+            // A second change of a byte could undo the first.
+            for place in injury.ranges.joined() where segments[index].damage.spares(place) {
+                segments[index].bytes[place] ^= 1 << UInt8(random.below(8))
+            }
+        }
+        let found: [LogCorruption] = try corruptions(in: segments[index], upTo: syncedBytes(of: segments[index]))
+        segments[index].damage.update(found)
+    }
+
+    /// Scans a segment of a running node, and returns the damage that is new to it.
+    func examine(_ number: UInt32) throws(LogError) -> [LogCorruption] {
+        guard let index = segments.firstIndex(where: { $0.name.number == number }) else { return [] }
+        let found: [LogCorruption] = try corruptions(in: segments[index], upTo: segments[index].bytes.count)
+        segments[index].damage.update(found)
+        return segments[index].damage.report(found)
+    }
+
+    private func corruptions(in segment: Segment, upTo length: Int) throws(LogError) -> [LogCorruption] {
+        var part: Segment = segment
+        part.bytes.removeLast(part.bytes.count - length)
+        return try VirtualLog.scan(part, isLast: false, synced: extent(of: segment, bytes: length)) { _ in }.corruptions
+    }
+
+    func takeFailedReads() -> [UInt32] { exchange(&failedReads, with: []).sorted() }
 
     /// The lost records of a damaged segment are stored elsewhere in the log again. Its readable records can now be
     /// moved, and it can be deleted.
     func repaired(segment: UInt32) {
         guard let index = segments.firstIndex(where: { $0.name.number == segment }) else { return }
-        segments[index].isDamaged = false
+        segments[index].damage.repaired()
         segments[index].deadBytes = segments[index].accountedBytes
     }
 }

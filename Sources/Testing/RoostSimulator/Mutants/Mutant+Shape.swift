@@ -140,6 +140,12 @@ extension Mutant {
             options.segmentRecords = 8
             options.disconnects = 20
             options.messages = 24
+        case .damageMisplaced, .checkWithoutReading:
+            // Messages wait, so no read meets their damage. Without a check, the last whole copy leaves with its node.
+            options = SimulationOptions()
+            (options.slots, options.safetySeconds, options.livenessSeconds) = (8, 10, 200)
+            (options.absences, options.bitRots, options.segmentRecords) = (8, 6, 8)
+            if self == .checkWithoutReading { (options.nodes, options.shrinks, options.passSeconds) = (2, 1, 30) }
         case .lossNotReported:
             options = SimulationOptions()
             options.loseMajority()

@@ -67,6 +67,10 @@ public enum Mutant: String, CaseIterable, Sendable {
     case epochVoteForgotten = "epoch-vote-forgotten"
     /// Slots with a damaged log are served as if they were complete.
     case quarantineIgnored = "quarantine-ignored"
+    /// A node calls a slot repaired without fetching the messages whose heads it still has.
+    case damageMisplaced = "damage-misplaced"
+    /// The check of the log before a change of the ring is answered without reading.
+    case checkWithoutReading = "check-without-reading"
     /// A node serves although its peers remember more of it than its directory contains.
     case olderStateServes = "older-state-serves"
     /// Nodes never check whether another process uses their identity.

@@ -249,6 +249,15 @@ extension Simulation {
         return !mutantMemory.isFirstSource(from, of: pull, for: index)
     }
 
+    /// The damage as a broken node hears of it: the parts include the offset of no block.
+    func tamper(with damage: SlotDamage) -> SlotDamage {
+        guard mutant == .damageMisplaced else { return damage }
+        let parts: [DamagedBytes] = damage.parts.map {
+            DamagedBytes(segment: $0.segment, from: $0.from + 1, upTo: $0.from + 2)
+        }
+        return SlotDamage(slot: damage.slot, parts: parts, hasLostHeads: damage.hasLostHeads)
+    }
+
     /// The result of a hello: a broken node accepts links that it should refuse.
     func tamper(with result: HelloResult) -> HelloResult {
         guard mutant == .olderStateServes else { return result }

@@ -6,7 +6,7 @@ extension SimulationOptions {
         (2, 2), (2, 5), (2, 6), (2, 6), (2, 6), (2, 7), (3, 3), (3, 9),
     ]
 
-    /// Spreads the run over two or three regions. It leaves out wrong directories, lost majorities and upgrades.
+    /// Spreads the run over two or three regions. It leaves out wrong directories, lost data and upgrades.
     public mutating func useRegions(seed: UInt64) {
         var random = SeededRandom(seed: seed ^ 0x8E610)
         (regions, nodes) = SimulationOptions.layouts[random.below(SimulationOptions.layouts.count)]
@@ -18,6 +18,7 @@ extension SimulationOptions {
         slots = min(slots, 32)
         latencyMilliseconds = min(latencyMilliseconds, 50)
         (restores, clones, lostMajorities, upgrade) = (0, 0, 0, 0)
+        (bitRots, ruins) = (bitRots + ruins, 0)
     }
 
     /// Whether the run has several clusters.
@@ -25,7 +26,7 @@ extension SimulationOptions {
 
     /// Whether each region has a node, and no option needs a single cluster.
     var areRegionsValid: Bool {
-        regions == 1 || hasRegions && regions <= nodes && restores + clones + lostMajorities + upgrade == 0
+        regions == 1 || hasRegions && regions <= nodes && restores + clones + lostMajorities + ruins + upgrade == 0
     }
 
     /// The machines of a region among the first `count`.

@@ -29,7 +29,9 @@ extension Simulation {
     /// The highest number up to `upTo` that the reader must get; 0 if there is none.
     func lastDue(_ stream: RunRecord.Stream, upTo: StreamNumber) -> StreamNumber {
         var number = upTo
-        while number > 0, isWaived(stream, number) { number = number.previous }
+        while number > 0, isWaived(stream, number) || losses.mayBeLost(message(number, of: stream)) {
+            number = number.previous
+        }
         return number
     }
 

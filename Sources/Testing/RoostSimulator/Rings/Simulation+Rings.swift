@@ -10,11 +10,13 @@ extension Simulation {
     /// Starts spare nodes and plans the requests of operators.
     mutating func planRingChanges() {
         for _ in 0..<options.settingChanges { eventQueue.add(.fault(.changeSettings), at: moment()) }
-        guard options.ringChanges + options.wipes + options.lostMajorities + options.restores > 0 else { return }
+        guard options.ringChanges + options.shrinks + options.wipes + options.lostMajorities + options.restores > 0
+        else { return }
         for index in options.nodes..<occupants.count {
             eventQueue.add(.restart(node: index), at: now + .milliseconds(UInt64(random.below(2000))))
         }
         for _ in 0..<options.ringChanges { eventQueue.add(.fault(.changeRing), at: moment()) }
+        for _ in 0..<options.shrinks { eventQueue.add(.fault(.shrink), at: moment()) }
         eventQueue.add(.look, at: now + Simulation.lookInterval)
     }
 
@@ -37,6 +39,14 @@ extension Simulation {
         default: change = ring.handoff.isPaused ? .resume : .pause
         }
         if let change { ask(change, at: index) }
+    }
+
+    /// An operator removes a member, unless it is the last one.
+    mutating func shrink() {
+        guard let index = operatorsNode(in: anyRegion()), let ring = nodes[index].control.record,
+            case let staying = ring.members.filter({ $0.standing == .member }), staying.count > 1, mayShrink(ring)
+        else { return }
+        ask(.remove(staying[random.below(staying.count)].id), at: index)
     }
 
     /// Several operators set the same setting to different values at once, through different nodes.
@@ -68,7 +78,7 @@ extension Simulation {
     /// Whether a member may leave. If disks can be lost, enough members must remain so that the next loss does not take
     /// the only vote.
     private mutating func mayShrink(_ ring: EpochRecord) -> Bool {
-        guard options.wipes + options.bitRots + options.lostMajorities + options.restores > 0 else { return true }
+        guard options.wipes + options.lostMajorities + options.restores > 0 else { return true }
         guard solidMembers(of: ring) > 3, now >= nextRemoval else { return false }
         nextRemoval = now + .seconds(60)
         return true

@@ -21,6 +21,9 @@ struct Run: AsyncParsableCommand {
     @Option(help: "Accounts that each node keeps in memory. With 0, they leave and return all the time.")
     var cache: UInt16?
 
+    @Flag(help: "Damage logs in every run, also while the cluster shrinks, and also the last copies of messages.")
+    var damage: Bool = false
+
     @Flag(help: "Two or three linked clusters, with travellers, cuts between them, and users who move.")
     var regions: Bool = false
 
@@ -39,6 +42,9 @@ struct Run: AsyncParsableCommand {
     var keep: String?
 
     func validate() throws {
+        guard scenario == nil || !damage else {
+            throw ValidationError("a scenario cannot go on after a loss: leave out --damage or --scenario")
+        }
         guard scenario != nil, try regions || parsedOptions()?.regions ?? 1 > 1 else { return }
         throw ValidationError("a scenario runs in one cluster: leave out the regions or --scenario")
     }
@@ -59,7 +65,7 @@ struct Run: AsyncParsableCommand {
     private func makeRunner(seeds: ClosedRange<UInt64>) throws -> SeedRunner {
         SeedRunner(
             seeds: seeds, mutant: mutant, scenario: scenario, options: try parsedOptions(),
-            cache: cache.map { Int($0) }, hasRegions: regions, isShort: short, jobs: max(1, jobs))
+            cache: cache.map { Int($0) }, hasDamage: damage, hasRegions: regions, isShort: short, jobs: max(1, jobs))
     }
 
     /// The arguments that a run needs besides its seed, each with a space after it.
@@ -67,7 +73,7 @@ struct Run: AsyncParsableCommand {
         let words: [String?] = [
             scenario.map { "--scenario \($0.name) " }, options.map { "--options '\($0)' " },
             mutant.map { "--mutant \($0.rawValue) " }, cache.map { "--cache \($0) " }, regions ? "--regions " : nil,
-            short ? "--short " : nil,
+            damage ? "--damage " : nil, short ? "--short " : nil,
         ]
         return words.compactMap { $0 }.joined()
     }
@@ -100,6 +106,8 @@ struct Run: AsyncParsableCommand {
             messages sent a seed, \((milliseconds * 10).rounded() / 10) ms of a core a seed
             """)
         Output.line("\(totals.evictions) evictions and \(totals.loads) loads of accounts in all")
+        Output.line(
+            "\(totals.injuries) damaged places in \(totals.injured) seeds, and \(totals.losses) reported losses")
         if totals.moves > 0 { Output.line("\(totals.moves) moves to another region") }
         guard totals.failed.isEmpty else {
             let failed = totals.failed.sorted()
@@ -120,6 +128,9 @@ struct Run: AsyncParsableCommand {
         var loads: Int = 0
         var evictions: Int = 0
         var moves: Int = 0
+        var injuries: Int = 0
+        var injured: Int = 0
+        var losses: Int = 0
         var failed: [UInt64] = []
 
         mutating func add(_ report: Simulation.Report) {
@@ -128,6 +139,9 @@ struct Run: AsyncParsableCommand {
             sent += report.sent
             loads += report.loads
             moves += report.moves
+            injuries += report.injuries
+            injured += min(1, report.injuries)
+            losses += report.lossReports
             evictions += report.evictions
             if !report.violations.isEmpty { failed.append(report.seed) }
         }

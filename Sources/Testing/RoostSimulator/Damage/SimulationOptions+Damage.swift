@@ -1,0 +1,36 @@
+import RoostCore
+
+extension SimulationOptions {
+    /// Damages logs while messages wait in them. Half of the clusters shrink. A third of the runs, and all on a single
+    /// node, have damage beyond the promises.
+    public mutating func useDamage(seed: UInt64) {
+        var random = SeededRandom(seed: seed ^ 0xDA3A6E)
+        bitRots = 2 + random.below(10)
+        segmentRecords = [8, 8, 24, 64][random.below(4)]
+        passSeconds = [2, 12, 60][random.below(3)]
+        absences = max(absences, people + random.below(people + 1))
+        if nodes > 1, random.below(2) == 0 {
+            shrinks = nodes - 1 - random.below(2)
+            // Without three members, a lost disk may have had the only vote.
+            (wipes, restores, lostMajorities) = (0, 0, 0)
+        }
+        guard nodes == 1 || random.below(3) == 0 else { return }
+        (ruins, bitRots) = (bitRots, 0)
+        (wipes, restores, clones, lostMajorities) = (0, 0, 0, 0)
+        keepOnlyChats()
+    }
+
+    /// Leaves out everything whose state cannot be checked after a loss.
+    mutating func keepOnlyChats() {
+        // The accounts on lost disks are lost.
+        accountOperations = 0
+        // A group whose sequence is lost cannot continue.
+        (groups, groupMessages, memberChanges) = (0, 0, 0)
+        // The owners may lose the fact that there is another device, and which messages a device has missed.
+        (devices, laggingMessages) = (0, 0)
+        // They may also lose contacts, blocks and erasures.
+        dropRelations()
+        // The loss of hostile clients' messages cannot be checked.
+        hostileClients = 0
+    }
+}
