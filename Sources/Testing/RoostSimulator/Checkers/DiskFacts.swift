@@ -62,7 +62,7 @@ struct DiskFacts: Sendable {
             if case .missed = mark.reader { return nil }
             return (.watermark(mark.user, mark.key, mark.reader), Level(number: mark.upTo))
         case .receipt(let receipt):
-            let level = Level(number: receipt.progress.deliveredUpTo)
+            let level = Level(number: max(receipt.progress.deliveredUpTo, receipt.progress.erasedUpTo))
             return (.receipt(receipt.user, receipt.key, reader: receipt.reader), level)
         default:
             return nil

@@ -33,11 +33,12 @@ struct RepairCheck: Sendable {
     /// The messages that a node must have again when it calls their slots restored.
     func owedMessages(on node: Int) -> [DiskIndex.Message] { messages[node] ?? [] }
 
-    /// The last unreadable bytes have left a disk. Returns what has not come back.
+    /// The last unreadable bytes have left a disk.
     /// - Parameters:
     ///   - node: the disk's node.
     ///   - facts: what the disk has now.
     ///   - areOthersWhole: whether the other owners have kept their copies meanwhile.
+    /// - Returns: what has not come back.
     mutating func settle(on node: Int, with facts: DiskFacts, areOthersWhole: Bool) -> String? {
         messages[node] = nil
         let open: [String] = (debts.removeValue(forKey: node) ?? [:]).compactMap { name, debt in

@@ -80,7 +80,9 @@ extension Simulation {
     mutating func checkRemoval(lost registers: [Address], on index: Int, _ deed: String) {
         let node = nodes[index]
         let owned = registers.filter { key in
-            node.table.map { $0.owners(of: $0.slot(of: key)).isCurrent(node.id) } ?? false
+            // A lost bundle may have hidden an older record. The end of the run looks for the report of that loss.
+            if losses.isBeyondPromises, bystanders.contains(where: { Address($0) == key }) { return false }
+            return node.table.map { $0.owners(of: $0.slot(of: key)).isCurrent(node.id) } ?? false
         }
         if let key = owned.first {
             violate(.syncBeforeAnswer, "n\(index) \(deed), and lost the only record of register \(key)")

@@ -106,8 +106,7 @@ struct Run: AsyncParsableCommand {
             messages sent a seed, \((milliseconds * 10).rounded() / 10) ms of a core a seed
             """)
         Output.line("\(totals.evictions) evictions and \(totals.loads) loads of accounts in all")
-        Output.line(
-            "\(totals.injuries) damaged places in \(totals.injured) seeds, and \(totals.losses) reported losses")
+        Output.line("\(totals.injuries) damaged places in \(totals.injured) seeds, \(totals.losses) reported losses")
         if totals.moves > 0 { Output.line("\(totals.moves) moves to another region") }
         guard totals.failed.isEmpty else {
             let failed = totals.failed.sorted()
