@@ -97,13 +97,12 @@ extension Mutant {
             options.people = 4
             options.messages = 2
         case .subscribedOnce:
-            // Owners that repair their slots do not answer.
-            options.nodes = max(3, options.nodes)
-            options.keepMembers()
-            options.bitRots = 6
-            options.segmentRecords = 8
-            options.disconnects = 0
-            options.lostMajorities = 0
+            // Owners that repair their slots do not answer. They find damage at once, and bad links delay its repair.
+            options = SimulationOptions()
+            (options.slots, options.safetySeconds) = (8, 15)
+            (options.people, options.messages, options.plainGossip) = (5, 8, 1)
+            (options.bitRots, options.segmentRecords, options.passSeconds) = (40, 8, 0)
+            (options.partitions, options.latencyMilliseconds, options.downMilliseconds) = (12, 400, 3000)
         case .numbersNotReported, .acknowledgedAtOne:
             // Ten minutes later anti-entropy would have repaired it.
             options.nodes = max(3, options.nodes)
