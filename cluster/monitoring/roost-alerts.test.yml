@@ -255,6 +255,16 @@ tests:
       - {eval_time: 60m, expr: *firing, exp_samples: [{labels: '{alertname="RoostNoBackup"}', value: 1}]}
       - {eval_time: 61m, expr: *firing, exp_samples: []}
 
+  - name: a backup fails, and the next one is on the node's disk
+    interval: 1m
+    input_series:
+      - {series: 'roost_problem{job="roost", instance="n1", kind="backupFailed"}', values: 1x10 stale}
+      - {series: 'roost_problem{job="roost", instance="n1", kind="backupOnNodeDisk"}', values: _x11 1}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *firing, exp_samples: []}
+      - {eval_time: 10m, expr: *firing, exp_samples: [{labels: '{alertname="RoostBackupTrouble"}', value: 1}]}
+      - {eval_time: 11m, expr: *firing, exp_samples: []}
+
   - name: the last backup becomes 36 hours old
     interval: 1m
     input_series:

@@ -207,6 +207,14 @@ groups:
           summary: The last backup is {{ $value | humanizeDuration }} old.
           command: journalctl -u roost-backup -n 50
 
+      - alert: RoostBackupTrouble
+        expr: max by (job) (roost_problem{kind=~"backupFailed|backupLacks|backupTarget|backupWarns"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The last backup has failed, lacks data, or has ended with a warning.
+          command: roost status --check
+
       - alert: RoostNoBackup
         expr: max by (job) (roost_backup_timestamp_seconds) == 0
         for: 1h

@@ -73,6 +73,11 @@ export interface Overview {
     slots: Record<string, number>;
     backup?: { atMs: number };
     backupKnown: boolean;
+    backupRun?: {
+        hasBegunAnew: boolean;
+        hasMovedToNodeDisk: boolean;
+        run: { failure?: string; lacks?: string; warnings?: string[]; isOnNodeDisk?: boolean };
+    };
     sent: Latency;
     sync: Latency;
     pauseMaxMs: number;

@@ -35,7 +35,7 @@ import Testing
             try await cluster.save(to: target)
             if number > 97 { states[number] = await cluster.contents }
             let lengths: [String: Int] = await target.list()
-            #expect(lengths.count < 25 && lengths.values.reduce(0, +) < 3 * full)
+            #expect(lengths.keys.count { !$0.hasSuffix(".spare") } < 25 && lengths.values.reduce(0, +) < 3 * full)
         }
         #expect(try await BackupArchive(target, keys: nil).numbers == [100, 99, 98])
         for (number, state) in states { #expect(try await MemoryCluster().fill(from: target, number: number) == state) }
@@ -56,7 +56,8 @@ import Testing
     func `any changed byte and any cut is refused before the restore begins`(isEncrypted: Bool) async throws {
         let keys: Keyring? = isEncrypted ? Keyring(BackupTests.key(1)) : nil
         try await MemoryCluster(accounts: 1).save(to: target, keys: keys)
-        let files: [String: [UInt8]] = await target.files
+        // As release 0.7 writes it.
+        let files: [String: [UInt8]] = await target.files.filter { !$0.key.hasSuffix(".spare") }
         let cluster = MemoryCluster()
         #expect(files.count == 2)
         for (name, bytes) in files {
@@ -74,7 +75,7 @@ import Testing
         #expect(await cluster.begun == nil)
     }
 
-    @Test(arguments: [0, 1])
+    @Test(arguments: [0, 1, 2, 3])
     func `a run that fails at any write leaves the target as it was`(writes: Int) async throws {
         let cluster = MemoryCluster(accounts: 10)
         try await cluster.save(to: target, keep: 1)

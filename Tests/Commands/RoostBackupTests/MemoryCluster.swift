@@ -13,10 +13,15 @@ actor MemoryTarget: BackupTarget {
     }
 
     func list() -> [String: Int] { files.mapValues(\.count) }
-    func read(_ name: String, _ range: Range<Int>) -> [UInt8]? { files[name].map { Array($0[range]) } }
+    func read(_ name: String, _ range: Range<Int>) -> [UInt8]? {
+        files[name].map { Array($0[range.clamped(to: $0.indices)]) }
+    }
     func delete(_ name: String) { files[name] = nil }
-    func lock() {}
+    func put(_ name: String, _ bytes: [UInt8]?) { files[name] = bytes }
+    func lock() throws { if writesLeft == 0 { throw BackupError.target("lock", reason: "full") } }
     func unlock() {}
+
+    var numbers: [Int] { get async throws { try await BackupArchive(self, keys: nil).numbers } }
 
     func write(_ name: String, _ bytes: [UInt8]) throws {
         guard writesLeft > 0 else { throw BackupError.target(name, reason: "full") }
@@ -39,6 +44,9 @@ actor MemoryCluster: BackupAccounts, BackupCluster, BackupObserver {
     private var slots: [[String: UInt64]]
     private(set) var begun: ClusterFacts?
     private(set) var restored: [String] = []
+    private(set) var recorded = BackupGaps()
+    private var known = ClusterLosses.absent
+    private var unreadable: Set<String> = []
 
     init(accounts: Int = 0, id: UInt64 = 1, generation: Int = 0) {
         var slots = [[String: UInt64]](repeating: [:], count: 16)
@@ -53,19 +61,34 @@ actor MemoryCluster: BackupAccounts, BackupCluster, BackupObserver {
 
     func change(_ number: Int, to version: UInt64?) { slots[number % 16]["\(number)"] = version }
 
+    func answer(_ losses: ClusterLosses) { known = losses }
+    func damage(_ names: Set<String>) { unreadable = names }
+
     @discardableResult
-    func save(to target: MemoryTarget, day: Int = 1, keys: Keyring? = nil, keep: Int? = nil) async throws -> BackupIndex
-    {
-        var run = BackupRun(to: target, accounts: self, files: nil, observer: self)
-        (run.keys, run.keep) = (keys, keep)
-        return try await run.run(own, now: WallTime(unchecked: UInt64(day) * 86_400_000))
+    func save(
+        to target: MemoryTarget, day: Int = 1, keys: Keyring? = nil, keep: Int? = nil, weekly: Int? = nil,
+        isFull: Bool = false
+    ) async throws -> BackupIndex {
+        var run = BackupRun(to: target, cluster: self, accounts: self, files: NoFiles(), observer: self)
+        (run.keys, run.change, run.isFull) = (keys, Retention.Change(last: keep, weekly: weekly), isFull)
+        return try await run.run(now: WallTime(unchecked: UInt64(day) * 86_400_000)).index
     }
 
     @discardableResult
-    func fill(from target: MemoryTarget, number: Int? = nil, keys: Keyring? = nil) async throws -> [String] {
+    func prune(_ target: MemoryTarget, keep: Int? = nil, only: Int? = nil) async throws -> PruneRun.Outcome {
+        var run = PruneRun(target, asking: self, observer: self)
+        (run.change.last, run.only) = (keep, only)
+        return try await run.run()
+    }
+
+    @discardableResult
+    func fill(
+        from target: MemoryTarget, number: Int? = nil, keys: Keyring? = nil, isPartial: Bool = false
+    ) async throws -> [String] {
         let archive = try await BackupArchive(target, keys: keys)
-        try await RestoreRun(from: archive, cluster: self, accounts: self, files: NoFiles(), observer: self)
-            .run(archive.chosen(number))
+        var run = RestoreRun(from: archive, cluster: self, accounts: self, files: NoFiles(), observer: self)
+        run.isPartial = isPartial
+        _ = try await run.run(archive.chosen(number))
         return restored.sorted()
     }
 
@@ -75,10 +98,18 @@ actor MemoryCluster: BackupAccounts, BackupCluster, BackupObserver {
 
     func list(_ slot: Int) -> [(name: String, version: UInt64)] { slots[slot].map { ($0.key, $0.value) } }
 
-    func read(_ names: [String], slot: Int) -> [(name: String, bytes: [UInt8])] {
-        names.prefix(20).map { ($0, Array(MemoryCluster.content($0, slots[slot][$0] ?? 0).utf8)) }
+    func read(_ names: [String], slot: Int) throws -> [(name: String, bytes: [UInt8])] {
+        if unreadable.contains(names[0]) { throw BackupError.unreadable(account: names[0]) }
+        return names.prefix(20).prefix { !unreadable.contains($0) }
+            .map { ($0, Array(MemoryCluster.content($0, slots[slot][$0] ?? 0).utf8)) }
     }
 
+    func recordLoss(of gaps: BackupGaps) -> Bool {
+        recorded.add(gaps)
+        return true
+    }
+
+    func losses() -> ClusterLosses { known }
     static func check(_ bytes: [UInt8]) -> (users: Int, groups: Int, messages: Int) { (1, 0, 0) }
     func restore(_ accounts: [[UInt8]]) { restored += accounts.map { String(decoding: $0, as: UTF8.self) } }
     func facts() -> ClusterFacts { own }
@@ -87,4 +118,5 @@ actor MemoryCluster: BackupAccounts, BackupCluster, BackupObserver {
     func finishRestore() {}
     nonisolated func show(_ progress: BackupProgress) {}
     nonisolated func warn(_ text: String) {}
+    nonisolated func remark(_ text: String) {}
 }

@@ -130,6 +130,9 @@ class Backups(unittest.TestCase):
     def test_an_unusable_backup_is_refused_by_name_before_anything_is_written(self):
         key, node = self.key("11" * 32), self.waiting_node()
         self.save(self.target, *key)
+        # As release 0.7 writes it.
+        for spare in self.target.glob("*.spare"):
+            spare.unlink()
         restore = ["restore", self.target, "--expect", 1]
         index, pack = self.target / "backup-000001.index", max(self.target.iterdir(), key=os.path.getsize)
         for file, change, text in [
@@ -213,7 +216,7 @@ class Backups(unittest.TestCase):
         reached, killed = threading.Event(), threading.Event()
 
         def hold_index(request):
-            if request.path.endswith(".index") and not reached.is_set():
+            if request.path.endswith("000001.spare") and not reached.is_set():
                 reached.set()
                 killed.wait(PATIENCE)
                 return 500

@@ -32,14 +32,28 @@ public struct ClusterFacts: Equatable, Sendable {
     }
 }
 
+/// Whether a cluster has lost data that nobody has accepted.
+public enum ClusterLosses: Sendable {
+    /// All members say that it has not.
+    case absent
+    /// It has. Lost messages are not named.
+    case open(BackupGaps)
+    /// It cannot say, for this reason.
+    case unknown(String)
+}
+
 /// A cluster as a whole, for a backup or a restore.
 public protocol BackupCluster: Sendable {
     /// Throws if the cluster cannot be backed up now.
     func facts() async throws -> ClusterFacts
+    /// Asks the cluster's record of losses.
+    func losses() async -> ClusterLosses
     /// Changes nothing. Throws unless the cluster is empty, or a restore of this same backup is under way.
     func checkRestore(of facts: ClusterFacts, backupAt: WallTime) async throws
     /// Closes the cluster to clients. It may be repeated.
     func beginRestore(of facts: ClusterFacts, backupAt: WallTime) async throws
+    /// Adds what a restore lacks to the record of losses. Returns false if the cluster's release has none.
+    func recordLoss(of gaps: BackupGaps) async throws -> Bool
     /// Opens the cluster to clients.
     func finishRestore() async throws
 }

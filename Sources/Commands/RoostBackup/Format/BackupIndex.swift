@@ -21,15 +21,25 @@ public struct BackupIndex: Sendable {
     var packs: [Pack] = []
     /// The length of the index's own file.
     var indexBytes = 0
+    /// The length of its spare; 0 without a whole one.
+    var spareBytes: Int = 0
+    /// `nil` if the backup is from release 0.7 or earlier, or its spare was lost.
+    public internal(set) var notes: BackupNotes?
+    /// The index or its spare, if only the other one is whole.
+    public internal(set) var flaw: UnusableFile?
 
     /// The key that encrypts the backup; `nil` for none.
     public var keyID: MasterKey.ID? { key?.id }
     /// The length of all files that the backup needs.
-    public var bytes: Int { packs.reduce(indexBytes) { $0 + $1.bytes } }
+    public var bytes: Int { length(of: packs) }
     /// The length of the files that it has added to the target.
-    public var writtenBytes: Int { packs.filter { $0.number == number }.reduce(indexBytes) { $0 + $1.bytes } }
+    public var writtenBytes: Int { length(of: packs.filter { $0.number == number }) }
 
     var name: FileName { FileName(number: number) }
+
+    private func length(of packs: [Pack]) -> Int {
+        packs.reduce(indexBytes + spareBytes) { $0 + $1.bytes + (spareBytes == 0 ? 0 : $1.table.count) }
+    }
 
     func encode() -> [UInt8] {
         var writer = ByteWriter()
@@ -41,17 +51,12 @@ public struct BackupIndex: Sendable {
         counts.write(to: &writer)
         writer.writeCount(packs.count)
         for pack in packs { pack.write(to: &writer) }
-        let seal = FileSeal(key)
-        let file: [UInt8] = seal.header + seal.seal(writer.bytes, position: 0, isLast: true)
-        return file + SHA256.hash(file)
+        return FileSeal.hashedFile(writer.bytes, key: key)
     }
 
-    /// The hash comes first, so that damage is not taken for another key or a newer format.
     static func decode(_ file: [UInt8], keys: Keyring?) throws -> BackupIndex {
-        let body = Array(file.dropLast(SHA256.digestBytes))
-        guard SHA256.hash(body) == Array(file.suffix(SHA256.digestBytes)) else { throw UnusableFile.Fault.damaged }
-        let seal = try FileSeal(of: body, keys: keys)
-        var reader = ByteReader(try seal.open(body[FileSeal.headerBytes...], position: 0, isLast: true))
+        let (content, key): ([UInt8], MasterKey?) = try FileSeal.content(ofHashed: file, keys: keys)
+        var reader = ByteReader(content)
         var index = BackupIndex(
             number: try reader.readCount(limit: FileName.numberMax), time: try reader.readWallTime(),
             facts: ClusterFacts(
@@ -59,7 +64,7 @@ public struct BackupIndex: Sendable {
                 generation: try reader.readCount(limit: FileName.numberMax),
                 slots: try reader.readCount(limit: SlotCount.most.value),
                 clusterVersion: try reader.readCount(limit: Int(UInt16.max))),
-            keep: try reader.readCount(limit: keptMax), key: seal.master, counts: try .read(from: &reader),
+            keep: try reader.readCount(limit: keptMax), key: key, counts: try .read(from: &reader),
             indexBytes: file.count)
         if index.facts.isNewer {
             throw UnusableFile.Fault.unknownContent("cluster version \(index.facts.clusterVersion)")

@@ -39,6 +39,28 @@ struct FileSeal: Sendable {
         self.init(id.flatMap { keys?[$0] }, salt: try reader.readRaw(FileSeal.saltBytes))
     }
 
+    /// A file of one segment, which ends with its own hash.
+    static func hashedFile(_ content: [UInt8], key: MasterKey?) -> [UInt8] {
+        let seal = FileSeal(key)
+        let file: [UInt8] = seal.header + seal.seal(content, position: 0, isLast: true)
+        return file + SHA256.hash(file)
+    }
+
+    /// The hash comes first, so that damage is not taken for another key or a newer format.
+    static func content(ofHashed file: [UInt8], keys: Keyring?) throws -> (content: [UInt8], key: MasterKey?) {
+        let body = Array(file.dropLast(SHA256.digestBytes))
+        guard SHA256.hash(body) == Array(file.suffix(SHA256.digestBytes)) else { throw UnusableFile.Fault.damaged }
+        let seal = try FileSeal(of: body, keys: keys)
+        return (try seal.open(body[FileSeal.headerBytes...], position: 0, isLast: true), seal.master)
+    }
+
+    /// Whether this is the header of a file with another salt. Damage changes a few bytes, or leaves equal ones.
+    static func isHeader(_ header: [UInt8], ofOtherThan salt: [UInt8]) -> Bool {
+        let found: ArraySlice<UInt8> = header.suffix(saltBytes)
+        return header.starts(with: magic) && Set(found).count > saltBytes / 2
+            && zip(found, salt).count { $0 == $1 } < saltBytes / 4
+    }
+
     func seal(_ plain: [UInt8], position: Int, isLast: Bool) -> [UInt8] {
         guard let key else { return plain + FileSeal.checksum(plain) }
         return AESGCM.seal(plain, key: key, nonce: FileSeal.nonce(position, isLast))

@@ -20,17 +20,20 @@ struct Pack: Sendable {
     var currentBytes: Int
     /// When a backup first left out one of the entries; 0 if none has.
     var staleSince: WallTime
-    /// When a backup last wrote or read all of it.
+    /// When a backup last wrote it, or chose it to be read again.
     var checkedAt: WallTime
 
     var name: FileName { FileName(number: number, pack: salt.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }) }
     var staleBytes: Int { tableOffset - FileSeal.headerBytes - currentBytes }
 
-    func isCurrent(_ entry: PackEntry) -> Bool { current[entry.position / 8] & Pack.bit(of: entry) != 0 }
+    var table: Range<Int> { tableOffset..<bytes }
+
+    func isCurrent(_ entry: PackEntry) -> Bool { isCurrent(position: entry.position) }
+    func isCurrent(position: Int) -> Bool { current[position / 8] & Pack.bit(at: position) != 0 }
 
     mutating func keep(_ entry: PackEntry) {
         guard !isCurrent(entry) else { return }
-        current[entry.position / 8] |= Pack.bit(of: entry)
+        current[entry.position / 8] |= Pack.bit(at: entry.position)
         currentBytes += entry.range.count
     }
 
@@ -42,7 +45,7 @@ struct Pack: Sendable {
         return pack
     }
 
-    private static func bit(of entry: PackEntry) -> UInt8 { 1 << UInt8(entry.position % 8) }
+    private static func bit(at position: Int) -> UInt8 { 1 << UInt8(position % 8) }
 
     func write(to writer: inout ByteWriter) {
         writer.writeCount(number)

@@ -8,6 +8,8 @@ public struct BackupCheck {
         public let index: BackupIndex?
         /// The files that keep it from being restored.
         public let faults: [UnusableFile]
+        /// The damaged files without which it can be restored all the same.
+        public var flaws: [UnusableFile] = []
     }
 
     private let archive: BackupArchive
@@ -15,6 +17,7 @@ public struct BackupCheck {
     private let files: any BackupFiles.Type
     private let observer: any BackupObserver
     private var checked: [FileName: [UnusableFile]] = [:]
+    private var flaws: [FileName: UnusableFile] = [:]
     private var bytes = 0
 
     /// Prepares a check. It needs no cluster.
@@ -35,7 +38,9 @@ public struct BackupCheck {
         for number in [first] + archive.numbers.filter({ only == nil && $0 != first }) {
             do {
                 let index: BackupIndex = try await number == first ? archive.chosen(only) : archive.index(number)
-                verdicts.append(Verdict(number: number, index: index, faults: try await faults(of: index)))
+                var verdict = Verdict(number: number, index: index, faults: try await faults(of: index))
+                verdict.flaws = ([index.flaw] + index.packs.map { flaws[$0.name] }).compactMap { $0 }
+                verdicts.append(verdict)
             } catch let file as UnusableFile {
                 verdicts.append(Verdict(number: number, index: nil, faults: [file]))
             }
@@ -50,7 +55,8 @@ public struct BackupCheck {
         for (done, pack) in index.packs.enumerated() where faults.isEmpty || !stopsAtFirst {
             if checked[pack.name] == nil {
                 observer.show(BackupProgress(stage: .verifying, done: done, total: index.packs.count, bytes: bytes))
-                checked[pack.name] = try await self.faults(of: pack, in: index)
+                let found: [UnusableFile] = try await self.faults(of: pack, in: index)
+                checked[pack.name] = found
                 bytes += pack.bytes
             }
             faults += checked[pack.name] ?? []
@@ -59,10 +65,15 @@ public struct BackupCheck {
         return try await isComplete(index) ? [] : [archive.unusable(index.name, .damaged)]
     }
 
-    private func faults(of pack: Pack, in index: BackupIndex) async throws -> [UnusableFile] {
+    /// The packs in which it has found a fault.
+    var damaged: Set<FileName> { Set(checked.filter { !$0.value.isEmpty }.keys) }
+
+    private mutating func faults(of pack: Pack, in index: BackupIndex) async throws -> [UnusableFile] {
         let contents: [(entry: PackEntry, bytes: [UInt8])]
         do {
-            contents = try await archive.contents(of: pack, key: index.key)
+            let file: [UInt8] = try await archive.file(of: pack)
+            contents = try archive.contents(of: pack, file: file, key: index.key)
+            flaws[pack.name] = try await archive.flawOfSpare(of: pack, file: file)
         } catch let file as UnusableFile {
             return [file]
         }

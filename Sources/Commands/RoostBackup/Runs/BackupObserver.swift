@@ -26,4 +26,17 @@ public protocol BackupObserver: Sendable {
     func show(_ progress: BackupProgress)
     /// Something is wrong, but the run goes on.
     func warn(_ text: String)
+    /// Like ``warn(_:)``, for what the cluster's status need not show afterwards.
+    func remark(_ text: String)
+}
+
+extension BackupObserver {
+    /// A failure here must not hide the outcome of the run.
+    func tidy(_ work: () async throws -> Void) async {
+        do {
+            try await work()
+        } catch {
+            warn("Files that are no longer needed stay until the next backup: \(error)")
+        }
+    }
 }

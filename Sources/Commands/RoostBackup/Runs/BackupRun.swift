@@ -1,119 +1,152 @@
 import RoostCore
 
-/// Adds a backup to a target, and deletes the oldest. The index is written last, so a failure changes no backup.
+/// Adds a backup to a target, reads older files again, and deletes the oldest. A failure changes no earlier backup.
 public struct BackupRun: Sendable {
-    /// The backups that a new target keeps.
-    public static let keptDefault = 7
+    /// What a run has done.
+    public struct Outcome: Sendable {
+        /// The new backup.
+        public let index: BackupIndex
+        /// How much of its older packs was read again.
+        public let recheckedBytes: Int
+        /// `nil` if the deletion has failed.
+        public let pruned: PruneRun.Outcome?
+    }
 
     /// The active key encrypts. The others only open earlier backups.
     public var keys: Keyring?
-    /// How many backups stay; `nil` for as many as the last run has kept.
-    public var keep: Int?
+    /// Changes the stored rule for this run and all later ones.
+    public var change = Retention.Change()
     /// Whether to build on no earlier backup.
     public var isFull = false
     /// The share of the time in which the run works, from 1 to 100.
     public var pacePercent = 100
+    /// How much of the older packs to read again; `nil` for enough to read all within a month.
+    public var recheckBytes: Int?
 
     let target: any BackupTarget
+    let cluster: any BackupCluster
     let accounts: any BackupAccounts
     let files: (any BackupFiles)?
     let observer: any BackupObserver
 
     /// Prepares a run. Without `files`, the backup has no media.
     public init(
-        to target: any BackupTarget, accounts: any BackupAccounts, files: (any BackupFiles)?,
-        observer: any BackupObserver
+        to target: any BackupTarget, cluster: any BackupCluster, accounts: any BackupAccounts,
+        files: (any BackupFiles)?, observer: any BackupObserver
     ) {
         self.target = target
+        self.cluster = cluster
         self.accounts = accounts
         self.files = files
         self.observer = observer
     }
 
     /// Makes the backup.
-    public func run(_ facts: ClusterFacts, now: WallTime) async throws -> BackupIndex {
+    public func run(now: WallTime) async throws -> Outcome {
+        let facts: ClusterFacts = try await cluster.facts()
         guard !facts.isNewer else { throw BackupError.newerCluster }
         try await target.lock()
         do {
-            let archive = try await BackupArchive(target, keys: keys)
-            let last: BackupIndex? = try await last(in: archive, of: facts)
-            let index = BackupIndex(
-                number: (archive.numbers.first ?? 0) + 1, time: now, facts: facts,
-                keep: max(1, keep ?? last?.keep ?? BackupRun.keptDefault), key: keys?.active)
-            // A run that was killed has left packs, whose space this one may need.
-            try await prune(keeping: .max)
-            return try await add(index, after: last, in: archive)
+            let outcome: Outcome = try await runLocked(facts, now: now)
+            await observer.tidy { try await target.unlock() }
+            return outcome
         } catch {
-            await tidy { try await target.unlock() }
+            await observer.tidy { try await target.unlock() }
             throw error
         }
     }
 
-    private func add(_ new: BackupIndex, after last: BackupIndex?, in archive: BackupArchive) async throws
-        -> BackupIndex
-    {
-        var base: [Pack] = []
-        // Versions mean nothing in another cluster, even in one that was restored from this backup.
-        if let last, !isFull, last.key == new.key, last.facts.cluster == new.facts.cluster,
-            last.facts.slots == new.facts.slots
-        {
-            base = PackUpkeep.reusable(last.packs, now: new.time)
-        }
-        do {
-            var writer = BackupWriter(new, run: self, archive: archive)
-            let index: BackupIndex = try await writer.write(on: base)
-            await tidy { try await prune(keeping: index.keep) }
-            await tidy { try await target.unlock() }
-            return index
-        } catch {
-            await tidy { try await prune(keeping: .max) }
-            throw error
-        }
-    }
-
-    /// The newest backup that can be read. Throws if this run does not belong into the target.
-    private func last(in archive: BackupArchive, of facts: ClusterFacts) async throws -> BackupIndex? {
-        for number in archive.numbers {
-            do {
-                let index: BackupIndex = try await archive.index(number)
-                guard facts.continues(index.facts) else {
-                    throw BackupError.otherCluster(target: "\(target)", cluster: index.facts.cluster)
-                }
-                if index.key == nil, keys != nil {
-                    observer.warn("The earlier backups stay unencrypted until newer ones have replaced them.")
-                }
-                return index
-            } catch let file as UnusableFile where file.isLost {
-                observer.warn("\(file) The new backup does not need it.")
-            }
-        }
-        return nil
-    }
-
-    /// Deletes the oldest indexes, and then the packs that no index names.
-    private func prune(keeping count: Int) async throws {
+    private func runLocked(_ facts: ClusterFacts, now: WallTime) async throws -> Outcome {
         let archive = try await BackupArchive(target, keys: keys)
-        for number in archive.numbers.dropFirst(count).reversed() {
-            try await target.delete("\(FileName(number: number))")
-        }
-        var unused = Set<FileName>(archive.lengths.keys.filter { $0.pack != nil })
-        for number in archive.numbers.prefix(count) where !unused.isEmpty {
-            if let index = try await archive.indexIfUsable(number) {
-                unused.subtract(index.packs.map(\.name))
-            } else {
-                // Somebody may have its key or a good copy, and it may name any pack up to its own.
-                unused = unused.filter { $0.number > number }
+        var catalog = try await BackupCatalog(archive)
+        try checkPlace(of: facts, in: catalog)
+        // A run that was killed has left packs, whose space this one may need.
+        try await target.delete(catalog.unused(archive.lengths.keys, by: Set(archive.numbers)))
+        let retention: Retention = catalog.retention.changed(by: change)
+        var new = BackupIndex(
+            number: (archive.numbers.first ?? 0) + 1, time: now, facts: facts, keep: retention.last, key: keys?.active)
+        new.notes = BackupNotes(
+            isWithoutMedia: files == nil, weekly: retention.weekly, monthly: retention.monthly, damaged: catalog.damaged
+        )
+        let saved: (index: BackupIndex, recheckedBytes: Int)
+        do {
+            saved = try await save(new, on: base(for: new, after: catalog.newest), in: archive)
+        } catch {
+            await observer.tidy {
+                let left: BackupArchive = try await BackupArchive(target, keys: keys)
+                try await target.delete(catalog.unused(left.lengths.keys, by: Set(archive.numbers)))
             }
+            throw error
         }
-        for name in unused { try await target.delete("\(name)") }
+        catalog.add(saved.index)
+        catalog.damaged.formUnion(saved.index.notes?.damaged ?? [])
+        var pruning = PruneRun(target, asking: cluster, observer: observer)
+        pruning.change = change
+        var pruned: PruneRun.Outcome?
+        await observer.tidy {
+            pruned = try await pruning.prune(BackupArchive(target, keys: keys), catalog, readsAlways: false)
+        }
+        await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
+        return Outcome(index: saved.index, recheckedBytes: saved.recheckedBytes, pruned: pruned)
     }
 
-    /// A failure here must not hide the outcome of the run.
-    private func tidy(_ work: () async throws -> Void) async {
+    /// Throws if this run does not belong into the target.
+    private func checkPlace(of facts: ClusterFacts, in catalog: BackupCatalog) throws {
+        for (number, file) in catalog.unusable {
+            if file.isLost {
+                observer.warn("\(file) The new backup does not need it.")
+            } else if number > catalog.newest?.number ?? 0 {
+                throw file
+            }
+        }
+        guard let last = catalog.newest else { return }
+        guard facts.continues(last.facts) else {
+            throw BackupError.otherCluster(target: "\(target)", cluster: last.facts.cluster)
+        }
+        if last.key == nil, keys != nil {
+            observer.remark("The earlier backups stay unencrypted until newer ones have replaced them.")
+        }
+    }
+
+    private func base(for new: BackupIndex, after last: BackupIndex?) -> [Pack] {
+        // Versions mean nothing in another cluster, even in one that was restored from this backup.
+        guard let last, !isFull, last.key == new.key, last.facts.cluster == new.facts.cluster,
+            last.facts.slots == new.facts.slots
+        else { return [] }
+        return PackUpkeep.reusable(last.packs, now: new.time).filter { new.notes?.damaged.contains($0.name) != true }
+    }
+
+    /// Saves first, because a target may limit downloads. After damage it saves once more, without the damaged packs.
+    private func save(
+        _ new: BackupIndex, on packs: [Pack], in archive: BackupArchive
+    ) async throws -> (index: BackupIndex, recheckedBytes: Int) {
+        var base: [Pack] = packs
+        let count: Int = PackUpkeep.rechecked(of: base, bytes: recheckBytes)
+        for place in 0..<count { base[place].checkedAt = new.time }
+        var writer = BackupWriter(new, run: self, archive: archive)
+        let index: BackupIndex = try await writer.write(on: base)
+        let used = Set<FileName>(index.packs.map(\.name)).subtracting(index.notes?.damaged ?? [])
+        var reading = PackReading(archive, observer: observer, pacePercent: pacePercent)
         do {
-            try await work()
+            try await reading.read(base.prefix(count).filter { used.contains($0.name) }) {
+                try await archive.mendSpare(of: $0, file: $1, observer: observer)
+            }
         } catch {
-            observer.warn("Files that are no longer needed stay until the next backup: \(error)")
+            observer.warn(
+                "The check of older files stopped early. If the target limits downloads, lower --recheck. \(error)")
+        }
+        guard !reading.damaged.isEmpty else { return (index, reading.bytes) }
+        var again: BackupIndex = new
+        again.notes?.damaged = Set(reading.damaged.keys).union(index.notes?.damaged ?? [])
+        writer = BackupWriter(again, run: self, archive: try await BackupArchive(target, keys: keys))
+        return (try await writer.write(on: index.packs.filter { reading.damaged[$0.name] == nil }), reading.bytes)
+    }
+
+    private func mend(_ numbers: [Int], in archive: BackupArchive) async {
+        do {
+            for number in numbers { try await archive.mendIndex(number, observer: observer) }
+        } catch {
+            observer.warn("The index of an earlier backup has no whole spare: \(error)")
         }
     }
 }

@@ -22,12 +22,12 @@ struct BackupWriter {
         builders = [PackBuilder(key: index.key), PackBuilder(key: index.key)]
     }
 
-    mutating func write(on packs: [Pack]) async throws -> BackupIndex {
-        let base: [Pack] = try await recheck(packs)
+    mutating func write(on base: [Pack]) async throws -> BackupIndex {
         reused = base.map(\.emptied)
         var sweep = SlotSweep(base)
         while slot < index.facts.slots {
-            known = try await sweep.entries(of: slot) { try await tableIfWhole(of: $0) }
+            let entries: SlotSweep.Entries = try await sweep.entries(of: slot) { try await tableIfWhole(of: $0) }
+            known = entries
             try await saveAccounts()
             if let files = run.files { try await save(files) }
             slot += 1
@@ -40,43 +40,24 @@ struct BackupWriter {
             }
             index.packs.append(pack)
         }
+        if case .open(let lost) = await run.cluster.losses() { index.notes?.lost = lost }
         let file: [UInt8] = index.encode()
-        index.indexBytes = file.count
+        let spare: [UInt8] = IndexSpare(index: file, notes: index.notes, key: index.key).encode()
+        (index.indexBytes, index.spareBytes) = (file.count, spare.count)
+        // The spare comes first, so that no backup exists without the note of what it lacks.
+        try await run.target.write("\(index.name.spare)", spare)
         try await run.target.write("\(index.name)", file)
         return index
     }
 
-    /// Reads some of the packs again. Returns all but the damaged ones.
-    private mutating func recheck(_ packs: [Pack]) async throws -> [Pack] {
-        let count: Int = PackUpkeep.rechecked(of: packs)
-        var whole = Array(packs.dropFirst(count))
-        var bytes = 0
-        for (done, var pack) in packs.prefix(count).enumerated() {
-            run.observer.show(BackupProgress(stage: .verifying, done: done, total: count, bytes: bytes))
-            do {
-                bytes += try await archive.file(of: pack).count
-                pack.checkedAt = index.time
-                whole.append(pack)
-            } catch let file as UnusableFile {
-                warn(of: file)
-            }
-            try await run.target.lock()
-            try await pacer.rest()
-        }
-        return whole
-    }
-
-    private func tableIfWhole(of pack: Pack) async throws -> [PackEntry] {
+    private mutating func tableIfWhole(of pack: Pack) async throws -> [PackEntry] {
         do {
             return try await archive.table(of: pack, key: index.key)
         } catch let file as UnusableFile {
-            warn(of: file)
+            run.observer.warn("\(file) The backups that need it restore only with --partial.")
+            index.notes?.damaged.insert(pack.name)
             return []
         }
-    }
-
-    private func warn(of file: UnusableFile) {
-        run.observer.warn("\(file) The new backup fetches its contents again, but earlier ones need it.")
     }
 
     private mutating func saveAccounts() async throws {
@@ -89,7 +70,17 @@ struct BackupWriter {
         // Messages wait while a node's event loop reads, so a gentle run asks for little at a time.
         let batch: Int = run.pacePercent == 100 ? 256 : 64
         while let first = changed.first {
-            let answer = try await run.accounts.read(Array(changed.prefix(batch)), slot: slot)
+            let answer: [(name: String, bytes: [UInt8])]
+            do {
+                answer = try await run.accounts.read(Array(changed.prefix(batch)), slot: slot)
+            } catch BackupError.unreadable {
+                // An earlier state is better than none. Its version makes the next run try again.
+                keep(PackEntry.Key(kind: .account, name: first))
+                index.notes?.lacks.accounts.insert(changed.removeFirst())
+                run.observer.remark("The backup lacks the present state of \(first): no node can read it.")
+                try await pause()
+                continue
+            }
             guard !answer.isEmpty, changed.starts(with: answer.map(\.name)) else {
                 throw BackupError.invalidAnswer(name: first)
             }
@@ -120,7 +111,8 @@ struct BackupWriter {
                 if try await savePieces(entry.pieces, of: file, from: files) {
                     try await add(entry, file.record)
                 } else if try await files.file(name) != nil {
-                    run.observer.warn(
+                    index.notes?.lacks.files.insert(name)
+                    run.observer.remark(
                         "The backup lacks the file \(name): no node that answers has it. The next run tries again.")
                 }
                 try await pause()
@@ -163,12 +155,13 @@ struct BackupWriter {
     private mutating func store(_ builder: Int) async throws {
         let (pack, file) = builders[builder].finish(number: index.number, now: index.time)
         try await run.target.write("\(pack.name)", file)
+        try await run.target.write("\(pack.name.spare)", Array(file[pack.table]))
         index.packs.append(pack)
     }
 
     private mutating func pause() async throws {
         run.observer.show(BackupProgress(stage: .saving, done: slot, total: index.facts.slots, bytes: fetchedBytes))
-        try await run.target.lock()
+        try await run.target.renewLock()
         try await pacer.rest()
     }
 

@@ -21,8 +21,8 @@ enum PackUpkeep {
     }
 
     /// How many of these packs, from the first on, a run reads again.
-    static func rechecked(of packs: [Pack]) -> Int {
-        var left: Int = max(recheckBytesMin, packs.reduce(0) { $0 + $1.bytes } / recheckRuns)
+    static func rechecked(of packs: [Pack], bytes: Int?) -> Int {
+        var left: Int = bytes ?? max(recheckBytesMin, packs.reduce(0) { $0 + $1.bytes } / recheckRuns)
         return packs.prefix { pack in
             defer { left -= pack.bytes }
             return left > 0

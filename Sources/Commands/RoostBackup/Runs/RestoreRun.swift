@@ -17,6 +17,16 @@ public struct RestoreRun: Sendable {
         }
     }
 
+    /// What a restore has written, and what not.
+    public struct Outcome: Sendable {
+        /// What the backup had whole.
+        public let counts: BackupCounts
+        /// What was damaged in the backup, or has never been in it.
+        public let gaps: BackupGaps
+        /// Whether the cluster's record of losses has the gaps.
+        public let isRecorded: Bool
+    }
+
     /// Writes that run side by side, so that they share the syncs of the nodes.
     private struct Writes {
         private static let countMax = 8
@@ -47,7 +57,10 @@ public struct RestoreRun: Sendable {
     private static let batchAccounts = 64
     private static let batchBytes = 512 << 10
 
-    private let archive: BackupArchive
+    /// Whether to restore what is whole of a damaged backup.
+    public var isPartial: Bool = false
+
+    private var archive: BackupArchive
     private let cluster: any BackupCluster
     private let accounts: any BackupAccounts
     private let files: any BackupFiles
@@ -66,22 +79,39 @@ public struct RestoreRun: Sendable {
     }
 
     /// Checks the cluster and the whole backup, and only then writes.
-    public func run(_ index: BackupIndex) async throws {
+    public func run(_ index: BackupIndex) async throws -> Outcome {
         let facts: ClusterFacts = try await facts(of: index)
         try await cluster.checkRestore(of: facts, backupAt: index.time)
+        if let flaw = index.flaw { observer.warn("\(flaw) The restore does not need it.") }
         var check = BackupCheck(archive, accounts: type(of: accounts), files: type(of: files), observer: observer)
-        if let fault = try await check.faults(of: index, stopsAtFirst: true).first { throw fault }
+        let faults: [UnusableFile] = try await check.faults(of: index, stopsAtFirst: !isPartial)
+        if let fault = faults.first(where: { !isPartial || !$0.isLost || check.damaged.isEmpty }) { throw fault }
+        for fault in faults { observer.warn("\(fault) The restore takes what is whole of it.") }
+        var lenient: RestoreRun = self
+        lenient.archive.isLenient = !faults.isEmpty
+        let salvage = try await Salvage(index, damaged: check.damaged, in: lenient.archive)
+        var gaps: BackupGaps = salvage.gaps
+        for known in [index.notes?.lacks, index.notes?.lost] { gaps.add(known ?? BackupGaps()) }
+        return try await lenient.write(salvage.index, damaged: check.damaged, lacking: gaps, facts: facts)
+    }
+
+    private func write(
+        _ index: BackupIndex, damaged: Set<FileName>, lacking gaps: BackupGaps, facts: ClusterFacts
+    ) async throws -> Outcome {
         try await cluster.beginRestore(of: facts, backupAt: index.time)
         do {
             try await withThrowingTaskGroup(of: Int.self) { group in
                 var writes = Writes(observer: observer, total: index.packs.reduce(0) { $0 + $1.currentBytes })
-                try await restoreAccounts(of: index, &writes, &group)
+                try await restoreAccounts(of: index, damaged: damaged, &writes, &group)
                 // Nodes delete the files of accounts that do not exist.
                 try await writes.finish(&group)
                 try await restoreFiles(of: index, &writes, &group)
                 try await writes.finish(&group)
             }
+            // Before the cluster opens, so that no stranger gets a lost name.
+            let isRecorded: Bool = gaps.isEmpty ? false : try await cluster.recordLoss(of: gaps)
             try await cluster.finishRestore()
+            return Outcome(counts: index.counts, gaps: gaps, isRecorded: isRecorded)
         } catch {
             throw Interrupted(cause: error, number: index.number)
         }
@@ -99,13 +129,21 @@ public struct RestoreRun: Sendable {
     }
 
     private func restoreAccounts(
-        of index: BackupIndex, _ writes: inout Writes, _ group: inout ThrowingTaskGroup<Int, any Error>
+        of index: BackupIndex, damaged: Set<FileName>, _ writes: inout Writes,
+        _ group: inout ThrowingTaskGroup<Int, any Error>
     ) async throws {
         for pack in index.packs {
             let isWanted = { (entry: PackEntry) -> Bool in entry.key.kind == .account && pack.isCurrent(entry) }
-            guard try await archive.table(of: pack, key: index.key).contains(where: isWanted) else { continue }
-            let contents = try await archive.contents(of: pack, key: index.key)
-            for batch in RestoreRun.batches(of: contents.filter { isWanted($0.entry) }.map(\.bytes)) {
+            let wanted: [PackEntry] = try await archive.table(of: pack, key: index.key).filter(isWanted)
+            var contents: [[UInt8]] = []
+            if damaged.contains(pack.name) {
+                for entry in wanted { contents.append(try await archive.content(of: entry, in: pack, key: index.key)) }
+            } else if !wanted.isEmpty {
+                let file: [UInt8] = try await archive.file(of: pack)
+                contents = try archive.contents(of: pack, file: file, key: index.key).filter { isWanted($0.entry) }
+                    .map(\.bytes)
+            }
+            for batch in RestoreRun.batches(of: contents) {
                 try await writes.start(in: &group, bytes: batch.reduce(0) { $0 + $1.count }) {
                     try await accounts.restore(batch)
                 }
@@ -124,6 +162,8 @@ public struct RestoreRun: Sendable {
                 return try await archive.content(of: entry, in: index.packs[pack], key: index.key)
             }
             for (entry, _) in entries.values where entry.key.kind == .file {
+                // The salvage has listed such a file.
+                guard entry.pieces.allSatisfy({ entries[$0] != nil }) else { continue }
                 try await writes.start(in: &group, bytes: entry.fileBytes) {
                     let name: String = entry.key.name
                     let file = BackupFile(name: name, record: try await read(entry.key), length: entry.fileBytes)

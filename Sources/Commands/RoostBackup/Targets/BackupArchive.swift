@@ -6,9 +6,11 @@ public struct BackupArchive: Sendable {
     let keys: Keyring?
     let lengths: [FileName: Int]
     /// The numbers of the complete backups, the newest first.
-    public let numbers: [Int]
+    public private(set) var numbers: [Int]
     /// Whether a backup is running, or was killed.
-    private let hasLock: Bool
+    let hasLock: Bool
+    /// Whether to read from packs that have a wrong length.
+    var isLenient: Bool = false
 
     /// Lists a target.
     public init(_ target: any BackupTarget, keys: Keyring?) async throws {
@@ -16,8 +18,14 @@ public struct BackupArchive: Sendable {
         self.target = target
         self.keys = keys
         lengths = Dictionary(files.compactMap { name, length in FileName(name).map { ($0, length) } }) { $1 }
-        numbers = lengths.keys.filter { $0.pack == nil }.map(\.number).sorted(by: >)
+        numbers = Set(lengths.keys.filter { $0.pack == nil }.map(\.number)).sorted(by: >)
         hasLock = files.keys.contains { $0.hasPrefix(FileName.lockPrefix) }
+        // Release 0.7 deletes the oldest backups, and leaves their spares.
+        while numbers.count > 1, let oldest = numbers.last, lengths[FileName(number: oldest)] == nil,
+            try await indexIfUsable(oldest).map({ absences(in: $0).isEmpty }) != true
+        {
+            numbers.removeLast()
+        }
     }
 
     /// The backup of this number, or else the newest. A newest one that is unusable is never passed over silently.
@@ -36,15 +44,77 @@ public struct BackupArchive: Sendable {
         return chosen
     }
 
-    /// Reads an index. Throws ``UnusableFile``, or an error of the target.
-    public func index(_ number: Int) async throws -> BackupIndex {
+    /// Reads an index, or else its spare. Throws ``UnusableFile``, or an error of the target.
+    public func index(_ number: Int) async throws -> BackupIndex { try await indexWithFile(number).index }
+
+    private func indexWithFile(_ number: Int) async throws -> (index: BackupIndex, file: [UInt8]) {
         let name = FileName(number: number)
-        guard let length = lengths[name] else { throw unusable(name, .missing) }
-        guard length <= BackupIndex.bytesMax else { throw unusable(name, .damaged) }
-        let file: [UInt8] = try await read(name, 0..<length)
+        var (found, flaw): ((index: BackupIndex, file: [UInt8])?, UnusableFile?) = (nil, nil)
+        do {
+            let file: [UInt8] = try await whole(name)
+            found = (try decode(file, as: name), file)
+        } catch let file as UnusableFile where file.isLost {
+            flaw = file
+        }
+        do {
+            if lengths[name.spare] != nil {
+                let file: [UInt8] = try await whole(name.spare)
+                let spare: IndexSpare = try decoding(name.spare) { try IndexSpare.decode(file, keys: keys) }
+                var index: BackupIndex = try decode(spare.index, as: name.spare)
+                guard spare.key == index.key, found == nil || found?.file == spare.index else {
+                    throw unusable(name.spare, .damaged)
+                }
+                (index.notes, index.spareBytes) = (spare.notes, file.count)
+                found = (index, spare.index)
+            }
+        } catch let file as UnusableFile where file.isLost || found != nil {
+            flaw = flaw ?? unusable(name.spare, .damaged)
+        }
+        guard var result = found else { throw flaw ?? unusable(name, .missing) }
+        result.index.flaw = flaw
+        return result
+    }
+
+    private func decode(_ file: [UInt8], as name: FileName) throws -> BackupIndex {
         let index: BackupIndex = try decoding(name) { try BackupIndex.decode(file, keys: keys) }
-        guard index.number == number else { throw unusable(name, .damaged) }
+        guard index.number == name.number else { throw unusable(name, .damaged) }
         return index
+    }
+
+    /// Writes an index or its spare again from the other one.
+    func mendIndex(_ number: Int, observer: any BackupObserver) async throws {
+        let (index, file): (BackupIndex, [UInt8]) = try await indexWithFile(number)
+        if index.spareBytes == 0 {
+            try await target.write("\(index.name.spare)", IndexSpare(index: file, notes: nil, key: index.key).encode())
+        } else if index.flaw != nil {
+            try await target.write("\(index.name)", file)
+        }
+        if let flaw = index.flaw { observer.warn("\(flaw) This run has written it again.") }
+    }
+
+    /// Writes the spare of a whole pack's table, unless it is whole too.
+    func mendSpare(of pack: Pack, file: [UInt8], observer: any BackupObserver) async throws {
+        let flaw: UnusableFile? = try await flawOfSpare(of: pack, file: file)
+        guard flaw != nil || lengths[pack.name.spare] == nil else { return }
+        try await target.write("\(pack.name.spare)", Array(file[pack.table]))
+        if let flaw { observer.warn("\(flaw) This run has written it again.") }
+    }
+
+    /// The spare of a whole pack's table, if it exists and differs. Release 0.7 writes none.
+    func flawOfSpare(of pack: Pack, file: [UInt8]) async throws -> UnusableFile? {
+        guard let length = lengths[pack.name.spare] else { return nil }
+        guard length == pack.table.count else { return unusable(pack.name.spare, .damaged) }
+        let spare: [UInt8]? = try await target.read("\(pack.name.spare)", 0..<length)
+        return spare?.elementsEqual(file[pack.table]) == false ? unusable(pack.name.spare, .damaged) : nil
+    }
+
+    /// The packs of a backup that the listing shows as missing, or with a wrong length.
+    public func absences(in index: BackupIndex) -> [UnusableFile] { index.packs.compactMap(absence) }
+
+    private func absence(of pack: Pack) -> UnusableFile? {
+        guard let length = lengths[pack.name] else { return unusable(pack.name, .missing) }
+        guard length != pack.bytes else { return nil }
+        return unusable(pack.name, length < pack.bytes ? .cutOff(bytes: length, of: pack.bytes) : .damaged)
     }
 
     /// Reads an index; `nil` if it is unusable.
@@ -64,8 +134,7 @@ public struct BackupArchive: Sendable {
     }
 
     /// All entries of a pack, current or not, with their contents.
-    func contents(of pack: Pack, key: MasterKey?) async throws -> [(entry: PackEntry, bytes: [UInt8])] {
-        let file: [UInt8] = try await file(of: pack)
+    func contents(of pack: Pack, file: [UInt8], key: MasterKey?) throws -> [(entry: PackEntry, bytes: [UInt8])] {
         let seal = FileSeal(key, salt: pack.salt)
         return try table(file[pack.tableOffset...], of: pack, seal).map { entry in
             (
@@ -75,9 +144,31 @@ public struct BackupArchive: Sendable {
         }
     }
 
+    /// Reads a pack's table. A lenient archive turns to the spare.
     func table(of pack: Pack, key: MasterKey?) async throws -> [PackEntry] {
-        let segment: [UInt8] = try await read(pack, pack.tableOffset..<pack.bytes)
-        return try table(segment[...], of: pack, FileSeal(key, salt: pack.salt))
+        let seal = FileSeal(key, salt: pack.salt)
+        do {
+            if isLenient, try await isForeign(pack) { throw unusable(pack.name, .damaged) }
+            return try table(try await read(pack, pack.table)[...], of: pack, seal)
+        } catch is UnusableFile where isLenient {
+            return try table(try await whole(pack.name.spare)[...], of: pack, seal)
+        }
+    }
+
+    /// Whether another pack has taken this one's name. Without a key, its entries would pass their checksums.
+    func isForeign(_ pack: Pack) async throws -> Bool {
+        guard lengths[pack.name] ?? 0 >= FileSeal.headerBytes else { return false }
+        let header: [UInt8]? = try await target.read("\(pack.name)", 0..<FileSeal.headerBytes)
+        return FileSeal.isHeader(header ?? [], ofOtherThan: pack.salt)
+    }
+
+    func isWhole(_ entry: PackEntry, in pack: Pack, key: MasterKey?) async throws -> Bool {
+        do {
+            _ = try await content(of: entry, in: pack, key: key)
+            return true
+        } catch is UnusableFile {
+            return false
+        }
     }
 
     func content(of entry: PackEntry, in pack: Pack, key: MasterKey?) async throws -> [UInt8] {
@@ -98,11 +189,14 @@ public struct BackupArchive: Sendable {
     }
 
     private func read(_ pack: Pack, _ range: Range<Int>) async throws -> [UInt8] {
-        guard let length = lengths[pack.name] else { throw unusable(pack.name, .missing) }
-        guard length == pack.bytes else {
-            throw unusable(pack.name, length < pack.bytes ? .cutOff(bytes: length, of: pack.bytes) : .damaged)
-        }
+        if let fault = absence(of: pack), !isLenient || range.upperBound > lengths[pack.name] ?? 0 { throw fault }
         return try await read(pack.name, range)
+    }
+
+    private func whole(_ name: FileName) async throws -> [UInt8] {
+        guard let length = lengths[name] else { throw unusable(name, .missing) }
+        guard length <= BackupIndex.bytesMax else { throw unusable(name, .damaged) }
+        return try await read(name, 0..<length)
     }
 
     private func read(_ name: FileName, _ range: Range<Int>) async throws -> [UInt8] {

@@ -8,8 +8,21 @@ public protocol BackupTarget: Sendable, CustomStringConvertible {
     func write(_ name: String, _ bytes: [UInt8]) async throws
     /// Deletes a file. It may be missing.
     func delete(_ name: String) async throws
-    /// Makes this process the only writer, or confirms that it still is. A writer calls it at least every few minutes.
+    /// Makes this process the only writer, or confirms that it still is.
     func lock() async throws
+    /// Confirms the lock if this process has taken it. A writer calls it at least every few minutes.
+    func renewLock() async throws
     /// Lets others write again.
     func unlock() async throws
+}
+
+extension BackupTarget {
+    /// A lock that cannot run out needs nothing.
+    public func renewLock() async throws {}
+
+    /// Deletes indexes before packs, the oldest first, so that an interruption leaves no backup without its packs.
+    func delete(_ names: [FileName]) async throws {
+        func rank(_ name: FileName) -> (Int, Int, Int) { (name.pack == nil ? 0 : 1, name.number, name.isSpare ? 0 : 1) }
+        for name in names.sorted(by: { rank($0) < rank($1) }) { try await delete("\(name)") }
+    }
 }

@@ -52,10 +52,15 @@ public actor BucketTarget: BackupTarget {
         try await put(name, bytes)
     }
 
-    /// Deletes a file, if this process still has the lock.
+    /// Deletes a file, unless this process has lost its lock.
     public func delete(_ name: String) async throws {
-        try await lock()
+        try await renewLock()
         try await remove(name)
+    }
+
+    /// Renews the lock if this process has taken it.
+    public func renewLock() async throws {
+        if renewedAt != nil { try await lock() }
     }
 
     /// Takes or renews the lock.

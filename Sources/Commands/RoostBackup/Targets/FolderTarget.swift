@@ -115,7 +115,8 @@ public actor FolderTarget: BackupTarget {
             try list().values.reduce(bytes, +) > space.freeBytes / 100
         else { return }
         throw BackupError.target(
-            description, reason: "the node needs the space that is left on this disk. Free some, or use another disk")
+            description,
+            reason: "the node needs the space that is left on this disk. Use another disk, or roost backup prune")
     }
 
     private func path(_ name: String) -> String { "\(description)/\(name)" }
@@ -133,7 +134,9 @@ public actor FolderTarget: BackupTarget {
     private func failure(_ path: String, _ code: Int32) -> BackupError {
         let reason: String =
             switch code {
-            case ENOSPC, EDQUOT: "no space is left on its disk. Earlier backups are whole. Free some space"
+            case ENOSPC, EDQUOT:
+                "no space is left on its disk. Earlier backups are unchanged. Free some space, or delete older ones: "
+                    + "roost backup prune \(description) --keep N"
             case ENOTDIR: "it is not a folder. Name the folder of the backups"
             case EACCES: "permission denied. Run this command as root or as the owner"
             default: String(cString: strerror(code))

@@ -16,17 +16,22 @@ extension BackupCommand {
         ]
 
         @OptionGroup var options: TargetOptions
-        @Option(help: "How many backups stay. (default: as in the last run, at first \(BackupRun.keptDefault))")
-        var keep: Int?
+        @OptionGroup var keeping: KeepOptions
         @Flag(help: "Fetch everything, and build on no earlier backup.")
         var full = false
         @Flag(help: "Leave out the files that users have sent.")
         var withoutMedia = false
         @Option(help: ArgumentHelp("The share of the time in which it works. 100 never rests.", valueName: "percent"))
         var pace = "50"
+        @Option(
+            help: ArgumentHelp(
+                "How much of the older files to read again, such as 500M or 0. (default: 4G, or a thirtieth if more)",
+                valueName: "bytes"))
+        var recheck: String?
         @OptionGroup var node: NodeOption
 
         private var percent: Int { Int(pace.filter { !"% ".contains($0) }) ?? 0 }
+        private var place: String { options.isBucket ? options.bucketURL : URL(filePath: options.target).path }
 
         func validate() throws {
             guard !Create.verbs.contains(options.target) else {
@@ -34,60 +39,86 @@ extension BackupCommand {
                     "There is no such command: see roost backup --help. For a folder, write ./\(options.target)")
             }
             guard (1...100).contains(percent) else { throw ValidationError("--pace must be 1 to 100 percent.") }
-            guard (1...BackupIndex.keptMax).contains(keep ?? 1) else {
-                throw ValidationError("--keep must be 1 to \(BackupIndex.keptMax).")
-            }
+            _ = try recheckBytes()
+        }
+
+        private func recheckBytes() throws -> Int? {
+            guard let recheck else { return nil }
+            guard let amount = Quantity(recheck), let bytes = amount.unit.isEmpty ? amount.amount : amount.bytes,
+                bytes < 0x1p60
+            else { throw ValidationError("--recheck must be an amount of bytes, such as 500M or 0.") }
+            return Int(bytes)
         }
 
         func run() async throws {
             // A limit on the size of files then fails the write, and the run can clean up.
             signal(SIGXFSZ, SIG_IGN)
             if percent < 100 { Create.lowerPriority() }
-            try await options.open { opened in
-                let found: NodeOption.Found = try await node.find(toChange: true)
-                let folder = opened.target as? FolderTarget
-                try await folder?.spare(found.directory)
-                try await found.withAdmin(opened.patience) { try await save(opened, $0) }
-                if await folder?.sharesDisk == true {
-                    opened.display.warn("The backup is on the same disk as the node. Copy it to another machine.")
+            let display = BackupDisplay(isJSON: options.json)
+            let herald = BackupHerald(target: place, display: display)
+            var isAccountLacking: Bool = false
+            do {
+                try await options.open(showingOn: display) { opened in
+                    let found: NodeOption.Found = try await node.find(toChange: true)
+                    try await (opened.target as? FolderTarget)?.spare(found.directory)
+                    try await found.withAdmin(opened.patience) {
+                        isAccountLacking = try await !save(opened, $0, herald).accounts.isEmpty
+                    }
                 }
+            } catch {
+                if error as? ExitCode != BackupDisplay.busy {
+                    await herald.tell(node, ofFailure: display.failure ?? "\(error)")
+                }
+                throw error
             }
+            if isAccountLacking { throw ExitCode.failure }
         }
 
-        private func save(_ opened: TargetOptions.Opened, _ admin: AdminClient) async throws {
-            let facts: ClusterFacts = try await ClusterRestoration(admin: admin).facts()
+        /// Returns what the backup lacks.
+        private func save(
+            _ opened: TargetOptions.Opened, _ admin: AdminClient, _ herald: BackupHerald
+        ) async throws -> BackupGaps {
+            let accounts = ClusterAccounts(admin: admin, repairWait: try TargetOptions.limit(ofWait: options.wait))
             var run = BackupRun(
-                to: opened.target, accounts: ClusterAccounts(admin: admin),
+                to: opened.target, cluster: ClusterRestoration(admin: admin), accounts: accounts,
                 files: withoutMedia ? nil : ClusterFiles(admin: admin), observer: opened.display)
-            (run.keys, run.keep, run.isFull, run.pacePercent) = (opened.keys, keep, full, percent)
+            (run.keys, run.change, run.isFull, run.pacePercent) = (opened.keys, keeping.change, full, percent)
+            run.recheckBytes = try recheckBytes()
             let now = WallTime(clamping: UInt64(Date().timeIntervalSince1970 * 1000))
-            let report = BackupReport(try await run.run(facts, now: now))
-            await tell(admin, of: report, opened)
+            let outcome: BackupRun.Outcome = try await run.run(now: now)
+            var report = BackupReport(outcome.index)
+            (report.pruned, report.recheckedBytes) = (outcome.pruned.map(PruneReport.init), outcome.recheckedBytes)
+            if let hold = report.pruned?.hold {
+                // The status shows an open loss anyway, and must end with its acceptance.
+                if outcome.pruned?.hold == .openLoss { opened.display.remark(hold) } else { opened.display.warn(hold) }
+            }
+            report.isOnNodeDisk = await (opened.target as? FolderTarget)?.sharesDisk
+            if report.isOnNodeDisk == true {
+                opened.display.remark("The backup is on the same disk as the node. Copy it to another machine.")
+            }
+            report.hasBegunAnew = await herald.tell(admin, of: report)
+            report.warnings = opened.display.warnings
+            try opened.display.result(report, text: text(of: report, in: "\(opened.target)"))
+            return report.lacks ?? BackupGaps()
+        }
+
+        private func text(of report: BackupReport, in target: String) -> String {
+            let older: Int = report.bytes - report.writtenBytes
+            let reading: String =
+                older == 0
+                ? "" : " It read \(ByteCount.text(report.recheckedBytes ?? 0)) of the older part again."
             let secrecy: String =
                 report.key.map { "It is encrypted with key \($0). Keep a copy of the key on another machine." }
                 ?? "It is not encrypted, and contains the cluster's secrets. To encrypt, use --key."
-            try opened.display.result(
-                report,
-                text: """
-                    Backup \(report.number) in \(opened.target) has \(report.contents).
-                    This run wrote \(ByteCount.text(report.writtenBytes)) of its \(ByteCount.text(report.bytes)).
-                    \(secrecy)
-                    """)
-        }
-
-        private func tell(_ admin: AdminClient, of report: BackupReport, _ opened: TargetOptions.Opened) async {
-            struct Notice: Encodable {
-                let target: String
-                let bytes: Int
-                let accounts: Int
-            }
-            let place: String = opened.target is FolderTarget ? URL(filePath: options.target).path : "\(opened.target)"
-            do {
-                try await admin.post(
-                    "/admin/v1/last-backup", json: Notice(target: place, bytes: report.bytes, accounts: report.users))
-            } catch {
-                opened.display.warn("The backup is complete, but the cluster does not know its age: \(error)")
-            }
+            var lines: [String] = ["Backup \(report.number) in \(target) has \(report.contents)."]
+            lines += report.reservations
+            lines += [
+                "This run wrote \(ByteCount.text(report.writtenBytes)) of its \(ByteCount.text(report.bytes))."
+                    + reading,
+                "Not checked: whether all of it can be read back. roost backup verify does that.",
+            ]
+            lines += report.pruned?.lines() ?? []
+            return (lines + [secrecy]).joined(separator: "\n")
         }
 
         /// On Linux each thread has its own priority, and passes it on to new ones.

@@ -17,7 +17,7 @@ struct BackupCommand: AsyncParsableCommand {
 
             Exit codes: 0 done, 1 failed, 2 a backup is unusable, 64 wrong usage, 75 another backup is running.
             """,
-        subcommands: [Create.self, Verify.self, List.self], defaultSubcommand: Create.self)
+        subcommands: [Create.self, Verify.self, List.self, Prune.self], defaultSubcommand: Create.self)
 
     struct Verify: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -36,15 +36,24 @@ struct BackupCommand: AsyncParsableCommand {
                 var listing = BackupListing()
                 for verdict in verdicts.reversed() {
                     if let index = verdict.index, verdict.faults.isEmpty { listing.backups.append(BackupReport(index)) }
-                    for fault in verdict.faults { listing.add(fault, of: verdict.number) }
+                    for fault in verdict.faults + verdict.flaws { listing.add(fault, of: verdict.number) }
                 }
-                try opened.display.result(
-                    listing,
-                    text: listing.backups.isEmpty ? "No backup has passed." : "These are whole:\n\(listing.table)")
-                let needsNew: Bool = verdicts.first?.faults.contains(where: \.isLost) ?? false
-                try listing.requireNoFault(
-                    advice: needsNew ? "If the cluster still runs, make a new backup with --full." : nil)
+                let passed: String = "These were read in full, and can be restored:\n\(listing.table)"
+                try opened.display.result(listing, text: listing.backups.isEmpty ? "No backup has passed." : passed)
+                try listing.requireNoFault(advice: Verify.advice(after: verdicts))
             }
+        }
+
+        private static func advice(after verdicts: [BackupCheck.Verdict]) -> [String] {
+            let needsNew: Bool = verdicts.first?.faults.contains(where: \.isLost) ?? false
+            let isPartial: Bool = verdicts.contains { $0.index != nil && $0.faults.contains(where: \.isLost) }
+            let hasFlaws: Bool = verdicts.contains { !$0.flaws.isEmpty }
+            let advice: [(Bool, String)] = [
+                (needsNew, "If the cluster still runs, make a new backup with --full."),
+                (isPartial, "roost restore --partial restores all that is whole of a damaged backup."),
+                (hasFlaws, "A restore needs only one of an index and its spare, and no spare of a whole pack."),
+            ]
+            return advice.filter { $0.0 }.map { $0.1 }
         }
     }
 
@@ -58,14 +67,17 @@ struct BackupCommand: AsyncParsableCommand {
                 let archive = try await BackupArchive(opened.target, keys: opened.keys)
                 if archive.numbers.isEmpty { throw BackupError.noBackup(target: "\(opened.target)", number: nil) }
                 var listing = BackupListing()
-                for number in archive.numbers.reversed() {
-                    do {
-                        listing.backups.append(BackupReport(try await archive.index(number)))
-                    } catch let file as UnusableFile {
-                        listing.add(file, of: number)
-                    }
+                let catalog = try await BackupCatalog(archive) { index in
+                    listing.backups.insert(BackupReport(index), at: 0)
+                    if let flaw = index.flaw { listing.add(flaw, of: index.number) }
                 }
-                try opened.display.result(listing, text: listing.table)
+                let damaged = Set<Int>(catalog.backups.filter(\.isDamaged).map(\.number))
+                for place in listing.backups.indices where damaged.contains(listing.backups[place].number) {
+                    listing.backups[place].isDamaged = true
+                }
+                for (number, file) in catalog.unusable.reversed() { listing.add(file, of: number) }
+                try opened.display.result(
+                    listing, text: "\(listing.table)\nNot checked: their contents. roost backup verify reads them.")
                 try listing.requireNoFault()
             }
         }

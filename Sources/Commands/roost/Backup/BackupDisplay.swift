@@ -8,7 +8,7 @@ import Synchronization
 final class BackupDisplay: BackupObserver {
     static let unusable = ExitCode(2)
     /// `EX_TEMPFAIL` of sysexits.h.
-    private static let busy = ExitCode(75)
+    static let busy = ExitCode(75)
     private static let redrawPause = Duration.milliseconds(200)
     private static let warningsMax = 100
 
@@ -17,7 +17,9 @@ final class BackupDisplay: BackupObserver {
         var stage: BackupProgress.Stage?
         var began: ContinuousClock.Instant = .now
         var drawn: ContinuousClock.Instant = .now
-        var warnings: Set<String> = []
+        var warnings: [String] = []
+        var lasting: [String] = []
+        var failure: String?
     }
 
     private let isJSON: Bool
@@ -45,9 +47,22 @@ final class BackupDisplay: BackupObserver {
         }
     }
 
+    /// All that it has shown.
+    var warnings: [String] { state.withLock { $0.warnings } }
+    /// Those for the cluster's status.
+    var lastingWarnings: [String] { state.withLock { $0.lasting } }
+    /// The error with which the command has ended.
+    var failure: String? { state.withLock { $0.failure } }
+
     func warn(_ text: String) {
+        state.withLock { if $0.lasting.count < BackupDisplay.warningsMax { $0.lasting.append(text) } }
+        remark(text)
+    }
+
+    func remark(_ text: String) {
         state.withLock { state in
-            guard state.warnings.count < BackupDisplay.warningsMax, state.warnings.insert(text).inserted else { return }
+            guard state.warnings.count < BackupDisplay.warningsMax, !state.warnings.contains(text) else { return }
+            state.warnings.append(text)
             state.lines.close()
             Output.warning("Warning: \(text)")
             if state.warnings.count == BackupDisplay.warningsMax { Output.warning("Further warnings are not shown.") }
@@ -68,11 +83,15 @@ final class BackupDisplay: BackupObserver {
     func end(with error: any Error) -> ExitCode {
         state.withLock { $0.lines.close() }
         if let code = error as? ExitCode { return code }
+        state.withLock { $0.failure = "\(error)" }
         BackupDisplay.complain("Error: \(error)")
         switch error {
         case let file as UnusableFile:
             let advice = " Copy the file again, or find a whole backup with roost backup verify and use its --number."
             Output.warning("Nothing was changed." + (file.isLost ? advice : ""))
+            if file.isLost, file.path.hasSuffix(".pack") {
+                Output.warning("To restore all that is whole of this backup, and list the rest, add --partial.")
+            }
             return BackupDisplay.unusable
         case BackupError.noBackup, BackupError.noFolder: return BackupDisplay.unusable
         case BackupError.busy: return BackupDisplay.busy

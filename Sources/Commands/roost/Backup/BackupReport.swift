@@ -16,15 +16,41 @@ struct BackupReport: Encodable {
     let files: Int
     let bytes: Int
     let writtenBytes: Int
+    /// `nil` if the backup does not say.
+    var lacks: BackupGaps?
+    let isWithoutMedia: Bool?
+    let hadOpenLoss: Bool?
+    /// Only in a list: whether a file of it is known to be lost.
+    var isDamaged: Bool?
+    /// These only after a run.
+    var pruned: PruneReport?
+    var recheckedBytes: Int?
+    var isOnNodeDisk: Bool?
+    var hasBegunAnew: Bool?
+    var warnings: [String]?
 
-    init(_ index: BackupIndex) {
+    init(_ index: BackupIndex, counts: BackupCounts? = nil) {
         number = index.number
         time = Date(timeIntervalSince1970: TimeInterval(index.time.seconds)).formatted(.iso8601)
         cluster = "\(index.facts.origin)"
         key = index.keyID.map { "\($0)" }
-        (users, groups) = (index.counts.users, index.counts.groups)
-        (messages, files) = (index.counts.messages, index.counts.files)
         (bytes, writtenBytes) = (index.bytes, index.writtenBytes)
+        (isWithoutMedia, hadOpenLoss) = (index.notes?.isWithoutMedia, index.notes.map { $0.lost != nil })
+        lacks = index.notes?.lacks
+        let counts: BackupCounts = counts ?? index.counts
+        (users, groups, messages, files) = (counts.users, counts.groups, counts.messages, counts.files)
+    }
+
+    /// What a reader of its counts must know as well.
+    var reservations: [String] {
+        let parts: [String?] = [
+            lacks.flatMap { $0.isEmpty ? nil : "lacks \($0.summary) that its run could not read" },
+            hadOpenLoss == true ? "was made after the cluster had lost data" : nil,
+            isWithoutMedia == true ? "was made without media" : nil,
+            isDamaged == true ? "needs a file that is damaged or missing: see roost backup verify" : nil,
+            lacks == nil ? "does not say whether its run could read everything" : nil,
+        ]
+        return parts.compactMap { $0 }.map { "Backup \(number) \($0)." }
     }
 
     var shownTime: String { "\(time.prefix(10)) \(time.dropFirst(11).dropLast()) UTC" }
@@ -61,17 +87,18 @@ struct BackupListing: Encodable {
             ]
         }
         let headings: [String] = ["NUMBER", "TIME", "USERS", "GROUPS", "MESSAGES", "FILES", "SIZE", "WRITTEN", "KEY"]
-        return rows.isEmpty ? "" : TextTable(headings, rows).lines.joined(separator: "\n")
+        guard !rows.isEmpty else { return "" }
+        return (TextTable(headings, rows).lines + backups.flatMap(\.reservations)).joined(separator: "\n")
     }
 
     /// Names each unusable file once, and then fails.
-    func requireNoFault(advice: String? = nil) throws {
+    func requireNoFault(advice: [String] = []) throws {
         guard !faults.isEmpty else { return }
         for (text, same) in Dictionary(grouping: faults, by: \.text).sorted(by: { $0.key < $1.key }) {
             Output.warning(
                 "Error: \(text) Backups that need it: \(same.map { "\($0.number)" }.joined(separator: ", "))")
         }
-        if let advice { Output.warning(advice) }
+        for line in advice { Output.warning(line) }
         throw BackupDisplay.unusable
     }
 }

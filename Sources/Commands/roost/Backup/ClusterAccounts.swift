@@ -17,24 +17,41 @@ final class ClusterAccounts: BackupAccounts {
     private let admin: AdminClient
     private let latest = Mutex<SlotListing?>(nil)
     private let target = Mutex<EpochRecord?>(nil)
+    /// How long a read waits for the nodes to repair an account, or to give it up.
+    private let repairWait: Mutex<Duration>
 
-    init(admin: AdminClient) { self.admin = admin }
+    init(admin: AdminClient, repairWait: Duration = .zero) {
+        self.admin = admin
+        self.repairWait = Mutex(repairWait)
+    }
 
     func list(_ slot: Int) async throws -> [(name: String, version: UInt64)] {
         try await listing(of: Slot(slot)).accounts.map { ($0.whole.text, $0.version) }
     }
 
     func read(_ names: [String], slot: Int) async throws -> [(name: String, bytes: [UInt8])] {
-        let wanted: [Address] = names.compactMap { Address($0) }
+        var wanted: [Address] = names.compactMap { Address($0) }
         var known: SlotListing? = latest.withLock { $0?.slot == Slot(slot) ? $0 : nil }
         var attempts: Int = 1
+        let end: ContinuousClock.Instant = .now + repairWait.withLock { $0 }
         while true {
             let listed: SlotListing = if let known { known } else { try await listing(of: Slot(slot)) }
             do {
                 var export = SlotExport(wanted, in: listed)
                 while let call = export.call { try export.answered(try await perform(call)) }
                 return try export.result(for: wanted).map { ($0.whole.text, $0.encode()) }
-            } catch  where attempts < ClusterAccounts.readsMax && ClusterAccounts.isOfOneOwner(error) {
+            } catch BackupFailure.unreadable where wanted.count > 1 {
+                // The caller asks for the rest again, so this ends at the damaged one.
+                (known, wanted) = (listed, Array(wanted.prefix(wanted.count / 2)))
+            } catch BackupFailure.unreadable {
+                guard .now < end else {
+                    // Nodes that did not repair this one get little time for each further one.
+                    repairWait.withLock { $0 = min($0, .seconds(1)) }
+                    throw BackupError.unreadable(account: names.first ?? "")
+                }
+                try await Task.sleep(for: .milliseconds(500))
+                known = nil
+            } catch ClientError.refused(_, _, code: "NODE_DEAD", _) where attempts < ClusterAccounts.readsMax {
                 try await Task.sleep(for: .seconds(attempts))
                 (known, attempts) = (nil, attempts + 1)
             }
@@ -79,10 +96,5 @@ final class ClusterAccounts: BackupAccounts {
     private func perform(_ call: BackupCall) async throws -> [BackupCall.Answer] {
         let path: String = call.writes ? "/admin/v1/restore/accounts" : "/admin/v1/backup/accounts"
         return try BackupCallCodec.answers(in: try await admin.post(path, bytes: BackupCallCodec.encode(call)))
-    }
-
-    private static func isOfOneOwner(_ error: any Error) -> Bool {
-        if case ClientError.refused(_, _, let code, _) = error { return code == "NODE_DEAD" }
-        return error as? BackupFailure == .unreadable
     }
 }

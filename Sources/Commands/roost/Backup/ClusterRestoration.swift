@@ -2,6 +2,7 @@ import Foundation
 import RoostBackup
 import RoostConnection
 import RoostCore
+import RoostOverview
 import RoostServer
 
 /// The cluster as a whole, over the admin port.
@@ -24,6 +25,45 @@ struct ClusterRestoration: BackupCluster {
         return ClusterFacts(
             cluster: cluster, origin: origin, generation: answer.generation, slots: answer.slots,
             clusterVersion: answer.clusterVersion)
+    }
+
+    func losses() async -> ClusterLosses {
+        let answer: LossesAnswer
+        do {
+            answer = try await admin.get("/admin/v1/losses", as: LossesAnswer.self)
+        } catch ClientError.refused(_, status: 404, _, _) {
+            return .unknown("the node's release records no losses. Upgrade it, or use roost backup prune --force")
+        } catch {
+            return .unknown("\(error)")
+        }
+        guard answer.losses.isEmpty else {
+            let lost: [LostData] = answer.losses.map(\.lost)
+            return .open(
+                BackupGaps(
+                    accounts: Set(lost.flatMap(\.accounts)), files: Set(lost.flatMap(\.files)),
+                    hasUnknown: lost.contains { $0.holdsAllNames || !$0.unknownSlots.isEmpty }))
+        }
+        guard !answer.isComplete else { return .absent }
+        let doubts: [String] =
+            answer.unreached.map { "\($0) does not answer" } + answer.repairing.map { "\($0) repairs its log" }
+        return .unknown(doubts.isEmpty ? "see roost losses" : doubts.joined(separator: ", "))
+    }
+
+    func recordLoss(of gaps: BackupGaps) async throws -> Bool {
+        // The record takes fewer names than these requests have, and then notes that there are more.
+        let (requestsMax, namesMax): (Int, Int) = (20, 100)
+        let (accounts, files): ([String], [String]) = (gaps.accounts.sorted(), gaps.files.sorted())
+        do {
+            for start in stride(from: 0, to: max(1, accounts.count, files.count), by: namesMax).prefix(requestsMax) {
+                let part = BackupGaps(
+                    accounts: Set(accounts.dropFirst(start).prefix(namesMax)),
+                    files: Set(files.dropFirst(start).prefix(namesMax)), hasUnknown: gaps.hasUnknown)
+                try await admin.post("/admin/v1/restore/losses", json: part)
+            }
+            return true
+        } catch ClientError.refused(_, status: 404, _, _) {
+            return false
+        }
     }
 
     func checkRestore(of facts: ClusterFacts, backupAt: WallTime) async throws {

@@ -13,6 +13,8 @@ struct RestoreCommand: AsyncParsableCommand {
             `roost init`: an empty cluster that serves tells devices that they are logged out. The restore checks the \
             whole backup before it writes. If it is interrupted, run it again.
 
+            To go back on a host that has data, begin with: roost setup --restore --set-aside
+
             What happened after the backup is lost. Accounts and devices that were removed since then come back.
 
             Exit codes: 0 done, 1 failed, 2 the backup is unusable, 64 wrong usage.
@@ -27,6 +29,8 @@ struct RestoreCommand: AsyncParsableCommand {
     var slots: Int?
     @Flag(help: "Let a region serve without the others: in a drill, or if all regions are lost.")
     var alone: Bool = false
+    @Flag(help: "If the backup is damaged, restore all that is whole, and list the rest.")
+    var partial: Bool = false
     @OptionGroup var node: NodeOption
 
     func validate() throws {
@@ -44,22 +48,49 @@ struct RestoreCommand: AsyncParsableCommand {
             let index: BackupIndex = try await archive.chosen(number)
             let report = BackupReport(index)
             opened.display.say("Backup \(report.number) of \(report.shownTime) has \(report.contents).")
+            for line in report.reservations { opened.display.say(line) }
             var region: String?
+            var outcome: RestoreRun.Outcome?
             try await node.find(toChange: true).withAdmin(opened.patience) { admin in
                 let interruption = Interruption(
                     saying: "\nThe restore is not complete. Run the command again, with --number \(index.number).")
                 defer { interruption.end() }
                 let cluster = ClusterRestoration(admin: admin, expect: expect, slots: slots, isAlone: alone)
-                try await RestoreRun(
+                var run = RestoreRun(
                     from: archive, cluster: cluster,
                     accounts: ClusterAccounts(admin: admin), files: ClusterFiles(admin: admin), observer: opened.display
-                ).run(index)
+                )
+                run.isPartial = partial
+                outcome = try await run.run(index)
                 if index.facts.clusterVersion >= EpochRecord.regionsVersion { region = try await cluster.finish() }
             }
-            try opened.display.result(report, text: "The cluster is restored. Devices go on without a new login.")
+            var restored = BackupReport(index, counts: outcome?.counts)
+            let gaps: BackupGaps = outcome?.gaps ?? BackupGaps()
+            if !gaps.isEmpty {
+                restored.lacks = gaps
+                opened.display.warn(RestoreCommand.advice(on: gaps, isRecorded: outcome?.isRecorded == true))
+            }
+            restored.warnings = opened.display.warnings
+            try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
             opened.display.say(RestoreCommand.losses(since: report.shownTime))
         }
+    }
+
+    private static func text(of report: BackupReport, lacking gaps: BackupGaps) -> String {
+        guard !gaps.isEmpty else { return "The cluster is restored. Devices go on without a new login." }
+        var lines: [String] = ["The cluster is restored in part, with \(report.contents). Missing or outdated:"]
+        lines += gaps.accounts.sorted().map { "  the account \($0)" } + gaps.files.sorted().map { "  the file \($0)" }
+        if gaps.hasUnknown { lines.append("  accounts or files whose names are lost too") }
+        return lines.joined(separator: "\n")
+    }
+
+    private static func advice(on gaps: BackupGaps, isRecorded: Bool) -> String {
+        let next: String =
+            isRecorded
+            ? "Lost names stay closed until you accept the loss: see roost losses."
+            : "The node's release records no losses, so anybody who may sign up can take a lost name. Keep this list."
+        return "The restore lacks \(gaps.summary). \(next)"
     }
 
     private static func linkAdvice(for region: String) -> String {

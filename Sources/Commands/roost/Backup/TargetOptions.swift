@@ -37,6 +37,12 @@ struct TargetOptions: ParsableArguments {
         let display: BackupDisplay
     }
 
+    var isBucket: Bool { target.lowercased().hasPrefix(TargetOptions.scheme) }
+    /// The same for each way to write it.
+    var bucketURL: String {
+        TargetOptions.scheme + target.dropFirst(TargetOptions.scheme.count).split(separator: "/").joined(separator: "/")
+    }
+
     func validate() throws {
         _ = try Self.limit(ofWait: wait)
         guard try place() == nil else { return }
@@ -51,11 +57,11 @@ struct TargetOptions: ParsableArguments {
     }
 
     /// Runs a command's work, and gives its failures their exit codes.
-    func open(_ work: (Opened) async throws -> Void) async throws {
-        let display = BackupDisplay(isJSON: json)
+    func open(showingOn given: BackupDisplay? = nil, _ work: (Opened) async throws -> Void) async throws {
+        let display: BackupDisplay = given ?? BackupDisplay(isJSON: json)
         let keys: Keyring? = try key.map { try KeyFile($0).keyring() }
         let patience = Patience(limit: try Self.limit(ofWait: wait)) { [wait] in
-            display.warn("\($0). Trying again for \(wait).")
+            display.remark("\($0). Trying again for \(wait).")
         }
         let (target, exchange) = try connect(patience)
         do {
@@ -76,7 +82,7 @@ struct TargetOptions: ParsableArguments {
 
     /// The parts of an S3 URL; `nil` for a folder.
     private func place() throws -> (bucket: String, folders: [String])? {
-        guard target.lowercased().hasPrefix(TargetOptions.scheme) else { return nil }
+        guard isBucket else { return nil }
         let parts: [String] = target.dropFirst(TargetOptions.scheme.count).split(separator: "/").map(String.init)
         guard let bucket = parts.first, S3Bucket(name: bucket, endpoint: "", region: "r", style: .path) != nil else {
             throw ValidationError("The name of a bucket has 3 to 63 of a-z 0-9 . - A server goes in --s3-endpoint.")

@@ -34,6 +34,7 @@ struct LossesCommand: AsyncParsableCommand {
 
         private static let causes: [String: String] = [
             "damagedLog": "a damaged log", "damagedFile": "damaged files", "lostOwners": "owners that were given up",
+            "incompleteBackup": "the backup that was restored lacked it",
             Loss.lostRecord: "the record of losses is itself damaged or missing",
         ]
 

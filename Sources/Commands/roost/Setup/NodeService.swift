@@ -89,6 +89,17 @@ struct NodeService {
         }
     }
 
+    /// Stops the service. The operator stops a node that systemd does not run.
+    func stop() throws {
+        if isManaged { try systemctl("stop") }
+    }
+
+    /// The folder of the files, if the unit names one.
+    var mediaOfUnit: String? {
+        guard isManaged else { return nil }
+        return property("Environment").firstMatch(of: #/\bROOST_MEDIA_DATA=([^\s"]+)/#).map { String($0.1) }
+    }
+
     private func systemctl(_ verb: String) throws {
         let answer = Output.capture(["systemctl", verb, NodeService.unit])
         guard answer.isSuccess else { throw failure(answer.text) }

@@ -3,6 +3,7 @@ import Foundation
 import RoostConnection
 import RoostCore
 import RoostOperator
+import RoostOverview
 import RoostServer
 import RoostStorage
 
@@ -20,9 +21,11 @@ extension SetupCommand {
         }
         let service = NodeService(files: files, data: settings.dataDirectory)
         try refuseOtherHistory(settings, service, isNew: draft != nil)
+        try refuseRestoreOverData(service)
         let certificate: Data? = try ownCertificate()
         try await check(settings, service)
         if let certificate { try files.write(certificate, to: files.certificate) }
+        if setAside { try setDataAside(settings, service) }
         if restore, !service.hasRing { try files.write(Data(), to: files.restoreMark) }
         try await install(settings, draft: draft, service)
         if awaitsRestore, !service.hasRing { return printRestoreSteps(service) }
@@ -31,6 +34,9 @@ extension SetupCommand {
         if !service.hasRing {
             try await InitCommand.parse(["--data", service.data, "--slots", "\(slots)"]).run()
             _ = try await node.post("/admin/v1/sign-up", ["mode": settings.signUp], as: SignUpState.self)
+        }
+        if awaitsRestore, try await Overview.fetch(from: node).restoringSinceMs != nil {
+            throw Refused("The restore is not complete, so nobody is served. See roost status --check.")
         }
         _ = try await remember(node)
         try await awaitCertificate(node)
@@ -48,10 +54,35 @@ extension SetupCommand {
 
     private var awaitsRestore: Bool { restore || files.exists(files.restoreMark) }
 
+    /// With the mark, the ring is that of the restore for which an earlier run has waited.
+    private func refuseRestoreOverData(_ service: NodeService) throws {
+        guard restore, !setAside, service.hasRing, !files.exists(files.restoreMark) else { return }
+        let config: String = files.isStandard ? "" : " --config \(files.settings)"
+        throw Refused(
+            """
+            \(service.data) has the data of a cluster, so nothing was changed. To go back to a backup on this host:
+              roost backup verify BACKUP
+              (stop the nodes on all other hosts)
+              roost setup --restore --set-aside\(config)
+              roost restore BACKUP --expect 1 --data \(service.data)
+              roost setup\(config)
+            --set-aside stops the service and moves the present data to another folder. It deletes nothing.
+            """)
+    }
+
+    private func setDataAside(_ settings: NodeSettings, _ service: NodeService) throws {
+        // An earlier run has done it, and the node waits.
+        guard service.hasRing || !files.exists(files.restoreMark) else { return }
+        try service.stop()
+        let media: String? = service.mediaOfUnit ?? settings.given["media-data"]
+        let shelf = DataShelf(data: service.data, media: media?.isEmpty == false ? media : nil)
+        for place in try shelf.setAside() { print("The data so far is in \(place). Delete it when all works again.") }
+    }
+
     private func printRestoreSteps(_ service: NodeService) {
         print(
             """
-            The node waits for a backup, and so do people's devices. Restore it, then run this command again:
+            The node waits for a backup, and so do people's devices. Restore it, then run roost setup again:
               roost restore BACKUP --expect 1 --data \(service.data)
             To do without a backup, delete \(files.restoreMark) and leave out --restore.
             """)

@@ -27,6 +27,8 @@ struct SetupCommand: AsyncParsableCommand {
     var replace = false
     @Flag(help: "Start the node without a cluster, for roost restore. Devices wait meanwhile.")
     var restore = false
+    @Flag(help: "With --restore: stop the node, and move its data to a folder beside the data directory.")
+    var setAside: Bool = false
     @Option(help: ArgumentHelp("The directory of another ACME authority.", valueName: "url"))
     var acmeDirectory: String?
     @Option(help: ArgumentHelp("Where the authority reaches you.", valueName: "e-mail"))
@@ -66,6 +68,7 @@ struct SetupCommand: AsyncParsableCommand {
             (domain?.hasPrefix("roost-join-") != true, "put --join before a token"),
             (join != nil || !replace, "--replace needs --join"),
             (join == nil || !restore, "restore on the first host, then let the others join without --restore"),
+            (restore || !setAside, "--set-aside needs --restore"),
             (tlsKey == nil || tlsCertificate != nil, "--tls-key needs --tls-certificate"),
             (calls || relayAddress == nil, "--relay-address needs --calls"),
             (isRelayAddressValid, "--relay-address must be an IP address without a port"),

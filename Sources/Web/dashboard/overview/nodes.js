@@ -105,8 +105,19 @@ function tightestDisk(title, nodes, kind) {
     return [title, hours === Infinity ? `${bytes(room)} left` : end, meter(1 - room / total, severity)];
 }
 
+/** @param {Overview["backupRun"]} note */
+function backupOutcome(note) {
+    if (!note) return "not known";
+    const { run } = note;
+    if (run.failure) return badge("failed", "warning");
+    if (run.lacks) return badge(`lacks ${run.lacks}`, "warning");
+    if (note.hasBegunAnew || note.hasMovedToNodeDisk) return badge("target changed", "warning");
+    if (run.warnings?.length) return badge("warnings", "warning");
+    return run.isOnNodeDisk ? "saved on the node's disk" : "saved";
+}
+
 /** @param {Overview} view */
-export function diskPanel({ nodes, backup, backupKnown, atMs }) {
+export function diskPanel({ nodes, backup, backupRun, backupKnown, atMs }) {
     const days = Math.min(...nodes.flatMap(({ figures }) => figures?.certificates ?? [])
         .map(({ daysLeft }) => daysLeft));
     const left = days > 0 ? `${duration(days * 86_400_000)} left` : badge("expired", "critical");
@@ -116,6 +127,7 @@ export function diskPanel({ nodes, backup, backupKnown, atMs }) {
     return panel("Disks and backup", "third", facts([
         tightestDisk("Messages", nodes, "logDisk"), tightestDisk("Media", nodes, "mediaDisk"),
         ["Last backup", backup ? `${duration(atMs - backup.atMs)} ago` : backupKnown ? "never" : "not known"],
+        ["Last run", backupOutcome(backupRun)],
         ["Read in full", isRead ? `${duration(Math.max(0, atMs - readAtMs))} ago` : "not yet on every node"],
         ["Certificates", days === Infinity ? "none" : left],
     ]));

@@ -101,6 +101,17 @@ import Testing
             $0.parts[0].backup = LastBackup(atMs: Scene.start - .days(3))
             $0.parts[0].backup?.target = "/it's"
         },
+        Trouble(.warning, "the last 2 backups have failed (no space)…`roost backup /mnt`") {
+            $0.backUp({ $0.failure = "no space" }, { $0.failure = "no space" })
+        },
+        Trouble(.warning, "the last backup lacks 1 file…`roost losses`") { $0.backUp({ $0.lacks = "1 file" }) },
+        Trouble(.warning, "a warning (x is damaged.)") { $0.backUp({ $0.warnings = ["x is damaged."] }) },
+        Trouble(.warning, "/mnt has lost its earlier backups") {
+            $0.backUp({ $0.number = 9 }, { $0.failure = "no space" }, { $0.number = 1 })
+        },
+        Trouble(.warning, "/mnt is now on the node's own disk…`findmnt --target /mnt`") {
+            $0.backUp({ $0.isOnNodeDisk = false }, { $0.isOnNodeDisk = true }, { $0.isOnNodeDisk = true })
+        },
         Trouble(.notice, "n2 is drained…`roost node undrain n2`") { $0.parts[1].figures.isDrained = true },
         Trouble(.critical, "no node takes clients") { for place in 0..<5 { $0.parts[place].figures.isDrained = true } },
         Trouble(.critical, "a restore is under way…`roost restore DIR`") { $0.restoringSince = Scene.start },
@@ -118,6 +129,15 @@ import Testing
         #expect(healed.survey(after: 125).headline == "All is well: 5 nodes, 50,000 accounts, 5,000 connections.")
     }
 
+    @Test func `a later backup ends the trouble of a run, also one of an earlier release`() {
+        var scene = Scene()
+        scene.backUp({ $0.failure = "no space" }, { $0.isOnNodeDisk = true })
+        #expect(scene.survey().problems.map { "\($0.kind) \($0.severity)" } == ["backupOnNodeDisk notice"])
+        scene.backUp({ $0.failure = "no space" })
+        scene.parts[1].backup = LastBackup(atMs: Scene.start + .seconds(1))
+        #expect(scene.survey(after: 2).problems.isEmpty)
+    }
+
     @Test func `a late answer is no warning until it lasts`() {
         var scene = Scene()
         (scene.nodes[1].answers, scene.nodes[1].state) = (false, "unreachable")
@@ -131,5 +151,16 @@ import Testing
         scene.lose(.refused, 2)
         scene.parts[1].figures.unreached = []
         #expect(scene.survey().problems.map(\.kind) == ["nodeAway"])
+    }
+}
+
+extension Scene {
+    /// Notes one run for each edit.
+    fileprivate mutating func backUp(_ edits: (inout BackupRunReport) -> Void...) {
+        for (number, edit) in edits.enumerated() {
+            var report = BackupRunReport(id: "\(number)", target: "/mnt")
+            edit(&report)
+            parts[0].backupRun = BackupRunNote(report, at: Scene.start, after: parts[0].backupRun, last: nil)
+        }
     }
 }

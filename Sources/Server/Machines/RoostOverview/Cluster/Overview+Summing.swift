@@ -17,6 +17,10 @@ extension Overview {
             waiting.add(part.waiting)
             for (name, state) in part.services { note(state, of: name, on: node.name) }
             if let known = part.backup, known.atMs > backup?.atMs ?? 0 { (backup, backupKnown) = (known, true) }
+            if let run = part.backupRun, run.atMs > backupRun?.atMs ?? 0 { backupRun = run }
+        }
+        if let run = backupRun, let last = backup, run.atMs < last.atMs, last.atMs <= atMs + .seconds(60) {
+            backupRun = nil
         }
         (traffic, sent) = (activity.traffic, activity.sent.latency)
         (delivery, sync) = (activity.delivery.latency, activity.sync.latency)

@@ -41,6 +41,8 @@ package struct Overview: Codable, Sendable {
     package var backup: LastBackup?
     /// Whether a missing ``backup`` means that there is none.
     package var backupKnown: Bool = false
+    /// How the last run has ended; `nil` if an earlier release or a restore came after it.
+    package var backupRun: BackupRunNote?
     package var restoringSinceMs: WallTime?
     package var sent = Latency()
     package var delivery = Latency()

@@ -22,7 +22,8 @@ struct Finding {
         case noCluster, partition, noMajority, restore, nodeAway, brokenLink, diskFull, slowDisk
         case dataLost, damage, damagedFiles, memoryFull
         case regionAway, regionLink, wrongClock, clockJump, mediaFull, s3, push, reconnectStorm, slowNode, slowSent
-        case diskFilling, certificate, epochs, oldBackup, drain, move, settings, noBackup, fewCopies
+        case backupFailed, backupLacks, backupTarget, backupWarns
+        case diskFilling, certificate, epochs, oldBackup, drain, move, settings, noBackup, backupOnNodeDisk, fewCopies
     }
 
     var kind: Kind

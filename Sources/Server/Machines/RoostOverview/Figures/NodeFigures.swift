@@ -66,6 +66,7 @@ package struct NodeContribution: Codable, Sendable {
     package var waiting = Waiting()
     /// The latest one that the node knows of.
     package var backup: LastBackup?
+    package var backupRun: BackupRunNote?
 
     package init() {}
 

@@ -54,6 +54,7 @@ struct NodeRoutes {
         DrainResources(drain: drain, control: control, questions: control.questions).add(to: admin)
         let restoration = RestorationResources(admin: cluster, registers: registers, accounts: accounts)
         restoration.add(to: admin)
+        RestoredLosses(exchange: losses).add(to: admin)
         let regions = RegionResources(desk: RegionDesk(restoration: restoration, calls: control.regionCalls))
         regions.add(to: admin)
         seeding = regions.desk.start()

@@ -10,11 +10,17 @@ actor ClusterNotes {
         let last: LastBackup
     }
 
+    private struct RunRecord: ClusterRecord {
+        static let kind = "backuprun"
+        let note: BackupRunNote
+    }
+
     private static let waitMax = TimeSpan.milliseconds(300)
 
     private let registers: any RegisterService
     private let audit: AuditTrail
     private(set) var backup: LastBackup?
+    private(set) var backupRun: BackupRunNote?
     private(set) var isBackupKnown: Bool = false
     private var entries: [AuditEntry] = []
     private var readAt: Instant?
@@ -40,6 +46,21 @@ actor ClusterNotes {
         (backup, isBackupKnown) = (last, true)
     }
 
+    /// Notes the end of a run, once. A run that has saved something is the last backup too.
+    func store(_ report: BackupRunReport, at time: WallTime) async throws -> BackupRunNote? {
+        let earlier: LastBackup? = try await registers.record(BackupRecord.self)?.last
+        let stored: RunRecord? = try await registers.update(RunRecord.self) { record in
+            guard record?.note.run.id != report.id else { return }
+            record = RunRecord(note: BackupRunNote(report, at: time, after: record?.note, last: earlier))
+        }
+        backupRun = stored?.note
+        guard let note = stored?.note, report.failure == nil else { return stored?.note }
+        var last = LastBackup(atMs: note.atMs)
+        (last.target, last.bytes, last.accounts) = (report.target, report.bytes, report.accounts)
+        try await store(last)
+        return note
+    }
+
     /// Reads the registers if the last reading is older. It waits only briefly, and the reading then goes on alone.
     func refresh(after age: TimeSpan) async throws {
         guard !isReading, readAt.map({ Clock.now.since($0) >= age }) ?? true else { return }
@@ -52,6 +73,9 @@ actor ClusterNotes {
     private func read() async {
         defer { isReading = false }
         do {
+            let runBefore: BackupRunNote? = backupRun
+            let run: RunRecord? = try await registers.record(RunRecord.self)
+            if backupRun == runBefore { backupRun = run?.note }
             let before: LastBackup? = backup
             let stored: BackupRecord? = try await registers.record(BackupRecord.self)
             if backup == before { (backup, isBackupKnown) = (stored?.last, true) }

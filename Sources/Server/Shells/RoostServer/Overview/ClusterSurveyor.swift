@@ -55,6 +55,7 @@ actor ClusterSurveyor {
     private func contribution() async -> NodeContribution {
         var part: NodeContribution = await meter.contribution()
         part.backup = await notes.backup
+        part.backupRun = await notes.backupRun
         return part
     }
 

@@ -31,6 +31,7 @@ struct OverviewResources: Sendable {
             return try await Task.detached { AdminResources.json(try await overview(hasNames: hasNames)) }.value
         }
         admin.post("/admin/v1/last-backup", use: noteBackup)
+        admin.post("/admin/v1/last-backup-run", use: noteRun)
         return [
             repeating { try await surveyInTurn() },
             repeating { try await notes.refresh(after: .seconds(600)) },
@@ -57,6 +58,14 @@ struct OverviewResources: Sendable {
         try await notes.store(last)
         await surveyor.forgetLatest()
         return AdminResources.json(last)
+    }
+
+    private func noteRun(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let run: BackupRunReport = try await RoostTransport.RequestBody.decode(BackupRunReport.self, request, context)
+        let now: WallTime = await surveyor.overview(ageMax: .seconds(0)).atMs
+        let note: BackupRunNote? = try await notes.store(run.shortened, at: now)
+        await surveyor.forgetLatest()
+        return AdminResources.json(note)
     }
 
     /// Every node asks all others, so a large cluster does it less often.

@@ -180,7 +180,8 @@ extension AdminRefusal {
         .notFound, "NO_RING", "the nodes form no cluster yet: add --expect with their number, such as --expect 3")
     fileprivate static let hasAccounts = AdminRefusal(
         .conflict, "HAS_DATA",
-        "this cluster has data, so nothing was restored: start nodes with empty data directories, and restore there")
+        "this cluster has data, so nothing was restored: start nodes with empty data directories, and restore there. "
+            + "On this host, roost setup --restore --set-aside moves the present data out of the way")
     fileprivate static let notFinalized = AdminRefusal(
         .conflict, "UNSUPPORTED_VERSION",
         "a restore needs cluster version \(EpochRecord.restorationVersion): see roost upgrade status")

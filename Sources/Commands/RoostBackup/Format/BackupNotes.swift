@@ -1,0 +1,39 @@
+import RoostCore
+
+/// What a run knows about its backup beyond the index, which release 0.7 reads and which therefore cannot grow.
+public struct BackupNotes: Equatable, Sendable {
+    /// What the cluster had listed, but could not read.
+    public internal(set) var lacks = BackupGaps()
+    /// What the cluster's open losses named; `nil` if none was known.
+    public internal(set) var lost: BackupGaps?
+    /// Whether the run was told to leave out the files.
+    public internal(set) var isWithoutMedia: Bool = false
+    var weekly: Int = 0
+    var monthly: Int = 0
+    /// The packs of earlier backups that this run or an earlier one has found damaged.
+    var damaged: Set<FileName> = []
+
+    func write(to writer: inout ByteWriter) {
+        for count in [weekly, monthly] { writer.writeCount(count) }
+        writer.write(isWithoutMedia)
+        lacks.write(to: &writer)
+        writer.write(lost != nil)
+        lost?.write(to: &writer)
+        writer.writeCount(damaged.count)
+        for name in damaged.map(\.description).sorted() { writer.writeText(name) }
+    }
+
+    /// It leaves further bytes unread, so a later release can append fields.
+    static func read(from reader: inout ByteReader) throws -> BackupNotes {
+        var notes = BackupNotes()
+        notes.weekly = try reader.readCount(limit: BackupIndex.keptMax)
+        notes.monthly = try reader.readCount(limit: BackupIndex.keptMax)
+        notes.isWithoutMedia = try reader.readBool()
+        notes.lacks = try .read(from: &reader)
+        if try reader.readBool() { notes.lost = try BackupGaps.read(from: &reader) }
+        for _ in 0..<(try reader.readCount(limit: BackupIndex.bytesMax)) {
+            if let name = FileName(try reader.readText(limit: PackEntry.nameBytesMax)) { notes.damaged.insert(name) }
+        }
+        return notes
+    }
+}

@@ -1,0 +1,165 @@
+import RoostCore
+
+/// Deletes older backups. It writes nothing, so it works on a full target and changes no stored rule.
+public struct PruneRun: Sendable {
+    /// Why nothing is deleted.
+    public enum Hold: Equatable, Sendable, CustomStringConvertible {
+        /// The cluster has a loss that nobody has accepted.
+        case openLoss
+        /// The cluster cannot say whether it has one, for this reason.
+        case unknownLosses(String)
+        /// The newest backup is much later than the one before it, or earlier.
+        case clockJump
+        /// The backup that would stay cannot be read, for this reason.
+        case unread(String)
+
+        /// The reason, as the end of a sentence.
+        public var description: String {
+            switch self {
+            case .openLoss: "the cluster has an open loss: see roost losses"
+            case .unknownLosses(let reason): "the cluster cannot say whether it has lost data: \(reason)"
+            case .clockJump: "the clock seems to have jumped between the last two backups: check it"
+            case .unread(let reason): "the backup that would stay cannot be read: \(reason)"
+            }
+        }
+    }
+
+    /// What has stayed, and what was deleted.
+    public struct Outcome: Sendable {
+        /// The rule that was used.
+        public let retention: Retention
+        /// The backups that stay, by their numbers.
+        public internal(set) var staying: [Int: Retention.Reason]
+        /// The numbers of the others, the oldest first.
+        public internal(set) var deleted: [Int] = []
+        /// The length of the deleted files.
+        public internal(set) var freedBytes: Int = 0
+        /// Why backups stay that the rule does not keep.
+        public internal(set) var hold: Hold?
+    }
+
+    /// Opens the indexes.
+    public var keys: Keyring?
+    /// The numbers that differ from the stored rule.
+    public var change = Retention.Change()
+    /// One backup to delete, whatever the rule says. All others then stay.
+    public var only: Int?
+    /// Whether to change nothing.
+    public var isDryRun: Bool = false
+
+    private let target: any BackupTarget
+    private let cluster: (any BackupCluster)?
+    private let observer: any BackupObserver
+
+    /// Prepares a run. Without a cluster, it asks nobody for losses, and ignores the clock.
+    public init(_ target: any BackupTarget, asking cluster: (any BackupCluster)?, observer: any BackupObserver) {
+        (self.target, self.cluster, self.observer) = (target, cluster, observer)
+    }
+
+    /// Takes the lock if there is room for it, and deletes.
+    public func run() async throws -> Outcome {
+        // A lock would create a missing folder. A bucket that has answered once would wait for room instead.
+        if target is FolderTarget { _ = try await target.list() }
+        var refusal: BackupError?
+        do {
+            if !isDryRun { try await target.lock() }
+        } catch BackupError.target(let path, let reason) {
+            refusal = .target(path, reason: reason)
+        }
+        do {
+            let archive = try await BackupArchive(target, keys: keys)
+            // A run that begins after this listing builds on the newest backup, which stays, and has unlisted packs.
+            if let refusal, archive.hasLock { throw refusal }
+            let catalog = try await BackupCatalog(archive)
+            try check(archive, catalog)
+            let outcome: Outcome = try await prune(archive, catalog, readsAlways: true)
+            try await target.unlock()
+            return outcome
+        } catch {
+            await observer.tidy { try await target.unlock() }
+            throw error
+        }
+    }
+
+    private func check(_ archive: BackupArchive, _ catalog: BackupCatalog) throws {
+        guard !archive.numbers.isEmpty else { throw BackupError.noBackup(target: "\(target)", number: nil) }
+        if let only {
+            guard archive.numbers.contains(only) else { throw BackupError.noBackup(target: "\(target)", number: only) }
+            guard only != archive.numbers.first else { throw BackupError.newestStays(number: only) }
+        }
+        if let (number, file) = catalog.unusable.first(where: { !$0.file.isLost }), number > catalog.newest?.number ?? 0
+        {
+            throw file
+        }
+    }
+
+    /// The caller has the lock. A run reads the backup that stays only if it is the last one, to spare the traffic.
+    func prune(_ archive: BackupArchive, _ found: BackupCatalog, readsAlways: Bool) async throws -> Outcome {
+        var catalog: BackupCatalog = found
+        let retention: Retention = catalog.retention.changed(by: change)
+        let all: [Int] = catalog.backups.map(\.number)
+        var outcome = Outcome(retention: retention, staying: choice(retention, catalog))
+        if outcome.staying.count < all.count { outcome.hold = await hold(catalog) }
+        while outcome.hold == nil, outcome.staying.count < all.count, readsAlways || outcome.staying.count == 1 {
+            do {
+                guard let pack = try await damagedPack(archive, catalog, staying: outcome.staying) else { break }
+                catalog.damaged.insert(pack)
+                outcome.staying = choice(retention, catalog)
+                if only != nil { outcome.hold = .unread("\(archive.unusable(pack, .damaged))") }
+            } catch {
+                outcome.hold = .unread("\(error)")
+            }
+        }
+        if outcome.hold != nil { outcome.staying.merge(all.map { ($0, .held) }) { reason, _ in reason } }
+        outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
+        let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys))
+        outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
+        if !isDryRun { try await target.delete(unused) }
+        return outcome
+    }
+
+    private func choice(_ retention: Retention, _ catalog: BackupCatalog) -> [Int: Retention.Reason] {
+        let ruled: [Int: Retention.Reason] = retention.staying(of: catalog.backups)
+        guard let only else { return ruled }
+        return Dictionary(catalog.backups.map { ($0.number, ruled[$0.number] ?? .held) }) { $1 }
+            .filter { $0.key != only }
+    }
+
+    private func hold(_ catalog: BackupCatalog) async -> Hold? {
+        guard let cluster else { return nil }
+        do {
+            if let newest = catalog.newest, try await !cluster.facts().continues(newest.facts) {
+                return .unknownLosses("the node belongs to another cluster than these backups")
+            }
+        } catch {
+            return .unknownLosses("\(error)")
+        }
+        switch await cluster.losses() {
+        case .open: return .openLoss
+        case .unknown(let reason): return .unknownLosses(reason)
+        case .absent:
+            let times: [WallTime] = catalog.backups.compactMap(\.time)
+            return times.count > 1 && Retention.isJump(from: times[1], to: times[0]) ? .clockJump : nil
+        }
+    }
+
+    /// Reads the newest whole backup that stays, without the packs that all deleted ones need as well.
+    private func damagedPack(
+        _ archive: BackupArchive, _ catalog: BackupCatalog, staying: [Int: Retention.Reason]
+    ) async throws -> FileName? {
+        let kept: [Retention.Backup] = catalog.backups.filter { staying[$0.number] != nil }
+        guard let anchor = kept.first(where: \.isWhole) ?? kept.first(where: { $0.time != nil && !$0.isDamaged }) else {
+            let going: Retention.Backup? = catalog.backups.first { staying[$0.number] == nil && !$0.isDamaged }
+            guard let going, going.time != nil else { return nil }
+            throw BackupError.target("\(target)", reason: "all that would stay is damaged, unlike \(going.number)")
+        }
+        var shared: Set<FileName> = catalog.packs(of: anchor.number)
+        for backup in catalog.backups where staying[backup.number] == nil {
+            shared.formIntersection(catalog.packs(of: backup.number))
+        }
+        let packs: [Pack] = try await archive.index(anchor.number).packs.filter { !shared.contains($0.name) }
+        var reading = PackReading(archive, observer: observer, pacePercent: 100)
+        try await reading.read(packs)
+        return reading.damaged.keys.first
+    }
+}

@@ -1,0 +1,56 @@
+import ArgumentParser
+import RoostBackup
+
+extension BackupCommand {
+    struct Prune: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Delete older backups, also on a full target. Later runs keep as many as before.",
+            discussion: """
+                It first reads the newest whole backup that stays. It deletes nothing and exits with 1 while the \
+                cluster has an open loss or cannot say whether it has one, and after a jump of the clock.
+                """)
+
+        @OptionGroup var options: TargetOptions
+        @OptionGroup var keeping: KeepOptions
+        @Option(help: "Delete only this backup, even if it is the last whole one.")
+        var number: Int?
+        @Flag(help: "Do not ask the cluster for losses, and ignore a jump of the clock.")
+        var force: Bool = false
+        @Flag(help: "Show what would be deleted.")
+        var dryRun: Bool = false
+        @OptionGroup var node: NodeOption
+
+        func validate() throws {
+            guard number == nil || (keeping.keep ?? keeping.keepWeekly ?? keeping.keepMonthly) == nil else {
+                throw ValidationError("Give either --number, or the options that begin with --keep.")
+            }
+        }
+
+        func run() async throws {
+            try await options.open { opened in
+                guard !force else { return try await prune(opened, asking: nil) }
+                let found: NodeOption.Found
+                do {
+                    found = try await node.find(toChange: true)
+                } catch {
+                    throw Refused("\(error)\nNothing was deleted. To prune without asking for losses, add --force.")
+                }
+                try await found.withAdmin(opened.patience) {
+                    try await prune(opened, asking: ClusterRestoration(admin: $0))
+                }
+            }
+        }
+
+        private func prune(_ opened: TargetOptions.Opened, asking cluster: ClusterRestoration?) async throws {
+            var run = PruneRun(opened.target, asking: cluster, observer: opened.display)
+            (run.keys, run.change, run.only, run.isDryRun) = (opened.keys, keeping.change, number, dryRun)
+            let outcome: PruneRun.Outcome = try await run.run()
+            let report = PruneReport(outcome)
+            let lines: [String] = report.lines(isDone: !dryRun) + ["Later runs keep as many as before."]
+            try opened.display.result(report, text: lines.joined(separator: "\n"))
+            guard let hold = report.hold else { return }
+            if case .unread = outcome.hold { throw Refused(hold) }
+            throw Refused("\(hold)\nTo delete them all the same, add --force.")
+        }
+    }
+}

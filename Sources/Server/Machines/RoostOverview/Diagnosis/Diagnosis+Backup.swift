@@ -1,0 +1,54 @@
+import RoostCore
+
+/// How the last run of `roost backup` has ended. The next run replaces it.
+extension Diagnosis {
+    private static let readBackupLog: String = "journalctl -u roost-backup -n 50"
+
+    var backupRun: [Finding] {
+        guard view.restoringSinceMs == nil, let note = view.backupRun else { return [] }
+        let target: String = Words.argument(note.run.target)
+        func finding(_ kind: Finding.Kind, _ cause: String, _ effect: String, advice: String, _ command: String)
+            -> Finding
+        {
+            Finding(
+                kind: kind, severity: kind == .backupOnNodeDisk ? .notice : .warning, cause: cause, effect: effect,
+                advice: advice, command: command, since: note.atMs)
+        }
+        if let failure = note.run.failure {
+            let runs: String = note.failures > 1 ? "the last \(note.failures) backups have" : "the last backup has"
+            return [
+                finding(
+                    .backupFailed, "\(runs) failed (\(failure))", "a restore would lose more of what users have done",
+                    advice: "mend that, and with your usual options run", "roost backup \(target)")
+            ]
+        }
+        var findings: [Finding] = []
+        if let lacks = note.run.lacks {
+            findings.append(
+                finding(
+                    .backupLacks, "the last backup lacks \(lacks)", "users would not get that back from it",
+                    advice: "see what the nodes cannot read with", "roost losses"))
+        }
+        if let doubt = note.doubtOfTarget {
+            findings.append(
+                finding(
+                    .backupTarget, doubt, "users' data may have no backup on another disk",
+                    advice: "check that its disk is mounted with", "findmnt --target \(target)"))
+        } else if note.run.isOnNodeDisk == true {
+            findings.append(
+                finding(
+                    .backupOnNodeDisk, "the last backup is on the node's own disk",
+                    "one failure would take users' data and its backup", advice: "name another disk or S3 in",
+                    "roost backup DIR"))
+        }
+        if let warnings = note.run.warnings, let first = warnings.first {
+            let more: String = warnings.count > 1 ? " And more." : ""
+            findings.append(
+                finding(
+                    .backupWarns, "the last backup has ended with a warning (\(first)\(more))",
+                    "users' backups need attention", advice: "read the output of the run, for the timer with",
+                    Self.readBackupLog))
+        }
+        return findings
+    }
+}

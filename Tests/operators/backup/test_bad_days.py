@@ -1,0 +1,189 @@
+"""Backups on the day when they are needed: damaged files, and a full, unmounted or limited target."""
+
+import base64
+import json
+import pathlib
+import shutil
+
+import pytest
+
+from harness import nodes, people
+from harness.http_client import request
+from harness.memory_s3 import MemoryS3
+from harness.operating import admin_request, finish
+from harness.waiting import wait_for
+
+# Every later release must restore this backup. Never write it again.
+SAMPLE = pathlib.Path(__file__).with_name("format-1-spares")
+OPTIONS = ["--media-free-percent", "0", "--free-bytes-min", "10M", "--loops", "1"]
+
+
+class Operator:
+    def __init__(self, program, node, folder):
+        self.program, self.node, self.target = program, node, folder / "backups"
+
+    def run(self, *words, code=0):
+        return finish(self.program, *words, "--data", self.node.folder / "data", code=code)
+
+    def result(self, *words, code=0):
+        return json.loads(self.run(*words, "--json", code=code).stdout.splitlines()[-1])["result"]
+
+    def save(self, *words):
+        return self.result("backup", self.target, "--pace", 100, *words)
+
+    def numbers(self):
+        return [int(file.stem[7:]) for file in sorted(self.target.glob("*.index"))]
+
+    def problems(self):
+        view = json.loads(self.run("status", "--check", "--json", code=None).stdout)
+        return {each["kind"]: each["sentence"] for each in view["problems"] if each["severity"] != "notice"}
+
+    def upload(self, token, length):
+        file = nodes.random_file(self.node.folder, length)
+        said = finish(self.program, "media", "put", file, "--node", self.node.url, "--token", token)
+        return said.stdout.partition("#")[0]
+
+    def sign_up(self, name):
+        return request("POST", self.node.url + "/v1/users", {"name": name, "password": "correct horse"}).status
+
+    def begin_empty(self):
+        self.node.kill()
+        shutil.rmtree(self.node.folder / "data")
+        self.node.start()
+        self.node.wait_until_ready("/livez")
+
+
+@pytest.fixture
+def operator(roost, start_cluster, tmp_path):
+    return Operator(roost, start_cluster(1, OPTIONS, 8).nodes[0], tmp_path)
+
+
+def flip(file, offset):
+    content = bytearray(file.read_bytes())
+    content[offset] ^= 1
+    file.write_bytes(content)
+
+
+def test_a_partial_restore_lists_the_rest_and_keeps_its_names_closed(operator):
+    token = nodes.register(operator.node, "alice")
+    nodes.register(operator.node, "bobby")
+    lost, whole = operator.upload(token, 200_000), operator.upload(token, 1000)
+    operator.save()
+    accounts, pieces = sorted(operator.target.glob("*.pack"), key=lambda file: file.stat().st_size)
+    flip(accounts, accounts.read_bytes().index(b"bobby"))
+    flip(pieces, 100_000)
+    for file in accounts, pieces, operator.target / "backup-000001.index":
+        flip(file, -1)
+
+    operator.begin_empty()
+    restore = ["restore", operator.target, "--expect", 1]
+    assert "--partial" in operator.run(*restore, code=2).stderr
+    found = operator.result(*restore, "--partial")
+    assert found["lacks"] == {"accounts": ["bobby"], "files": [lost], "hasUnknown": False}
+    assert (found["users"], found["files"]) == (1, 1)
+    operator.node.wait_until_ready()
+    back = operator.node.folder / "back"
+    back.write_bytes(request("GET", f"{operator.node.url}/v1/media/{whole}", token=token).ok().body)
+    assert nodes.file_id(back) == whole
+    assert (operator.sign_up("bobby"), operator.sign_up("carol")) == (403, 201)
+    assert "1 account and 1 file" in operator.problems()["dataLost"]
+
+    assert "open loss" in operator.save("--keep", 1)["pruned"]["hold"]
+    assert "--force" in operator.run("backup", "prune", operator.target, code=1).stderr
+    assert operator.numbers() == [1, 2]
+    operator.run("losses", "accept", "--all")
+    assert operator.save()["pruned"]["deleted"] == [1, 2]
+    assert operator.problems() == {}
+
+
+def test_the_stored_sample_restores_from_its_spares(operator):
+    shutil.copytree(SAMPLE, operator.target)
+    (operator.target / "backup-000001.index").unlink()
+    for pack in operator.target.glob("*.pack"):
+        pack.write_bytes(pack.read_bytes()[:-1])
+    operator.begin_empty()
+    found = operator.result("restore", operator.target, "--expect", 1, "--partial")
+    assert (found["users"], found["lacks"]["accounts"], len(found["lacks"]["files"])) == (1, [], 1)
+    operator.node.wait_until_ready()
+    assert operator.save()["pruned"]["keep"] == {"last": 3, "weekly": 4, "monthly": 6}
+
+
+def test_pruning_counts_once(operator):
+    for _ in range(3):
+        said = operator.run("backup", operator.target, "--pace", 100, "--keep-weekly", 0).stdout
+    assert "3 backups stay, with --keep 7" in said
+    prune = ["backup", "prune", operator.target, "--keep", 1]
+    assert "To be deleted: 1, 2" in operator.run(*prune, "--dry-run").stdout
+    operator.node.kill()
+    assert "cannot say whether" in operator.run(*prune, code=1).stderr
+    assert operator.numbers() == [1, 2, 3]
+    assert operator.result(*prune, "--force")["deleted"] == [1, 2]
+    operator.node.start()
+    operator.node.wait_until_ready()
+    assert [each["number"] for each in operator.save()["pruned"]["kept"]] == [3, 4]
+
+
+@pytest.mark.needs("root")
+def test_a_full_disk_is_pruned_and_an_unmounted_one_shows(operator):
+    operator.upload(nodes.register(operator.node, "alice"), 400_000)
+    operator.target.mkdir()
+    script = """mount -t tmpfs -o size=1m tmpfs "$0" || exit 9
+        save() { "$1" backup "$0" --data "$2" --pace 100 --full; }
+        save "$@" && save "$@" && ! save "$@" || exit 8
+        cat /dev/zero >"$0/ballast"
+        "$1" backup prune "$0" --data "$2" --keep 1 && rm "$0/ballast" && save "$@" """
+    said = finish("unshare", "--mount", "sh", "-c", script, operator.target, operator.program,
+                  operator.node.folder / "data")
+    assert "roost backup prune" in said.stderr and "Backup 3 in" in said.stdout
+    assert operator.problems() == {}
+    for is_first in True, False:
+        assert operator.save()["hasBegunAnew"] == is_first
+        assert "is now on the node's own disk" in operator.problems()["backupTarget"]
+
+
+def test_status_shows_a_failure_until_the_next_run(operator):
+    for _ in range(2):
+        operator.run("backup", operator.target, "--key", operator.target / "no.key", code=1)
+    assert "the last 2 backups have failed" in operator.problems()["backupFailed"]
+    assert "no.key" in operator.run("status").stdout
+    wait_for("the metric", lambda: "roost_backup_failed_runs 2" in admin_request(operator.node, "/metrics"))
+    assert operator.save()["isOnNodeDisk"]
+    assert operator.problems() == {}
+
+
+@pytest.mark.parametrize("damage", [lambda file: flip(file, 10), pathlib.Path.unlink], ids=["flipped", "missing"])
+def test_a_backup_that_lacks_a_file_says_so_and_the_whole_one_stays(operator, damage):
+    token = nodes.register(operator.node, "alice")
+    operator.save("--keep", 1)
+    file = operator.upload(token, 1000)
+    name = base64.urlsafe_b64decode(file + "=").hex()
+    damage(operator.node.folder / "data/media" / name[:2] / name)
+    assert operator.save("--wait", "5s")["lacks"]["files"] == [file]
+    assert "lacks 1 file" in operator.problems()["backupLacks"]
+    assert operator.numbers() == [1, 2]
+    assert "Backup 2 lacks 1 file" in finish(operator.program, "backup", "verify", operator.target).stdout
+
+
+def test_a_bucket_that_limits_downloads_gets_its_backup(operator, tmp_path):
+    operator.upload(nodes.register(operator.node, "alice"), 100_000)
+    with MemoryS3(tmp_path) as bucket:
+        save = ["backup", *bucket.target, "--pace", 100]
+        operator.result(*save)
+        bucket.before = lambda asked: ".pack" in asked.path and "bytes=0-" in asked.headers.get("range", "") and 403
+        assert operator.result(*save)["number"] == 2
+        assert "--recheck" in operator.problems()["backupWarns"]
+        assert operator.result(*save, "--recheck", 0)["warnings"] == []
+        assert operator.problems() == {}
+        bucket.before = lambda asked: asked.command == "PUT" and 507
+        assert operator.result("backup", "prune", *bucket.target, "--keep", 1)["deleted"] == [1, 2]
+
+
+def test_a_damaged_waiting_message_does_not_stall_the_backup(operator):
+    people.send_plain([operator.node], "The key is under the stone.")
+    [segment] = [file for file in (operator.node.folder / "data/log").iterdir() if b"the stone" in file.read_bytes()]
+    with open(segment, "r+b") as file:
+        file.seek(segment.read_bytes().index(b"the stone"))
+        file.write(b"T")
+    said = operator.run("backup", operator.target, "--pace", 100, "--wait", "10s", code=None)
+    assert operator.numbers() == [1], said.stderr
+    assert operator.problems().keys() & {"dataLost", "backupLacks"}
