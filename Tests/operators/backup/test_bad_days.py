@@ -88,11 +88,12 @@ def test_a_partial_restore_lists_the_rest_and_keeps_its_names_closed(operator):
     assert (operator.sign_up("bobby"), operator.sign_up("carol")) == (403, 201)
     assert "1 account and 1 file" in operator.problems()["dataLost"]
 
-    assert "open loss" in operator.save("--keep", 1)["pruned"]["hold"]
+    assert operator.save("--keep", 1)["hadOpenLoss"]
+    assert "open loss" in operator.save()["pruned"]["hold"]
     assert "--force" in operator.run("backup", "prune", operator.target, code=1).stderr
-    assert operator.numbers() == [1, 2]
+    assert operator.numbers() == [1, 2, 3]
     operator.run("losses", "accept", "--all")
-    assert operator.save()["pruned"]["deleted"] == [1, 2]
+    assert operator.save()["pruned"]["deleted"] == [1, 2, 3]
     assert operator.problems() == {}
 
 
