@@ -58,12 +58,10 @@ class DamagedBackups:
 
     def restore(self):
         restored = self.site.spare()
-        if self.name in ("nothing", "first-index"):
+        if self.name.endswith(("nothing", "index", "spare")):
             self.site.restore(restored)
             return self.story.expect_all(restored, "the backup")
-        if self.name in ("folder", "last-index"):
-            if self.name == "last-index" and self.case.harm != "remove":
-                self.site.restore(restored, code=UNUSABLE)
+        if self.name == "folder":
             self.site.restore(restored, "--number", 1)
             return self.prepared.early_story.expect_all(restored, "the first backup")
         refusal = self.site.restore(restored, *self.key, code=UNUSABLE)

@@ -195,6 +195,8 @@ OF_BACKUPS = [
     Target("pack-table", PACK, FLIP, pack_with(message_of(READER), lambda length: range(length - 20, length))),
     Target("last-index", INDEX, ALL, last),
     Target("first-index", INDEX, ("flip", "cut", "zero")),
+    Target("index-spare", r"backup-\d{6}\.spare", ("flip", "cut"), last),
+    Target("table-spare", r"backup-\d{6}-[0-9a-f]{16}\.spare", ("flip", "cut"), last),
     Target("encrypted-photo", PACK, LASTING, largest),
     Target("folder", r"\.", ("older",)),
 ]
