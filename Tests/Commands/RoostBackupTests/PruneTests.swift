@@ -76,6 +76,30 @@ import Testing
         #expect(try await cluster.prune(target, keep: 1).staying == [3: .recent, 2: .lastWhole])
     }
 
+    @Test func `a run reads a backup that stays, also if several do`() async throws {
+        for _ in 1...2 { try await cluster.save(to: target, keep: 2, isFull: true) }
+        let (name, bytes) = try #require(await target.files.first { $0.key.contains(/000002-.*pack$/) })
+        await target.put(name, bytes.reversed())
+        // The new one lacks an account, so the first is the only whole one.
+        await cluster.damage(["3"])
+        try await cluster.save(to: target, isFull: true)
+        #expect(try await target.numbers == [3, 2, 1])
+    }
+
+    @Test func `a backup without its notes does not replace the last whole one`() async throws {
+        try await cluster.save(to: target, keep: 1)
+        await cluster.damage(["3"])
+        try await cluster.save(to: target, isFull: true)
+        await target.put("backup-000002.spare", nil)
+        try await cluster.save(to: target, isFull: true)
+        #expect(try await target.numbers.contains(1))
+    }
+
+    @Test func `runs in each quarter delete older backups`() async throws {
+        for day in [10, 100, 190] { try await cluster.save(to: target, day: day, keep: 1) }
+        #expect(try await target.numbers == [3])
+    }
+
     @Test func `the spares that an earlier release leaves are no backups, and go`() async throws {
         for _ in 1...2 { try await cluster.save(to: target, isFull: true) }
         for name in await target.files.keys where name.hasPrefix("backup-000001") && !name.hasSuffix(".spare") {

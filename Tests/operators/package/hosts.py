@@ -163,7 +163,7 @@ def backup(options, authority, boot):
         host.run("systemctl start roost-backup; roost backup verify /var/backups/roost")
     with step("the manual's commands start the timer, and make an encrypted backup"):
         page = (nodes.ROOT / "Sources/Docs/Run/Backup.md").read_text()
-        [commands] = [block for block in page.split("```")[1::2] if "roost-backup.timer" in block]
+        [commands] = [block for block in page.split("```")[1::2] if "enable --now roost-backup.timer" in block]
         host.run(commands)
         contains(host.run("systemctl list-timers"), "roost-backup.timer")
         contains(host.run("roost backup list /mnt/backup/roost", status=2), "encrypted")

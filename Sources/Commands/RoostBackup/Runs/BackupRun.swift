@@ -84,7 +84,7 @@ public struct BackupRun: Sendable {
         pruning.change = change
         var pruned: PruneRun.Outcome?
         await observer.tidy {
-            pruned = try await pruning.prune(BackupArchive(target, keys: keys), catalog, readsAlways: false)
+            pruned = try await pruning.prune(BackupArchive(target, keys: keys), catalog, readsNewest: false)
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(index: saved.index, recheckedBytes: saved.recheckedBytes, pruned: pruned)

@@ -69,10 +69,14 @@ public struct PruneRun: Sendable {
         do {
             let archive = try await BackupArchive(target, keys: keys)
             // A run that begins after this listing builds on the newest backup, which stays, and has unlisted packs.
-            if let refusal, archive.hasLock { throw refusal }
+            if let refusal, archive.hasLock {
+                throw BackupError.target(
+                    "\(target)",
+                    reason: "\(refusal) It has another run's lock. If no backup runs, delete \(FileName.lockPrefix)*")
+            }
             let catalog = try await BackupCatalog(archive)
             try check(archive, catalog)
-            let outcome: Outcome = try await prune(archive, catalog, readsAlways: true)
+            let outcome: Outcome = try await prune(archive, catalog, readsNewest: true)
             try await target.unlock()
             return outcome
         } catch {
@@ -93,16 +97,21 @@ public struct PruneRun: Sendable {
         }
     }
 
-    /// The caller has the lock. A run reads the backup that stays only if it is the last one, to spare the traffic.
-    func prune(_ archive: BackupArchive, _ found: BackupCatalog, readsAlways: Bool) async throws -> Outcome {
+    /// The caller has the lock. It deletes only after it has read a backup that stays. A nightly run reads the oldest
+    /// recent one, which differs least from those that go.
+    func prune(_ archive: BackupArchive, _ found: BackupCatalog, readsNewest: Bool) async throws -> Outcome {
         var catalog: BackupCatalog = found
         let retention: Retention = catalog.retention.changed(by: change)
         let all: [Int] = catalog.backups.map(\.number)
         var outcome = Outcome(retention: retention, staying: choice(retention, catalog))
         if outcome.staying.count < all.count { outcome.hold = await hold(catalog) }
-        while outcome.hold == nil, outcome.staying.count < all.count, readsAlways || outcome.staying.count == 1 {
+        // The way out of a target that is full and refuses downloads.
+        let isBlind: Bool = cluster == nil && only != nil
+        while outcome.hold == nil, outcome.staying.count < all.count, !isBlind {
             do {
-                guard let pack = try await damagedPack(archive, catalog, staying: outcome.staying) else { break }
+                guard let pack = try await damagedPack(archive, catalog, staying: outcome.staying, readsNewest) else {
+                    break
+                }
                 catalog.damaged.insert(pack)
                 outcome.staying = choice(retention, catalog)
                 if only != nil { outcome.hold = .unread("\(archive.unusable(pack, .damaged))") }
@@ -138,17 +147,18 @@ public struct PruneRun: Sendable {
         case .open: return .openLoss
         case .unknown(let reason): return .unknownLosses(reason)
         case .absent:
-            let times: [WallTime] = catalog.backups.compactMap(\.time)
-            return times.count > 1 && Retention.isJump(from: times[1], to: times[0]) ? .clockJump : nil
+            return Retention.hasJumped(catalog.backups.compactMap(\.time)) ? .clockJump : nil
         }
     }
 
-    /// Reads the newest whole backup that stays, without the packs that all deleted ones need as well.
+    /// Reads a whole backup that stays, without the packs that all deleted ones need as well.
     private func damagedPack(
-        _ archive: BackupArchive, _ catalog: BackupCatalog, staying: [Int: Retention.Reason]
+        _ archive: BackupArchive, _ catalog: BackupCatalog, staying: [Int: Retention.Reason], _ readsNewest: Bool
     ) async throws -> FileName? {
         let kept: [Retention.Backup] = catalog.backups.filter { staying[$0.number] != nil }
-        guard let anchor = kept.first(where: \.isWhole) ?? kept.first(where: { $0.time != nil && !$0.isDamaged }) else {
+        let oldest: Retention.Backup? = kept.last { $0.isWhole && !$0.isWithoutMedia && staying[$0.number] == .recent }
+        let whole: Retention.Backup? = (readsNewest ? nil : oldest) ?? kept.first(where: \.isWhole)
+        guard let anchor = whole ?? kept.first(where: { $0.time != nil && !$0.isDamaged }) else {
             let going: Retention.Backup? = catalog.backups.first { staying[$0.number] == nil && !$0.isDamaged }
             guard let going, going.time != nil else { return nil }
             throw BackupError.target("\(target)", reason: "all that would stay is damaged, unlike \(going.number)")

@@ -82,7 +82,13 @@ public struct RestoreRun: Sendable {
     public func run(_ index: BackupIndex) async throws -> Outcome {
         let facts: ClusterFacts = try await facts(of: index)
         try await cluster.checkRestore(of: facts, backupAt: index.time)
-        if let flaw = index.flaw { observer.warn("\(flaw) The restore does not need it.") }
+        if let flaw = index.flaw {
+            let effect: String =
+                index.notes == nil
+                ? "It said whether the backup lacks anything: if so, no loss is recorded, and lost names are free."
+                : "The restore does not need it."
+            observer.warn("\(flaw) \(effect)")
+        }
         var check = BackupCheck(archive, accounts: type(of: accounts), files: type(of: files), observer: observer)
         let faults: [UnusableFile] = try await check.faults(of: index, stopsAtFirst: !isPartial)
         if let fault = faults.first(where: { !isPartial || !$0.isLost || check.damaged.isEmpty }) { throw fault }

@@ -31,6 +31,8 @@ public struct Retention: Encodable, Equatable, Sendable {
         public var isWithoutMedia: Bool = false
         /// Whether it has any media file.
         public var hasFiles: Bool = false
+        /// Whether it says what it lacks. Release 0.7 writes no notes, and a damaged spare loses them.
+        public var hasNotes: Bool = true
 
         /// Describes a backup without a known fault.
         public init(number: Int, time: WallTime?) {
@@ -79,18 +81,24 @@ public struct Retention: Encodable, Equatable, Sendable {
             last: max(1, change.last ?? last), weekly: change.weekly ?? weekly, monthly: change.monthly ?? monthly)
     }
 
-    /// Whether the clock seems to have jumped between two runs.
-    public static func isJump(from earlier: WallTime, to time: WallTime) -> Bool {
-        earlier.since(time) > stepBackMax || time.since(earlier) > stepMax
+    /// Whether the clock seems to have jumped between the last two runs. Give the newest first.
+    public static func hasJumped(_ times: [WallTime]) -> Bool {
+        guard times.count > 1 else { return false }
+        // Two long steps in a row are a habit, such as a run in each quarter.
+        let isUsual: Bool = times.count > 2 && times[1].since(times[2]) > stepMax
+        return times[1].since(times[0]) > stepBackMax || times[0].since(times[1]) > stepMax && !isUsual
     }
 
     /// The backups that stay, by their numbers. Give the newest first.
     public func staying(of backups: [Backup]) -> [Int: Reason] {
         let dated: [Backup] = backups.filter { $0.time != nil }
-        let anchors: [Backup?] = [
-            backups.first(where: \.isWhole), backups.first { $0.time != nil && !$0.lacksData },
-            backups.first { $0.isWhole && !$0.isWithoutMedia }.flatMap { $0.hasFiles ? $0 : nil },
-        ]
+        // One without notes may only look whole.
+        let anchors: [Backup?] = [dated, dated.filter(\.hasNotes)].flatMap { (some: [Backup]) -> [Backup?] in
+            [
+                some.first(where: \.isWhole), some.first { !$0.lacksData },
+                some.first { $0.isWhole && !$0.isWithoutMedia }.flatMap { $0.hasFiles ? $0 : nil },
+            ]
+        }
         let choices: [(Reason, [Backup])] = [
             (.recent, Array(backups.prefix(max(1, last)))),
             (.weekly, Self.firsts(of: dated, count: weekly) { ($0 + 3) / 7 }),

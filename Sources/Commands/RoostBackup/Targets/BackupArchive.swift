@@ -89,7 +89,9 @@ public struct BackupArchive: Sendable {
         } else if index.flaw != nil {
             try await target.write("\(index.name)", file)
         }
-        if let flaw = index.flaw { observer.warn("\(flaw) This run has written it again.") }
+        guard let flaw = index.flaw else { return }
+        let without: String = index.notes == nil ? ", without its notes of what that backup lacks" : ""
+        observer.warn("\(flaw) This run has written it again\(without).")
     }
 
     /// Writes the spare of a whole pack's table, unless it is whole too.

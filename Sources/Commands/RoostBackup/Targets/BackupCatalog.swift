@@ -75,6 +75,7 @@ public struct BackupCatalog: Sendable {
         var backup = Retention.Backup(number: index.number, time: index.time)
         backup.lacksData = index.notes.map { !$0.lacks.isEmpty || $0.lost != nil } ?? false
         (backup.isWithoutMedia, backup.hasFiles) = (index.notes?.isWithoutMedia == true, index.counts.files > 0)
+        backup.hasNotes = index.notes != nil
         return Entry(backup: backup, packs: index.packs.map(\.name))
     }
 }

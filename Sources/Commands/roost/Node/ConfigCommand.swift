@@ -17,8 +17,8 @@ struct ConfigCommand: ParsableCommand {
                 changes nothing and prints no secret. After a mistake, the exit code is 64.
                 """)
 
-        private static let serviceFile = "/etc/roost/roost.yaml"
-        private static let serviceVariables = "/etc/roost/roost.env"
+        static let serviceFile = "/etc/roost/roost.yaml"
+        static let serviceVariables = "/etc/roost/roost.env"
 
         private struct Report: Encodable {
             let settings: [SettingsCheck.Row]

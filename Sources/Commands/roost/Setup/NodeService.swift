@@ -97,6 +97,14 @@ struct NodeService {
     /// The folder of the files, if the unit names one.
     var mediaOfUnit: String? {
         guard isManaged else { return nil }
+        // The unit's file of variables overrides its own.
+        let (file, variables): (String, String) = (
+            ConfigCommand.Check.serviceFile, ConfigCommand.Check.serviceVariables
+        )
+        let rows: [SettingsCheck.Row] = SettingsCheck(flags: [:], file: file, environmentFile: variables).rows
+        if let row = rows.first(where: { $0.name == "media-data" && $0.source.contains(variables) }) {
+            return row.value
+        }
         return property("Environment").firstMatch(of: #/\bROOST_MEDIA_DATA=([^\s"]+)/#).map { String($0.1) }
     }
 
