@@ -4,6 +4,7 @@ import RoostConnection
 import RoostCore
 import RoostOperator
 import RoostOverview
+import RoostServer
 
 /// The node of a settings file. systemd runs it if the file is the package's; otherwise the operator does.
 struct NodeService {
