@@ -67,6 +67,8 @@ extension ReplicaMachine {
         }
     }
 
+    func hasLostHeads(_ slot: Slot) -> Bool { missing[slot].hasLostHeads }
+
     /// Whether all that is missing is known, and all else is on disk again.
     func hasExamined(_ slot: Slot) -> Bool { !missing[slot].hasIdleReaders && !missing.isRewriting(slot) }
 

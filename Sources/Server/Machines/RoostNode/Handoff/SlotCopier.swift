@@ -202,7 +202,7 @@ struct SlotCopier: Sendable {
         lastToken = lastToken.next
         let token: GatewayToken =
             merge.purpose == .restore
-            ? lastToken.restoring(hasLostHeads: replica.missing[merge.slot].hasLostHeads) : lastToken
+            ? lastToken.restoring(hasLostHeads: replica.hasLostHeads(merge.slot)) : lastToken
         merge.step = .asking(token, until: now + SlotCopier.timeout)
         actions.append(.send(source, .request(merge.request(to: source, token: token, replica: &replica))))
     }
