@@ -64,7 +64,8 @@ struct Diagnosis {
             finding.advice = "start the other members, or if there were none, keep the data with"
             finding.command = "roost init"
             finding.hint =
-                "Give it the same `--slots` as before. With S3 or regions, first read the manual's page about damage."
+                "Give it the same `--slots` as before. The cluster gets a new id, which cuts off terminals, "
+                + "S3 and regions: first read the manual's page about damage."
         }
         return finding
     }
