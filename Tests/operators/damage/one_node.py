@@ -222,9 +222,11 @@ class OneNode(Trial):
             assert not self.kept(), f"{self.kept()} stay"
 
         self.site.run("losses", "accept", *(loss["id"] for loss in self.site.losses(self.node)), at=self.node)
-        self.site.expect_health(self.node)
         if is_running(self.victim):
             eventually(has_no_damaged_file)
+        # The last backup may lack the lost file, which is a problem of its own until the next one.
+        self.site.back_up(self.node)
+        self.site.expect_health(self.node)
         for name in self.story.tokens:
             if Fact(name, "the account") in missing:
                 assert (code := self.sign_up(name)) is None, f"the name {name} stays closed with {code}"

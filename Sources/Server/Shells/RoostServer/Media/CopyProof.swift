@@ -46,13 +46,13 @@ struct CopyProof {
         return isWhole
     }
 
-    /// A former owner hears of no deletion. And after a long stop, it keeps files that the others have let expire.
+    /// A former owner hears of no deletion. The clock alone proves no end: it may have jumped.
     private func hasEnded(at owner: NodeID) async -> Bool {
         var record: StoredFile = listing.record
         if case .file(let theirs)? = await gateway.reply(to: .describe(listing.file), of: owner)?.answer {
             record.merge(theirs)
         }
-        return !record.isKept(at: Clock.wallTime)
+        return !record.isKept(at: ExpiryClock.now)
     }
 
     private func read(_ part: Int, from source: NodeID) async -> ByteBuffer? {

@@ -78,15 +78,15 @@ struct FileMender: Sendable {
             case (.lost, true?): if isAccepted { await store.deleteLost(file) }
             case (.open, _), (.whole, _): open.append(file)
             }
-            if lost.count == Self.reportMax { await record(exchange(&lost, with: [])) }
+            if lost.count == Self.reportMax { open += await record(exchange(&lost, with: [])) }
         }
-        await record(lost)
-        return open
+        return open + (await record(lost))
     }
 
-    private func record(_ candidates: [FileID]) async {
+    /// Returns the files that must be recorded again: one that is marked as lost never is.
+    private func record(_ candidates: [FileID]) async -> [FileID] {
         let files: [FileID] = candidates.filter { store.fault(of: $0) != nil }
-        guard !files.isEmpty, !Task.isCancelled else { return }
+        guard !files.isEmpty, !Task.isCancelled else { return [] }
         var loss = DataLoss(cause: .damagedFile)
         loss.files = files.map(\.description)
         let paths: [String] = files.flatMap(store.paths)
@@ -96,10 +96,12 @@ struct FileMender: Sendable {
                 waiter.resume()
             }
         }
+        guard await losses.save() else { return files }
         for file in files {
             keeper.logger.error("no node has a whole copy of a file", metadata: ["file": "\(file)"])
             await store.markLost(file)
         }
+        return []
     }
 
     private func mend(_ file: FileID, from nodes: [NodeID], owners: Owners, at pace: inout CheckPace) async -> Outcome {
