@@ -1,6 +1,7 @@
 """A single node delivers everything, or says what it has lost until an operator accepts that."""
 
 import hashlib
+import json
 import signal
 
 from . import segments, targets
@@ -221,11 +222,15 @@ class OneNode(Trial):
         def has_no_damaged_file():
             assert not self.kept(), f"{self.kept()} stay"
 
+        def backs_up_all():
+            lines = self.site.back_up(self.node, "--json").stdout.splitlines()
+            assert not (json.loads(lines[-1])["result"].get("lacks") or {}).get("files")
+
         self.site.run("losses", "accept", *(loss["id"] for loss in self.site.losses(self.node)), at=self.node)
         if is_running(self.victim):
             eventually(has_no_damaged_file)
-        # The last backup may lack the lost file, which is a problem of its own until the next one.
-        self.site.back_up(self.node)
+        # A backup that lacks a lost file is a problem of its own, until the node has dropped the file's remains.
+        eventually(backs_up_all)
         self.site.expect_health(self.node)
         for name in self.story.tokens:
             if Fact(name, "the account") in missing:
