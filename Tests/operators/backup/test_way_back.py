@@ -51,3 +51,13 @@ def test_setup_sets_the_data_aside_only_when_told(host, tmp_path):
     aside.rename(host.data)
     host.setup("--skip-checks")
     assert "later" in host.ask("user", "list")
+
+
+def test_setup_sets_data_without_a_ring_aside_after_a_first_try_without(host):
+    host.setup("chat.example", "--proxy", "127.0.0.1", "--skip-checks", "--set=password-cost=4")
+    host.stop()
+    for name in "ring", "ring.copy":
+        (host.data / name).unlink()
+    host.setup("--restore", "--skip-checks")
+    host.stop()
+    assert "The data so far is in" in host.setup("--restore", "--set-aside", "--skip-checks")

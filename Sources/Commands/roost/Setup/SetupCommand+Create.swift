@@ -26,7 +26,7 @@ extension SetupCommand {
         try await check(settings, service)
         if let certificate { try files.write(certificate, to: files.certificate) }
         if setAside { try setDataAside(settings, service) }
-        if restore, !service.hasRing { try files.write(Data(), to: files.restoreMark) }
+        if restore, !service.hasRing { try files.write(setAside ? Self.asideNote : Data(), to: files.restoreMark) }
         try await install(settings, draft: draft, service)
         if awaitsRestore, !service.hasRing { return printRestoreSteps(service) }
 
@@ -52,6 +52,9 @@ extension SetupCommand {
         print("For more people: roost invite")
     }
 
+    /// The content of the mark if the data is set aside. A directory without a ring may still have data.
+    private static let asideNote = Data("set aside\n".utf8)
+
     private var awaitsRestore: Bool { restore || files.exists(files.restoreMark) }
 
     /// With the mark, the ring is that of the restore for which an earlier run has waited.
@@ -72,7 +75,9 @@ extension SetupCommand {
 
     private func setDataAside(_ settings: NodeSettings, _ service: NodeService) throws {
         // An earlier run has done it, and the node waits.
-        guard service.hasRing || !files.exists(files.restoreMark) else { return }
+        guard service.hasRing || FileManager.default.contents(atPath: files.restoreMark) != Self.asideNote else {
+            return
+        }
         try service.stop()
         let media: String? = service.mediaOfUnit ?? settings.given["media-data"]
         let shelf = DataShelf(data: service.data, media: media?.isEmpty == false ? media : nil)
