@@ -37,6 +37,7 @@ actor MemoryCluster: BackupAccounts, BackupCluster, BackupObserver {
         func file(_ name: String) -> BackupFile? { nil }
         func piece(_ index: Int, of file: BackupFile) -> [UInt8]? { nil }
         static func check(_ file: BackupFile) {}
+        static func rebuilt(_ name: String, pieces: Int, piece: (Int) async throws -> [UInt8]) -> BackupFile? { nil }
         func restore(_ file: BackupFile, piece: @escaping @Sendable (Int) async throws -> [UInt8]) {}
     }
 

@@ -96,8 +96,42 @@ import Testing
     }
 
     @Test func `runs in each quarter delete older backups`() async throws {
-        for day in [10, 100, 190] { try await cluster.save(to: target, day: day, keep: 1) }
-        #expect(try await target.numbers == [3])
+        for day in [10, 100] { try await cluster.save(to: target, day: day, keep: 1) }
+        for day in [190, 280, 370] {
+            let number: Int = try await cluster.save(to: target, day: day).number
+            #expect(try await target.numbers == [number])
+        }
+    }
+
+    @Test func `a weekly backup from long ago makes no jump of the clock a habit`() async throws {
+        for day in [4, 102, 103] { try await cluster.save(to: target, day: day, keep: 2, weekly: 2) }
+        try await cluster.save(to: target, day: 104, keep: 1)
+        try await cluster.prune(target, only: 2)
+        #expect(try await target.numbers == [4, 1])
+        try await cluster.save(to: target, day: 900)
+        #expect(try await cluster.prune(target).hold == .clockJump)
+    }
+
+    @Test func `pruning reads the last backup with notes, and not only a newer one without`() async throws {
+        for _ in 1...3 { try await cluster.save(to: target, isFull: true) }
+        await target.put("backup-000003.spare", nil)
+        let (name, bytes) = try #require(await target.files.first { $0.key.contains(/000002-.*pack$/) })
+        await target.put(name, bytes.reversed())
+        #expect(try await cluster.prune(target, keep: 1).staying[1] == .lastWhole)
+    }
+
+    @Test(arguments: 0...5)
+    func `a second save that fails leaves the first`(writes: Int) async throws {
+        try await cluster.save(to: target, keep: 1)
+        let (name, bytes) = try #require(await target.files.first { $0.key.hasSuffix(".pack") })
+        await target.put(name, [~bytes[0]] + bytes.dropFirst())
+        await cluster.change(9, to: 1)
+        // The first save has four files, and so has the second, after the mark of the damage.
+        let full = MemoryTarget(await target.files, writesLeft: 4 + writes)
+        try await cluster.save(to: full)
+        #expect(try await full.numbers == (writes < 4 ? [2, 1] : [2]))
+        #expect(try await BackupArchive(full, keys: nil).index(2).notes != nil)
+        #expect(try await MemoryCluster().fill(from: full, isPartial: writes < 4) == cluster.contents)
     }
 
     @Test func `the spares that an earlier release leaves are no backups, and go`() async throws {

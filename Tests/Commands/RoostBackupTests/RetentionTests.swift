@@ -42,6 +42,12 @@ import Testing
         }
     }
 
+    @Test func `the last backup with files stays beside one without media, even if it is damaged`() {
+        var backups = (1...2).reversed().map { backup($0, day: $0) }
+        (backups[0].isWithoutMedia, backups[1].hasFiles, backups[1].isDamaged) = (true, true, true)
+        #expect(Retention(last: 1).staying(of: backups) == [2: .recent, 1: .lastWhole])
+    }
+
     @Test func `a week keeps a whole backup, and one under another key may be a weekly one`() {
         var backups = (2...5).reversed().map { backup($0, day: $0) } + [Retention.Backup(number: 1, time: nil)]
         backups[3].lacksData = true

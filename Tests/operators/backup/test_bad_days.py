@@ -2,6 +2,7 @@
 
 import base64
 import json
+import os
 import pathlib
 import shutil
 
@@ -22,8 +23,8 @@ class Operator:
     def __init__(self, program, node, folder):
         self.program, self.node, self.target = program, node, folder / "backups"
 
-    def run(self, *words, code=0):
-        return finish(self.program, *words, "--data", self.node.folder / "data", code=code)
+    def run(self, *words, code=0, **options):
+        return finish(self.program, *words, "--data", self.node.folder / "data", code=code, **options)
 
     def result(self, *words, code=0):
         return json.loads(self.run(*words, "--json", code=code).stdout.splitlines()[-1])["result"]
@@ -45,6 +46,16 @@ class Operator:
 
     def sign_up(self, name):
         return request("POST", self.node.url + "/v1/users", {"name": name, "password": "correct horse"}).status
+
+    def download(self, file, token):
+        """The id of what the node sends."""
+        back = self.node.folder / "back"
+        back.write_bytes(request("GET", f"{self.node.url}/v1/media/{file}", token=token).ok().body)
+        return nodes.file_id(back)
+
+    def packs(self, number):
+        """Those that a backup has written, the smallest first."""
+        return sorted(self.target.glob(f"backup-{number:06}-*.pack"), key=lambda file: file.stat().st_size)
 
     def begin_empty(self):
         self.node.kill()
@@ -69,7 +80,7 @@ def test_a_partial_restore_lists_the_rest_and_keeps_its_names_closed(operator):
     nodes.register(operator.node, "bobby")
     lost, whole = operator.upload(token, 200_000), operator.upload(token, 1000)
     operator.save()
-    accounts, pieces = sorted(operator.target.glob("*.pack"), key=lambda file: file.stat().st_size)
+    accounts, pieces = operator.packs(1)
     flip(accounts, accounts.read_bytes().index(b"bobby"))
     flip(pieces, 100_000)
     for file in accounts, pieces, operator.target / "backup-000001.index":
@@ -82,9 +93,7 @@ def test_a_partial_restore_lists_the_rest_and_keeps_its_names_closed(operator):
     assert found["lacks"] == {"accounts": ["bobby"], "files": [lost], "hasUnknown": False}
     assert (found["users"], found["files"]) == (1, 1)
     operator.node.wait_until_ready()
-    back = operator.node.folder / "back"
-    back.write_bytes(request("GET", f"{operator.node.url}/v1/media/{whole}", token=token).ok().body)
-    assert nodes.file_id(back) == whole
+    assert operator.download(whole, token) == whole
     assert (operator.sign_up("bobby"), operator.sign_up("carol")) == (403, 201)
     assert "1 account and 1 file" in operator.problems()["dataLost"]
 
@@ -95,6 +104,111 @@ def test_a_partial_restore_lists_the_rest_and_keeps_its_names_closed(operator):
     operator.run("losses", "accept", "--all")
     assert operator.save()["pruned"]["deleted"] == [1, 2, 3]
     assert operator.problems() == {}
+
+
+def test_a_partial_restore_brings_back_files_that_lack_only_their_record(operator):
+    token = nodes.register(operator.node, "alice")
+    whole, broken = operator.upload(token, nodes.MIB + 1000), operator.upload(token, nodes.MIB + 2000)
+    end = request("GET", f"{operator.node.url}/v1/media/{broken}", token=token).ok().body[-2000:]
+    operator.save()
+    accounts, pieces = operator.packs(1)
+    accounts.unlink()
+    flip(pieces, pieces.read_bytes().index(end))
+
+    operator.begin_empty()
+    found = operator.result("restore", operator.target, "--expect", 1, "--partial")
+    assert (found["files"], found["lacks"]["files"]) == (1, sorted([whole, broken]))
+    assert found["filesWithoutRecord"] == [whole]
+    operator.node.wait_until_ready()
+    operator.run("losses", "accept", "--all")
+    operator.node.kill()
+    operator.node.start()
+    operator.node.wait_until_ready()
+    assert operator.download(whole, nodes.register(operator.node, "carol")) == whole
+    assert operator.save()["files"] == 1
+
+
+def test_a_restore_names_the_last_backup_from_before_a_loss(operator):
+    nodes.register(operator.node, "alice")
+    operator.save()
+    [pack] = operator.packs(1)
+    away = pack.rename(operator.node.folder / "away")
+    restore = ["restore", operator.target, "--expect", 1]
+    operator.begin_empty()
+    operator.run(*restore, "--partial")
+    away.rename(pack)
+    operator.node.wait_until_ready()
+    assert operator.save()["users"] == 0
+
+    operator.begin_empty()
+    said = operator.run(*restore, code=2).stderr
+    assert "with 1 user" in said and "use --number 1" in said and "Nothing was changed" in said
+    operator.run(*restore, "--number", 2)
+    operator.node.wait_until_ready()
+    nodes.register(operator.node, "carol")
+    operator.save()
+
+    operator.begin_empty()
+    keyboard, terminal = os.openpty()
+    with open(keyboard, "wb", buffering=0) as keys, open(terminal, "wb"):
+        keys.write(b"n\n")
+        said = operator.run(*restore, code=1, input=None, stdin=terminal, stdout=terminal).stderr
+    assert "use --number 1" in said and "Nothing was changed" in said
+    found = operator.result(*restore)
+    assert (found["number"], found["lastWholeNumber"]) == (3, 1)
+
+
+@pytest.mark.parametrize("command", [["prune", "{}"], ["{}", "--without-media"]], ids=["prune", "run"])
+def test_the_files_are_read_before_their_last_whole_copy_goes(operator, command):
+    operator.upload(nodes.register(operator.node, "alice"), 100_000)
+    for option in "--full", "--full", "--without-media":
+        operator.save(option)
+    flip(operator.packs(2)[-1], 50_000)
+    words = [word.format(operator.target) for word in command]
+    operator.run("backup", *words, "--keep", 1, code=2 if "prune" in command else 0)
+    assert 1 in operator.numbers()
+    assert "is damaged" in operator.problems()["backupWarns"]
+
+
+def test_the_files_stay_beside_a_backup_without_media_and_notes(operator):
+    operator.upload(nodes.register(operator.node, "alice"), 1000)
+    operator.save()
+    operator.save("--without-media")
+    for spare in operator.target.glob("*.spare"):
+        spare.unlink()
+    assert operator.result("backup", "prune", operator.target, "--keep", 1)["deleted"] == []
+
+
+def test_the_next_backup_replaces_what_pruning_has_found_damaged(operator):
+    operator.upload(nodes.register(operator.node, "alice"), 100_000)
+    for _ in range(2):
+        operator.save("--full")
+    flip(operator.packs(2)[-1], 50_000)
+    operator.run("backup", "prune", operator.target, "--keep", 1, code=None)
+    assert "Backup 2 needs a file that is damaged" in finish(operator.program, "backup", "list", operator.target).stdout
+    operator.save("--recheck", 0)
+    finish(operator.program, "backup", "verify", operator.target, "--number", 3)
+    assert operator.problems() == {}
+
+
+def test_a_second_save_that_fails_leaves_the_first(operator, tmp_path):
+    def fail_after_the_first_save(asked):
+        seen.append(asked.path)
+        is_saved = any(path.endswith("000002.index") for path in seen)
+        return is_saved and asked.command == "PUT" and asked.path.endswith(".pack") and 403
+
+    operator.upload(nodes.register(operator.node, "alice"), 100_000)
+    with MemoryS3(tmp_path) as bucket:
+        save, seen = ["backup", *bucket.target, "--pace", 100], []
+        operator.result(*save)
+        key, (content, stored) = max(bucket.objects.items(), key=lambda item: len(item[1][0]))
+        bucket.objects[key] = b"X" + content[1:], stored
+        nodes.register(operator.node, "bobby")
+        bucket.before = fail_after_the_first_save
+        operator.run(*save, code=1)
+        listed = json.loads(finish(operator.program, "backup", "list", *bucket.target, "--json").stdout)["result"]
+        assert [(each["users"], each.get("isDamaged")) for each in listed["backups"]] == [(1, True), (2, True)]
+        assert "backupWarns" in operator.problems()
 
 
 def test_the_stored_sample_restores_from_its_spares(operator):

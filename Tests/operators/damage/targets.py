@@ -202,6 +202,8 @@ OF_BACKUPS = [
 ]
 # It lies there only while a backup runs, or after one was killed.
 BACKUP_LOCK = "backup.lock"
+# These have no content that is read.
+EMPTY_IN_BACKUPS = rf"{BACKUP_LOCK}|backup-\d{{6}}-[0-9a-f]{{16}}\.damaged"
 
 
 def unknown(root, targets, passing):

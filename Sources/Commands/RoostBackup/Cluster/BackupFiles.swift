@@ -30,6 +30,8 @@ public protocol BackupFiles: Sendable {
     func piece(_ index: Int, of file: BackupFile) async throws -> [UInt8]?
     /// Throws if this release cannot restore the record.
     static func check(_ file: BackupFile) throws
+    /// A new record for a file that has lost its own; `nil` unless these pieces are its whole content.
+    static func rebuilt(_ name: String, pieces: Int, piece: (Int) async throws -> [UInt8]) async throws -> BackupFile?
     /// Writes a file, whose content `piece` reads from the backup. Calls may overlap and repeat.
     func restore(_ file: BackupFile, piece: @escaping @Sendable (Int) async throws -> [UInt8]) async throws
 }

@@ -10,8 +10,11 @@ public struct BackupNotes: Equatable, Sendable {
     public internal(set) var isWithoutMedia: Bool = false
     var weekly: Int = 0
     var monthly: Int = 0
-    /// The packs of earlier backups that this run or an earlier one has found damaged.
-    var damaged: Set<FileName> = []
+    /// The time of the backup before, which may be deleted by now; 0 for none.
+    var previous: WallTime = 0
+
+    /// Whether the run could not read everything, or met an open loss.
+    public var lacksData: Bool { !lacks.isEmpty || lost != nil }
 
     func write(to writer: inout ByteWriter) {
         for count in [weekly, monthly] { writer.writeCount(count) }
@@ -19,8 +22,7 @@ public struct BackupNotes: Equatable, Sendable {
         lacks.write(to: &writer)
         writer.write(lost != nil)
         lost?.write(to: &writer)
-        writer.writeCount(damaged.count)
-        for name in damaged.map(\.description).sorted() { writer.writeText(name) }
+        writer.writeNumber(previous)
     }
 
     /// It leaves further bytes unread, so a later release can append fields.
@@ -31,9 +33,7 @@ public struct BackupNotes: Equatable, Sendable {
         notes.isWithoutMedia = try reader.readBool()
         notes.lacks = try .read(from: &reader)
         if try reader.readBool() { notes.lost = try BackupGaps.read(from: &reader) }
-        for _ in 0..<(try reader.readCount(limit: BackupIndex.bytesMax)) {
-            if let name = FileName(try reader.readText(limit: PackEntry.nameBytesMax)) { notes.damaged.insert(name) }
-        }
+        notes.previous = try reader.readWallTime()
         return notes
     }
 }

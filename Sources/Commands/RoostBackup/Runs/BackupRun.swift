@@ -6,6 +6,8 @@ public struct BackupRun: Sendable {
     public struct Outcome: Sendable {
         /// The new backup.
         public let index: BackupIndex
+        /// Whether it needs a pack that this run has found damaged.
+        public let isDamaged: Bool
         /// How much of its older packs was read again.
         public let recheckedBytes: Int
         /// `nil` if the deletion has failed.
@@ -66,20 +68,10 @@ public struct BackupRun: Sendable {
         var new = BackupIndex(
             number: (archive.numbers.first ?? 0) + 1, time: now, facts: facts, keep: retention.last, key: keys?.active)
         new.notes = BackupNotes(
-            isWithoutMedia: files == nil, weekly: retention.weekly, monthly: retention.monthly, damaged: catalog.damaged
-        )
-        let saved: (index: BackupIndex, recheckedBytes: Int)
-        do {
-            saved = try await save(new, on: base(for: new, after: catalog.newest), in: archive)
-        } catch {
-            await observer.tidy {
-                let left: BackupArchive = try await BackupArchive(target, keys: keys)
-                try await target.delete(catalog.unused(left.lengths.keys, by: Set(archive.numbers)))
-            }
-            throw error
-        }
-        catalog.add(saved.index)
-        catalog.damaged.formUnion(saved.index.notes?.damaged ?? [])
+            isWithoutMedia: files == nil, weekly: retention.weekly, monthly: retention.monthly,
+            previous: catalog.newest?.time ?? 0)
+        let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
+        catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)
         pruning.change = change
         var pruned: PruneRun.Outcome?
@@ -87,7 +79,10 @@ public struct BackupRun: Sendable {
             pruned = try await pruning.prune(BackupArchive(target, keys: keys), catalog, readsNewest: false)
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
-        return Outcome(index: saved.index, recheckedBytes: saved.recheckedBytes, pruned: pruned)
+        let damaged: Set<FileName> = catalog.damaged.union(pruned?.damaged ?? [])
+        return Outcome(
+            index: index, isDamaged: index.packs.contains { damaged.contains($0.name) },
+            recheckedBytes: recheckedBytes, pruned: pruned)
     }
 
     /// Throws if this run does not belong into the target.
@@ -108,38 +103,60 @@ public struct BackupRun: Sendable {
         }
     }
 
-    private func base(for new: BackupIndex, after last: BackupIndex?) -> [Pack] {
+    private func base(for new: BackupIndex, after catalog: BackupCatalog) -> [Pack] {
         // Versions mean nothing in another cluster, even in one that was restored from this backup.
-        guard let last, !isFull, last.key == new.key, last.facts.cluster == new.facts.cluster,
+        guard let last = catalog.newest, !isFull, last.key == new.key, last.facts.cluster == new.facts.cluster,
             last.facts.slots == new.facts.slots
         else { return [] }
-        return PackUpkeep.reusable(last.packs, now: new.time).filter { new.notes?.damaged.contains($0.name) != true }
+        return PackUpkeep.reusable(last.packs, now: new.time).filter { !catalog.damaged.contains($0.name) }
     }
 
     /// Saves first, because a target may limit downloads. After damage it saves once more, without the damaged packs.
     private func save(
-        _ new: BackupIndex, on packs: [Pack], in archive: BackupArchive
+        _ new: BackupIndex, in archive: BackupArchive, _ catalog: inout BackupCatalog
     ) async throws -> (index: BackupIndex, recheckedBytes: Int) {
-        var base: [Pack] = packs
+        var base: [Pack] = self.base(for: new, after: catalog)
         let count: Int = PackUpkeep.rechecked(of: base, bytes: recheckBytes)
         for place in 0..<count { base[place].checkedAt = new.time }
         var writer = BackupWriter(new, run: self, archive: archive)
-        let index: BackupIndex = try await writer.write(on: base)
-        let used = Set<FileName>(index.packs.map(\.name)).subtracting(index.notes?.damaged ?? [])
+        let index: BackupIndex
+        do {
+            index = try await writer.write(on: base)
+        } catch {
+            await observer.tidy {
+                let left: BackupArchive = try await BackupArchive(target, keys: keys)
+                try await target.delete(catalog.unused(left.lengths.keys, by: Set(archive.numbers)))
+            }
+            throw error
+        }
+        let used = Set<FileName>(index.packs.map(\.name))
+        let reading: PackReading = await recheck(base.prefix(count).filter { used.contains($0.name) }, in: archive)
+        catalog.damaged.formUnion(writer.damaged.union(reading.damaged.keys))
+        await archive.mark(damaged: catalog.damaged, observer: observer)
+        guard !reading.damaged.isEmpty else { return (index, reading.bytes) }
+        return (try await saveAgain(new, on: index.packs.filter { reading.damaged[$0.name] == nil }), reading.bytes)
+    }
+
+    private func recheck(_ packs: [Pack], in archive: BackupArchive) async -> PackReading {
         var reading = PackReading(archive, observer: observer, pacePercent: pacePercent)
         do {
-            try await reading.read(base.prefix(count).filter { used.contains($0.name) }) {
-                try await archive.mendSpare(of: $0, file: $1, observer: observer)
-            }
+            try await reading.read(packs) { try await archive.mendSpare(of: $0, file: $1, observer: observer) }
         } catch {
             observer.warn(
                 "The check of older files stopped early. If the target limits downloads, lower --recheck. \(error)")
         }
-        guard !reading.damaged.isEmpty else { return (index, reading.bytes) }
-        var again: BackupIndex = new
-        again.notes?.damaged = Set(reading.damaged.keys).union(index.notes?.damaged ?? [])
-        writer = BackupWriter(again, run: self, archive: try await BackupArchive(target, keys: keys))
-        return (try await writer.write(on: index.packs.filter { reading.damaged[$0.name] == nil }), reading.bytes)
+        return reading
+    }
+
+    /// After a failure the first save stays. Only the target knows which of the two it has then.
+    private func saveAgain(_ new: BackupIndex, on packs: [Pack]) async throws -> BackupIndex {
+        do {
+            var writer = BackupWriter(new, run: self, archive: try await BackupArchive(target, keys: keys))
+            return try await writer.write(on: packs)
+        } catch {
+            observer.warn("The run could not replace the damaged data. The next one tries again. \(error)")
+            return try await BackupArchive(target, keys: keys).index(new.number)
+        }
     }
 
     private func mend(_ numbers: [Int], in archive: BackupArchive) async {

@@ -2,6 +2,9 @@ import RoostCore
 
 /// Walks through the slots of a cluster. It keeps the entries that have not changed, and packs the others.
 struct BackupWriter {
+    /// The older packs whose tables it could not read.
+    private(set) var damaged: Set<FileName> = []
+
     private let run: BackupRun
     private let archive: BackupArchive
     private var index: BackupIndex
@@ -55,7 +58,7 @@ struct BackupWriter {
             return try await archive.table(of: pack, key: index.key)
         } catch let file as UnusableFile {
             run.observer.warn("\(file) The backups that need it restore only with --partial.")
-            index.notes?.damaged.insert(pack.name)
+            damaged.insert(pack.name)
             return []
         }
     }

@@ -6,15 +6,16 @@ struct PackReading {
 
     private let archive: BackupArchive
     private let observer: any BackupObserver
+    private var seen: Set<FileName> = []
     private var pacer: Pacer
 
     init(_ archive: BackupArchive, observer: any BackupObserver, pacePercent: Int) {
         (self.archive, self.observer, pacer) = (archive, observer, Pacer(percent: pacePercent))
     }
 
-    /// Shows each whole pack to `visit`. Throws the errors of the target.
+    /// Skips the packs that it has read before, and shows each whole one to `visit`. Throws the errors of the target.
     mutating func read(_ packs: [Pack], visit: (Pack, [UInt8]) async throws -> Void = { _, _ in }) async throws {
-        for (done, pack) in packs.enumerated() {
+        for (done, pack) in packs.enumerated() where seen.insert(pack.name).inserted {
             observer.show(BackupProgress(stage: .verifying, done: done, total: packs.count, bytes: bytes))
             do {
                 let file: [UInt8] = try await archive.file(of: pack)

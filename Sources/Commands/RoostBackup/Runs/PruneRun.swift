@@ -1,6 +1,6 @@
 import RoostCore
 
-/// Deletes older backups. It writes nothing, so it works on a full target and changes no stored rule.
+/// Deletes older backups. It needs no room, so it works on a full target. It changes no stored rule.
 public struct PruneRun: Sendable {
     /// Why nothing is deleted.
     public enum Hold: Equatable, Sendable, CustomStringConvertible {
@@ -36,6 +36,11 @@ public struct PruneRun: Sendable {
         public internal(set) var freedBytes: Int = 0
         /// Why backups stay that the rule does not keep.
         public internal(set) var hold: Hold?
+        /// The packs that its reading has found damaged.
+        var damaged: Set<FileName> = []
+
+        /// Whether its reading has found damage.
+        public var hasFoundDamage: Bool { !damaged.isEmpty }
     }
 
     /// Opens the indexes.
@@ -97,8 +102,7 @@ public struct PruneRun: Sendable {
         }
     }
 
-    /// The caller has the lock. It deletes only after it has read a backup that stays. A nightly run reads the oldest
-    /// recent one, which differs least from those that go.
+    /// The caller has the lock. It deletes only after it has read the backups that take the place of the others.
     func prune(_ archive: BackupArchive, _ found: BackupCatalog, readsNewest: Bool) async throws -> Outcome {
         var catalog: BackupCatalog = found
         let retention: Retention = catalog.retention.changed(by: change)
@@ -107,23 +111,31 @@ public struct PruneRun: Sendable {
         if outcome.staying.count < all.count { outcome.hold = await hold(catalog) }
         // The way out of a target that is full and refuses downloads.
         let isBlind: Bool = cluster == nil && only != nil
+        var reading = PackReading(archive, observer: observer, pacePercent: 100)
         while outcome.hold == nil, outcome.staying.count < all.count, !isBlind {
             do {
-                guard let pack = try await damagedPack(archive, catalog, staying: outcome.staying, readsNewest) else {
-                    break
+                let kept: Set<Int> = Set(outcome.staying.keys)
+                for anchor in try anchors(in: catalog, staying: outcome.staying, readsNewest: readsNewest) {
+                    let shared: Set<FileName> = catalog.packs(of: anchor, sharedWithAllBut: kept)
+                    try await reading.read(archive.index(anchor).packs.filter { !shared.contains($0.name) })
                 }
-                catalog.damaged.insert(pack)
-                outcome.staying = choice(retention, catalog)
-                if only != nil { outcome.hold = .unread("\(archive.unusable(pack, .damaged))") }
             } catch {
                 outcome.hold = .unread("\(error)")
             }
+            guard reading.damaged.count > outcome.damaged.count else { break }
+            outcome.damaged = Set(reading.damaged.keys)
+            catalog.damaged.formUnion(outcome.damaged)
+            outcome.staying = choice(retention, catalog)
+            if only != nil, let file = reading.damaged.values.first { outcome.hold = .unread("\(file)") }
         }
         if outcome.hold != nil { outcome.staying.merge(all.map { ($0, .held) }) { reason, _ in reason } }
         outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
         let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys))
         outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
-        if !isDryRun { try await target.delete(unused) }
+        guard !isDryRun else { return outcome }
+        try await target.delete(unused)
+        // Only now has a full target room for that.
+        await archive.mark(damaged: outcome.damaged.subtracting(unused), observer: observer)
         return outcome
     }
 
@@ -147,29 +159,26 @@ public struct PruneRun: Sendable {
         case .open: return .openLoss
         case .unknown(let reason): return .unknownLosses(reason)
         case .absent:
-            return Retention.hasJumped(catalog.backups.compactMap(\.time)) ? .clockJump : nil
+            return Retention.hasJumped(catalog.backups) ? .clockJump : nil
         }
     }
 
-    /// Reads a whole backup that stays, without the packs that all deleted ones need as well.
-    private func damagedPack(
-        _ archive: BackupArchive, _ catalog: BackupCatalog, staying: [Int: Retention.Reason], _ readsNewest: Bool
-    ) async throws -> FileName? {
-        let kept: [Retention.Backup] = catalog.backups.filter { staying[$0.number] != nil }
-        let oldest: Retention.Backup? = kept.last { $0.isWhole && !$0.isWithoutMedia && staying[$0.number] == .recent }
-        let whole: Retention.Backup? = (readsNewest ? nil : oldest) ?? kept.first(where: \.isWhole)
-        guard let anchor = whole ?? kept.first(where: { $0.time != nil && !$0.isDamaged }) else {
-            let going: Retention.Backup? = catalog.backups.first { staying[$0.number] == nil && !$0.isDamaged }
-            guard let going, going.time != nil else { return nil }
-            throw BackupError.target("\(target)", reason: "all that would stay is damaged, unlike \(going.number)")
+    /// The backups to read. A nightly run prefers the oldest recent one, which differs least from those that go.
+    private func anchors(
+        in catalog: BackupCatalog, staying: [Int: Retention.Reason], readsNewest: Bool
+    ) throws -> [Int] {
+        let dated: [Retention.Backup] = catalog.backups.filter { $0.time != nil }
+        let kept: [Retention.Backup] = dated.filter { staying[$0.number] != nil && !$0.isDamaged }
+        let oldest: Retention.Backup? = kept.last {
+            $0.isWhole && $0.hasNotes && !$0.isWithoutMedia && staying[$0.number] == .recent
         }
-        var shared: Set<FileName> = catalog.packs(of: anchor.number)
-        for backup in catalog.backups where staying[backup.number] == nil {
-            shared.formIntersection(catalog.packs(of: backup.number))
-        }
-        let packs: [Pack] = try await archive.index(anchor.number).packs.filter { !shared.contains($0.name) }
-        var reading = PackReading(archive, observer: observer, pacePercent: 100)
-        try await reading.read(packs)
-        return reading.damaged.keys.first
+        if let oldest, !readsNewest { return [oldest.number] }
+        let anchors: Set<Int> = Set(Retention.anchors(of: kept).map(\.number))
+        guard anchors.isEmpty else { return anchors.sorted(by: >) }
+        if let newest = kept.first { return [newest.number] }
+        guard dated.contains(where: { staying[$0.number] == nil }) else { return [] }
+        throw BackupError.target(
+            "\(target)",
+            reason: "all that would stay is damaged. Make a new backup, or delete one with prune --force --number N")
     }
 }

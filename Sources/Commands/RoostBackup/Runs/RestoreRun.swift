@@ -23,6 +23,8 @@ public struct RestoreRun: Sendable {
         public let counts: BackupCounts
         /// What was damaged in the backup, or has never been in it.
         public let gaps: BackupGaps
+        /// The files among the gaps that lack only their record, and are restored with a new one.
+        public let rebuiltFiles: Set<String>
         /// Whether the cluster's record of losses has the gaps.
         public let isRecorded: Bool
     }
@@ -95,29 +97,31 @@ public struct RestoreRun: Sendable {
         for fault in faults { observer.warn("\(fault) The restore takes what is whole of it.") }
         var lenient: RestoreRun = self
         lenient.archive.isLenient = !faults.isEmpty
-        let salvage = try await Salvage(index, damaged: check.damaged, in: lenient.archive)
+        let salvage = try await Salvage(index, damaged: check.damaged, in: lenient.archive, files: type(of: files))
         var gaps: BackupGaps = salvage.gaps
         for known in [index.notes?.lacks, index.notes?.lost] { gaps.add(known ?? BackupGaps()) }
-        return try await lenient.write(salvage.index, damaged: check.damaged, lacking: gaps, facts: facts)
+        return try await lenient.write(salvage, damaged: check.damaged, lacking: gaps, facts: facts)
     }
 
     private func write(
-        _ index: BackupIndex, damaged: Set<FileName>, lacking gaps: BackupGaps, facts: ClusterFacts
+        _ salvage: Salvage, damaged: Set<FileName>, lacking gaps: BackupGaps, facts: ClusterFacts
     ) async throws -> Outcome {
+        let index: BackupIndex = salvage.index
         try await cluster.beginRestore(of: facts, backupAt: index.time)
         do {
             try await withThrowingTaskGroup(of: Int.self) { group in
                 var writes = Writes(observer: observer, total: index.packs.reduce(0) { $0 + $1.currentBytes })
                 try await restoreAccounts(of: index, damaged: damaged, &writes, &group)
-                // Nodes delete the files of accounts that do not exist.
+                // Nodes keep an old picture only if an account shows it.
                 try await writes.finish(&group)
-                try await restoreFiles(of: index, &writes, &group)
+                try await restoreFiles(of: index, rebuilt: salvage.rebuilt, &writes, &group)
                 try await writes.finish(&group)
             }
             // Before the cluster opens, so that no stranger gets a lost name.
             let isRecorded: Bool = gaps.isEmpty ? false : try await cluster.recordLoss(of: gaps)
             try await cluster.finishRestore()
-            return Outcome(counts: index.counts, gaps: gaps, isRecorded: isRecorded)
+            let rebuilt = Set<String>(salvage.rebuilt.values.joined().map(\.name))
+            return Outcome(counts: index.counts, gaps: gaps, rebuiltFiles: rebuilt, isRecorded: isRecorded)
         } catch {
             throw Interrupted(cause: error, number: index.number)
         }
@@ -158,7 +162,8 @@ public struct RestoreRun: Sendable {
     }
 
     private func restoreFiles(
-        of index: BackupIndex, _ writes: inout Writes, _ group: inout ThrowingTaskGroup<Int, any Error>
+        of index: BackupIndex, rebuilt: [Int: [BackupFile]], _ writes: inout Writes,
+        _ group: inout ThrowingTaskGroup<Int, any Error>
     ) async throws {
         var sweep = SlotSweep(index.packs)
         for slot in 0..<index.facts.slots {
@@ -167,13 +172,20 @@ public struct RestoreRun: Sendable {
                 guard let (entry, pack) = entries[key] else { throw archive.unusable(index.name, .damaged) }
                 return try await archive.content(of: entry, in: index.packs[pack], key: index.key)
             }
+            let restore: @Sendable (BackupFile) async throws -> Void = { file in
+                try await files.restore(file) {
+                    try await read(PackEntry.Key(kind: .piece, name: file.name, piece: $0))
+                }
+            }
+            for file in rebuilt[slot] ?? [] {
+                try await writes.start(in: &group, bytes: file.length) { try await restore(file) }
+            }
             for (entry, _) in entries.values where entry.key.kind == .file {
                 // The salvage has listed such a file.
                 guard entry.pieces.allSatisfy({ entries[$0] != nil }) else { continue }
                 try await writes.start(in: &group, bytes: entry.fileBytes) {
-                    let name: String = entry.key.name
-                    let file = BackupFile(name: name, record: try await read(entry.key), length: entry.fileBytes)
-                    try await files.restore(file) { try await read(PackEntry.Key(kind: .piece, name: name, piece: $0)) }
+                    let record: [UInt8] = try await read(entry.key)
+                    try await restore(BackupFile(name: entry.key.name, record: record, length: entry.fileBytes))
                 }
             }
         }

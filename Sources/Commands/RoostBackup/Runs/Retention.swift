@@ -23,11 +23,13 @@ public struct Retention: Encodable, Equatable, Sendable {
         public let number: Int
         /// `nil` if its index cannot be read.
         public let time: WallTime?
+        /// The time of the backup before it, if it says so.
+        public var previous: WallTime?
         /// Whether its run could not read everything, or met an open loss.
         public var lacksData: Bool = false
         /// Whether one of its files is known to be lost.
         public var isDamaged: Bool = false
-        /// Whether its run was told to leave out the files.
+        /// Whether its run was told to leave out the files. Without notes, one that has no files counts too.
         public var isWithoutMedia: Bool = false
         /// Whether it has any media file.
         public var hasFiles: Bool = false
@@ -39,11 +41,12 @@ public struct Retention: Encodable, Equatable, Sendable {
             (self.number, self.time) = (number, time)
         }
 
-        var isWhole: Bool { time != nil && !lacksData && !isDamaged }
+        /// Whether it has no known fault.
+        public var isWhole: Bool { time != nil && !lacksData && !isDamaged }
     }
 
     /// Why a backup stays.
-    public enum Reason: String, Encodable, CaseIterable, Sendable {
+    public enum Reason: String, Encodable, Sendable {
         /// It is among the newest.
         case recent
         /// It is the first of its week.
@@ -82,32 +85,41 @@ public struct Retention: Encodable, Equatable, Sendable {
     }
 
     /// Whether the clock seems to have jumped between the last two runs. Give the newest first.
-    public static func hasJumped(_ times: [WallTime]) -> Bool {
+    static func hasJumped(_ backups: [Backup]) -> Bool {
+        let dated: [Backup] = backups.filter { $0.time != nil }
+        let times: [WallTime] = dated.compactMap(\.time)
         guard times.count > 1 else { return false }
         // Two long steps in a row are a habit, such as a run in each quarter.
-        let isUsual: Bool = times.count > 2 && times[1].since(times[2]) > stepMax
+        let before: WallTime? = dated[1].previous ?? times.dropFirst(2).first
+        let isUsual: Bool = before.map { times[1].since($0) > stepMax } ?? false
         return times[1].since(times[0]) > stepBackMax || times[0].since(times[1]) > stepMax && !isUsual
     }
 
     /// The backups that stay, by their numbers. Give the newest first.
     public func staying(of backups: [Backup]) -> [Int: Reason] {
         let dated: [Backup] = backups.filter { $0.time != nil }
-        // One without notes may only look whole.
-        let anchors: [Backup?] = [dated, dated.filter(\.hasNotes)].flatMap { (some: [Backup]) -> [Backup?] in
-            [
-                some.first(where: \.isWhole), some.first { !$0.lacksData },
-                some.first { $0.isWhole && !$0.isWithoutMedia }.flatMap { $0.hasFiles ? $0 : nil },
-            ]
-        }
         let choices: [(Reason, [Backup])] = [
             (.recent, Array(backups.prefix(max(1, last)))),
             (.weekly, Self.firsts(of: dated, count: weekly) { ($0 + 3) / 7 }),
             (.monthly, Self.firsts(of: dated, count: monthly, period: Self.month)),
-            (.lastWhole, anchors.compactMap { $0 }),
+            (.lastWhole, Self.anchors(of: dated)),
             (.unread, backups.filter { weekly + monthly > 0 && $0.time == nil && !$0.isDamaged }),
         ]
         let pairs: [(Int, Reason)] = choices.flatMap { reason, chosen in chosen.map { ($0.number, reason) } }
         return Dictionary(pairs) { first, _ in first }
+    }
+
+    /// The newest backups that have what the others may lack. One may appear several times.
+    static func anchors(of backups: [Backup]) -> [Backup] {
+        let dated: [Backup] = backups.filter { $0.time != nil }
+        // One without notes may only look whole.
+        return [dated, dated.filter(\.hasNotes)].flatMap { (some: [Backup]) -> [Backup] in
+            // A damaged one still has most of its data.
+            let tests: [(Backup) -> Bool] = [{ $0.isWhole }, { !$0.lacksData }]
+            let withMedia: [Backup] = some.filter { !$0.isWithoutMedia }
+            let ofFiles: [Backup] = (tests + [{ _ in true }]).compactMap { withMedia.first(where: $0) }
+            return tests.compactMap { some.first(where: $0) } + ofFiles.filter(\.hasFiles)
+        }
     }
 
     /// Of each of the latest periods, the first backup with the fewest faults.

@@ -6,12 +6,16 @@ struct Salvage {
     private(set) var index: BackupIndex
     /// The others.
     private(set) var gaps = BackupGaps()
+    /// The files with a whole content and a new record, by their slots. They count as gaps too.
+    private(set) var rebuilt: [Int: [BackupFile]] = [:]
     /// The current entries of packs without a table.
     private var unnamed: Int = 0
     private var brokenPieces: Set<PackEntry.Key> = []
 
     /// Reads the entries of the damaged packs one by one, from an archive that ``BackupArchive/isLenient``.
-    init(_ backup: BackupIndex, damaged: Set<FileName>, in archive: BackupArchive) async throws {
+    init(
+        _ backup: BackupIndex, damaged: Set<FileName>, in archive: BackupArchive, files: any BackupFiles.Type
+    ) async throws {
         index = backup
         guard !damaged.isEmpty else { return }
         index.packs = []
@@ -20,7 +24,7 @@ struct Salvage {
                 index.packs.append(left)
             }
         }
-        try await count(in: archive)
+        try await count(in: archive, files: files)
         // Unless all of them were pieces of known files, they may have been anything.
         gaps.hasUnknown = unnamed > 0
     }
@@ -50,7 +54,7 @@ struct Salvage {
     }
 
     /// Counts what is left, without the files that lack a piece.
-    private mutating func count(in archive: BackupArchive) async throws {
+    private mutating func count(in archive: BackupArchive, files: any BackupFiles.Type) async throws {
         var sweep = SlotSweep(index.packs)
         let key: MasterKey? = index.key
         index.counts = BackupCounts()
@@ -63,6 +67,30 @@ struct Salvage {
                 unnamed -= missing.count { !brokenPieces.contains($0) }
                 if missing.isEmpty { index.counts.add(entry.counts) } else { gaps.files.insert(entry.key.name) }
             }
+            for file in try await rebuild(from: entries, in: archive, files: files) {
+                rebuilt[slot, default: []].append(file)
+                gaps.files.insert(file.name)
+                index.counts.add(BackupCounts(files: 1))
+            }
         }
+    }
+
+    /// Records share their packs with accounts, so a record is often lost while all its pieces are whole.
+    private func rebuild(
+        from entries: SlotSweep.Entries, in archive: BackupArchive, files: any BackupFiles.Type
+    ) async throws -> [BackupFile] {
+        var found: [BackupFile] = []
+        for first in entries.keys where first.kind == .piece && first.piece == 0 {
+            guard entries[PackEntry.Key(kind: .file, name: first.name)] == nil else { continue }
+            var pieces: [(entry: PackEntry, pack: Int)] = []
+            while let next = entries[PackEntry.Key(kind: .piece, name: first.name, piece: pieces.count)] {
+                pieces.append(next)
+            }
+            let file: BackupFile? = try await files.rebuilt(first.name, pieces: pieces.count) {
+                try await archive.content(of: pieces[$0].entry, in: index.packs[pieces[$0].pack], key: index.key)
+            }
+            if let file { found.append(file) }
+        }
+        return found
     }
 }

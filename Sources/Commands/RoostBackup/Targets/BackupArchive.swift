@@ -61,9 +61,11 @@ public struct BackupArchive: Sendable {
                 let file: [UInt8] = try await whole(name.spare)
                 let spare: IndexSpare = try decoding(name.spare) { try IndexSpare.decode(file, keys: keys) }
                 var index: BackupIndex = try decode(spare.index, as: name.spare)
-                guard spare.key == index.key, found == nil || found?.file == spare.index else {
+                guard spare.key == index.key, found == nil || found?.index.time == index.time else {
                     throw unusable(name.spare, .damaged)
                 }
+                // The second save of a run has ended between its spare and its index.
+                if let found, found.file != spare.index { flaw = unusable(name, .damaged) }
                 (index.notes, index.spareBytes) = (spare.notes, file.count)
                 found = (index, spare.index)
             }
@@ -100,6 +102,19 @@ public struct BackupArchive: Sendable {
         guard flaw != nil || lengths[pack.name.spare] == nil else { return }
         try await target.write("\(pack.name.spare)", Array(file[pack.table]))
         if let flaw { observer.warn("\(flaw) This run has written it again.") }
+    }
+
+    /// Tells later runs not to build on these packs, and not to count on the backups that need them.
+    func mark(damaged packs: Set<FileName>, observer: any BackupObserver) async {
+        do {
+            for pack in packs where lengths[pack] != nil && lengths[pack.mark] == nil {
+                // Pruning may have begun without the lock.
+                try await target.lock()
+                try await target.write("\(pack.mark)", [])
+            }
+        } catch {
+            observer.warn("Later runs do not know of the damage. Make the next backup with --full. \(error)")
+        }
     }
 
     /// The spare of a whole pack's table, if it exists and differs. Release 0.7 writes none.

@@ -40,7 +40,7 @@ public struct BackupCatalog: Sendable {
         if let newest {
             retention = Retention(last: newest.keep, weekly: notes?.weekly ?? 0, monthly: notes?.monthly ?? 0)
         }
-        damaged = (notes?.damaged ?? []).filter { archive.lengths[$0] != nil }
+        damaged = Set(archive.lengths.keys.filter { $0.role == .damaged }.map(\.original))
     }
 
     /// The newest first.
@@ -58,7 +58,11 @@ public struct BackupCatalog: Sendable {
         newest = index
     }
 
-    func packs(of number: Int) -> Set<FileName> { Set(entries.first { $0.backup.number == number }?.packs ?? []) }
+    /// The packs of a backup that each of those needs too that do not stay. Damage in them is the same for all.
+    func packs(of number: Int, sharedWithAllBut staying: Set<Int>) -> Set<FileName> {
+        let own = Set<FileName>(entries.first { $0.backup.number == number }?.packs ?? [])
+        return entries.filter { !staying.contains($0.backup.number) }.reduce(own) { $0.intersection($1.packs ?? []) }
+    }
 
     /// Those of these files that none of these backups needs.
     func unused(_ files: some Sequence<FileName>, by numbers: Set<Int>) -> [FileName] {
@@ -73,9 +77,10 @@ public struct BackupCatalog: Sendable {
 
     private static func entry(of index: BackupIndex) -> Entry {
         var backup = Retention.Backup(number: index.number, time: index.time)
-        backup.lacksData = index.notes.map { !$0.lacks.isEmpty || $0.lost != nil } ?? false
-        (backup.isWithoutMedia, backup.hasFiles) = (index.notes?.isWithoutMedia == true, index.counts.files > 0)
-        backup.hasNotes = index.notes != nil
+        backup.lacksData = index.notes?.lacksData == true
+        (backup.hasNotes, backup.hasFiles) = (index.notes != nil, index.counts.files > 0)
+        backup.isWithoutMedia = index.notes?.isWithoutMedia ?? !backup.hasFiles
+        if let previous = index.notes?.previous, previous != 0 { backup.previous = previous }
         return Entry(backup: backup, packs: index.packs.map(\.name))
     }
 }

@@ -22,7 +22,9 @@ extension BackupTarget {
 
     /// Deletes indexes before packs, the oldest first, so that an interruption leaves no backup without its packs.
     func delete(_ names: [FileName]) async throws {
-        func rank(_ name: FileName) -> (Int, Int, Int) { (name.pack == nil ? 0 : 1, name.number, name.isSpare ? 0 : 1) }
+        func rank(_ name: FileName) -> (Int, Int, Int) {
+            (name.pack == nil ? 0 : 1, name.number, name.role == .spare ? 0 : 1)
+        }
         for name in names.sorted(by: { rank($0) < rank($1) }) { try await delete("\(name)") }
     }
 }

@@ -4,6 +4,7 @@ import Glibc
 import RoostBackup
 import RoostCore
 import RoostOperator
+import RoostTransport
 
 extension BackupCommand {
     struct Create: AsyncParsableCommand {
@@ -31,7 +32,6 @@ extension BackupCommand {
         @OptionGroup var node: NodeOption
 
         private var percent: Int { Int(pace.filter { !"% ".contains($0) }) ?? 0 }
-        private var place: String { options.isBucket ? options.bucketURL : URL(filePath: options.target).path }
 
         func validate() throws {
             guard !Create.verbs.contains(options.target) else {
@@ -55,14 +55,14 @@ extension BackupCommand {
             signal(SIGXFSZ, SIG_IGN)
             if percent < 100 { Create.lowerPriority() }
             let display = BackupDisplay(isJSON: options.json)
-            let herald = BackupHerald(target: place, display: display)
-            var isAccountLacking: Bool = false
+            let herald = BackupHerald(target: options.fullName, display: display)
+            var isUsable: Bool = true
             do {
                 try await options.open(showingOn: display) { opened in
                     let found: NodeOption.Found = try await node.find(toChange: true)
                     try await (opened.target as? FolderTarget)?.spare(found.directory)
                     try await found.withAdmin(opened.patience) {
-                        isAccountLacking = try await !save(opened, $0, herald).accounts.isEmpty
+                        isUsable = try await save(opened, $0, herald)
                     }
                 }
             } catch {
@@ -71,23 +71,23 @@ extension BackupCommand {
                 }
                 throw error
             }
-            if isAccountLacking { throw ExitCode.failure }
+            if !isUsable { throw ExitCode.failure }
         }
 
-        /// Returns what the backup lacks.
+        /// Returns false if the backup lacks an account, or is damaged.
         private func save(
             _ opened: TargetOptions.Opened, _ admin: AdminClient, _ herald: BackupHerald
-        ) async throws -> BackupGaps {
+        ) async throws -> Bool {
             let accounts = ClusterAccounts(admin: admin, repairWait: try TargetOptions.limit(ofWait: options.wait))
             var run = BackupRun(
                 to: opened.target, cluster: ClusterRestoration(admin: admin), accounts: accounts,
                 files: withoutMedia ? nil : ClusterFiles(admin: admin), observer: opened.display)
             (run.keys, run.change, run.isFull, run.pacePercent) = (opened.keys, keeping.change, full, percent)
             run.recheckBytes = try recheckBytes()
-            let now = WallTime(clamping: UInt64(Date().timeIntervalSince1970 * 1000))
-            let outcome: BackupRun.Outcome = try await run.run(now: now)
+            let outcome: BackupRun.Outcome = try await run.run(now: WallClock.now)
             var report = BackupReport(outcome.index)
             (report.pruned, report.recheckedBytes) = (outcome.pruned.map(PruneReport.init), outcome.recheckedBytes)
+            if outcome.isDamaged { report.isDamaged = true }
             if let hold = report.pruned?.hold {
                 // The status shows an open loss anyway, and must end with its acceptance.
                 if outcome.pruned?.hold == .openLoss { opened.display.remark(hold) } else { opened.display.warn(hold) }
@@ -99,7 +99,7 @@ extension BackupCommand {
             report.hasBegunAnew = await herald.tell(admin, of: report)
             report.warnings = opened.display.warnings
             try opened.display.result(report, text: text(of: report, in: "\(opened.target)"))
-            return report.lacks ?? BackupGaps()
+            return !outcome.isDamaged && report.lacks?.accounts.isEmpty != false
         }
 
         private func text(of report: BackupReport, in target: String) -> String {

@@ -6,8 +6,9 @@ extension BackupCommand {
         static let configuration = CommandConfiguration(
             abstract: "Delete older backups, also on a full target. Later runs keep as many as before.",
             discussion: """
-                It first reads the newest whole backup that stays. It deletes nothing and exits with 1 while the \
-                cluster has an open loss or cannot say whether it has one, and after a jump of the clock.
+                It first reads the newest whole backups that stay, and exits with 2 if it finds damage. It deletes \
+                nothing and exits with 1 while the cluster has an open loss or cannot say whether it has one, and \
+                after a jump of the clock.
                 """)
 
         @OptionGroup var options: TargetOptions
@@ -48,6 +49,11 @@ extension BackupCommand {
             let report = PruneReport(outcome)
             let lines: [String] = report.lines(isDone: !dryRun) + ["Later runs keep as many as before."]
             try opened.display.result(report, text: lines.joined(separator: "\n"))
+            if outcome.hasFoundDamage {
+                if let hold = report.hold { opened.display.remark(hold) }
+                if !dryRun { await BackupHerald(target: options.fullName, display: opened.display).tellOfDamage(node) }
+                throw BackupDisplay.unusable
+            }
             guard let hold = report.hold else { return }
             if case .unread = outcome.hold { throw Refused(hold) }
             throw Refused("\(hold)\nTo delete them all the same, add --force.")

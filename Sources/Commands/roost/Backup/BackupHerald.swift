@@ -33,14 +33,25 @@ struct BackupHerald {
         }
     }
 
-    /// It asks once, because the node may be the reason.
     func tell(_ node: NodeOption, ofFailure reason: String) async {
         var report: BackupRunReport = run
         report.failure = reason
+        await tellOnce(node, report, of: "failure")
+    }
+
+    /// Adds the warnings of `roost backup prune` to those of the last run.
+    func tellOfDamage(_ node: NodeOption) async {
+        var report: BackupRunReport = run
+        (report.isPruning, report.warnings) = (true, display.lastingWarnings.map { "Found by pruning: \($0)" })
+        await tellOnce(node, report, of: "damage")
+    }
+
+    /// The node may be the reason of a failure, so it does not wait for it.
+    private func tellOnce(_ node: NodeOption, _ report: BackupRunReport, of what: String) async {
         do {
             _ = try await node.post(Self.path, report.shortened, answerSeconds: 10, as: BackupRunNote.self)
         } catch {
-            display.remark("The cluster's status does not show this failure.")
+            display.remark("The cluster's status does not show this \(what).")
         }
     }
 

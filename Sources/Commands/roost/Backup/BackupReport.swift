@@ -20,8 +20,11 @@ struct BackupReport: Encodable {
     var lacks: BackupGaps?
     let isWithoutMedia: Bool?
     let hadOpenLoss: Bool?
-    /// Only in a list: whether a file of it is known to be lost.
+    /// In a list and after a run: whether a file of it is known to be lost.
     var isDamaged: Bool?
+    /// These only after a restore.
+    var filesWithoutRecord: [String]?
+    var lastWholeNumber: Int?
     /// These only after a run.
     var pruned: PruneReport?
     var recheckedBytes: Int?

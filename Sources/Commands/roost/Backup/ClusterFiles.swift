@@ -3,6 +3,7 @@ import RoostBackup
 import RoostCore
 import RoostFiles
 import RoostMedia
+import RoostTransport
 
 /// The cluster's media files, over the admin port.
 actor ClusterFiles: BackupFiles {
@@ -10,6 +11,8 @@ actor ClusterFiles: BackupFiles {
         let nextPart: Int
     }
 
+    /// How long a file stays whose holders are not known.
+    static let rebuiltDays: Int = 30
     private static let path = "/admin/v1/backup/files"
     /// How often one file may begin again.
     private static let restartsMax = 5
@@ -55,6 +58,19 @@ actor ClusterFiles: BackupFiles {
 
     static func check(_ file: BackupFile) throws {
         _ = try record(of: file)
+    }
+
+    /// The id is the hash of the parts' hashes, so the content proves itself.
+    static func rebuilt(_ name: String, pieces: Int, piece: (Int) async throws -> [UInt8]) async throws -> BackupFile? {
+        var (digests, length): ([UInt8], Int) = ([], 0)
+        for index in 0..<pieces {
+            let bytes: [UInt8] = try await piece(index)
+            digests += SHA256.hash(bytes)
+            length += bytes.count
+        }
+        let record = StoredFile(length: length, digests: digests, keptUntil: WallClock.now + TimeSpan.days(rebuiltDays))
+        guard let id = FileID(name), record.isRecord(of: id) else { return nil }
+        return BackupFile(name: name, record: record.encode(), length: length)
     }
 
     func restore(_ file: BackupFile, piece: @escaping @Sendable (Int) async throws -> [UInt8]) async throws {

@@ -13,6 +13,9 @@ struct RestoreCommand: AsyncParsableCommand {
             `roost init`: an empty cluster that serves tells devices that they are logged out. The restore checks the \
             whole backup before it writes. If it is interrupted, run it again.
 
+            If the newest backup was made after a loss, it names the last one from before, and asks on a terminal. \
+            If no user is left in it, you must choose with --number.
+
             To go back on a host that has data, begin with: roost setup --restore --set-aside
 
             What happened after the backup is lost. Accounts and devices that were removed since then come back.
@@ -49,6 +52,8 @@ struct RestoreCommand: AsyncParsableCommand {
             let report = BackupReport(index)
             opened.display.say("Backup \(report.number) of \(report.shownTime) has \(report.contents).")
             for line in report.reservations { opened.display.say(line) }
+            let doubt: RestoreDoubt? = try await RestoreDoubt(index, in: archive)
+            try doubt?.raise(on: opened.display, isChosen: number != nil)
             var region: String?
             var outcome: RestoreRun.Outcome?
             try await node.find(toChange: true).withAdmin(opened.patience) { admin in
@@ -70,6 +75,12 @@ struct RestoreCommand: AsyncParsableCommand {
                 restored.lacks = gaps
                 opened.display.warn(RestoreCommand.advice(on: gaps, isRecorded: outcome?.isRecorded == true))
             }
+            let rebuilt: Set<String> = outcome?.rebuiltFiles ?? []
+            if !rebuilt.isEmpty {
+                restored.filesWithoutRecord = rebuilt.sorted()
+                opened.display.warn(RestoreCommand.rebuiltAdvice)
+            }
+            restored.lastWholeNumber = doubt?.whole?.number
             restored.warnings = opened.display.warnings
             try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
@@ -80,7 +91,9 @@ struct RestoreCommand: AsyncParsableCommand {
     private static func text(of report: BackupReport, lacking gaps: BackupGaps) -> String {
         guard !gaps.isEmpty else { return "The cluster is restored. Devices go on without a new login." }
         var lines: [String] = ["The cluster is restored in part, with \(report.contents). Missing or outdated:"]
-        lines += gaps.accounts.sorted().map { "  the account \($0)" } + gaps.files.sorted().map { "  the file \($0)" }
+        let rebuilt = Set<String>(report.filesWithoutRecord ?? [])
+        lines += gaps.accounts.sorted().map { "  the account \($0)" }
+        lines += gaps.files.sorted().map { "  \(rebuilt.contains($0) ? "only the record of " : "")the file \($0)" }
         if gaps.hasUnknown { lines.append("  accounts or files whose names are lost too") }
         return lines.joined(separator: "\n")
     }
@@ -92,6 +105,11 @@ struct RestoreCommand: AsyncParsableCommand {
             : "The node's release records no losses, so anybody who may sign up can take a lost name. Keep this list."
         return "The restore lacks \(gaps.summary). \(next)"
     }
+
+    private static let rebuiltAdvice: String = """
+        Files that lack only their record are restored, and end after \(ClusterFiles.rebuiltDays) days. \
+        That includes pictures of profiles and groups, and backups of chats.
+        """
 
     private static func linkAdvice(for region: String) -> String {
         """

@@ -37,10 +37,11 @@ struct TargetOptions: ParsableArguments {
         let display: BackupDisplay
     }
 
-    var isBucket: Bool { target.lowercased().hasPrefix(TargetOptions.scheme) }
+    private var isBucket: Bool { target.lowercased().hasPrefix(TargetOptions.scheme) }
     /// The same for each way to write it.
-    var bucketURL: String {
-        TargetOptions.scheme + target.dropFirst(TargetOptions.scheme.count).split(separator: "/").joined(separator: "/")
+    var fullName: String {
+        guard isBucket else { return URL(filePath: target).path }
+        return Self.scheme + target.dropFirst(Self.scheme.count).split(separator: "/").joined(separator: "/")
     }
 
     func validate() throws {

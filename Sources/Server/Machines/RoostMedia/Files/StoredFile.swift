@@ -56,6 +56,12 @@ public struct StoredFile: Equatable, Sendable {
         for hold in holds { merge(hold) }
     }
 
+    /// Creates the record of a file whose holders are not known. Nobody can delete it before `end`.
+    public init(length: Int, digests: [UInt8], keptUntil end: WallTime) {
+        self.init(length: length, digests: digests, holds: [])
+        othersUntil = end
+    }
+
     /// Until when the file is kept; 0 if nobody keeps it.
     public var keptUntil: WallTime {
         holds.reduce(othersUntil) { $1.isDeleted ? $0 : max($0, $1.until) }

@@ -14,6 +14,8 @@ package struct BackupRunReport: Codable, Equatable, Sendable {
     package var lacks: String?
     package var warnings: [String]?
     package var isOnNodeDisk: Bool?
+    /// Whether it only adds the warnings of `roost backup prune`.
+    package var isPruning: Bool?
 
     package init(id: String, target: String) {
         (self.id, self.target) = (id, target)
@@ -30,9 +32,10 @@ package struct BackupRunNote: Codable, Equatable, Sendable {
     }
 
     private static let placesMax: Int = 8
+    private static let warningsMax: Int = 5
 
     package let atMs: WallTime
-    package let run: BackupRunReport
+    package private(set) var run: BackupRunReport
     /// The runs in a row that have failed.
     package let failures: Int
     /// Whether this is backup 1 in a target that has had backups.
@@ -53,6 +56,12 @@ package struct BackupRunNote: Codable, Equatable, Sendable {
         hasMovedToNodeDisk = report.isOnNodeDisk == true && place?.wasApart == true
         let own = Place(target: report.target, wasApart: report.isOnNodeDisk == false || place?.wasApart == true)
         places = isSaved ? Array(([own] + known.filter { $0.target != own.target }).prefix(Self.placesMax)) : known
+    }
+
+    /// Puts the warnings of pruning before the run's own.
+    package mutating func add(warnings: [String]) {
+        let all: [String] = warnings + (run.warnings ?? []).filter { !warnings.contains($0) }
+        run.warnings = Array(all.prefix(Self.warningsMax))
     }
 
     /// Why the target may not be the disk that the operator means.

@@ -51,10 +51,15 @@ actor ClusterNotes {
         let earlier: LastBackup? = try await registers.record(BackupRecord.self)?.last
         let stored: RunRecord? = try await registers.update(RunRecord.self) { record in
             guard record?.note.run.id != report.id else { return }
+            if report.isPruning == true, var note = record?.note {
+                note.add(warnings: report.warnings ?? [])
+                record = RunRecord(note: note)
+                return
+            }
             record = RunRecord(note: BackupRunNote(report, at: time, after: record?.note, last: earlier))
         }
         backupRun = stored?.note
-        guard let note = stored?.note, report.failure == nil else { return stored?.note }
+        guard let note = stored?.note, report.failure == nil, report.isPruning != true else { return stored?.note }
         var last = LastBackup(atMs: note.atMs)
         (last.target, last.bytes, last.accounts) = (report.target, report.bytes, report.accounts)
         try await store(last)
