@@ -1,5 +1,7 @@
 """A damaged backup is noticed, and gives back all that is whole."""
 
+import json
+
 from . import harms, targets
 from .servers import copy
 from .story import File, Message
@@ -32,7 +34,7 @@ class DamagedBackups:
         else:
             self.verify()
         getattr(self, case.action)()
-        unknown = targets.unknown(self.site.backups, targets.OF_BACKUPS, targets.BACKUP_LOCK)
+        unknown = targets.unknown(self.site.backups, targets.OF_BACKUPS, targets.EMPTY_IN_BACKUPS)
         assert not unknown, f"targets.py knows no file of a backup like {unknown}"
 
     def older(self, path):
@@ -66,25 +68,27 @@ class DamagedBackups:
             return self.prepared.early_story.expect_all(restored, "the first backup")
         refusal = self.site.restore(restored, *self.key, code=UNUSABLE)
         assert PARTIAL in refusal.stdout + refusal.stderr, f"no way to what is whole:\n{refusal.stderr}"
-        result = self.site.restore(restored, *self.key, PARTIAL, code=None)
-        output = result.stdout + result.stderr
-        assert result.returncode in (0, UNUSABLE), output
+        output = self.site.restore(restored, *self.key, PARTIAL, "--json").stdout.splitlines()[-1]
         restored.wait_until_ready()
-        self.expect_listed(self.story.missing(restored), output)
+        self.expect_listed(restored, json.loads(output)["result"])
 
-    def expect_listed(self, missing, output):
-        [(path, left)] = self.damage.files.items()
+    def expect_listed(self, node, result):
+        """The spare of the table names all that is lost, and the new cluster records it."""
+        [path] = self.damage.files
         before = (self.source / path.name).read_bytes()
-        # The table at the end of a pack has the names and places of its entries.
-        has_table = left is not None and left[-1000:] == before[-1000:]
-        owners = {fact.owner for fact in missing}
+        missing, lacks = self.story.missing(node), result["lacks"]
         has_files = self.name.endswith(("photo", "picture"))
         elsewhere = [fact for fact in missing if isinstance(fact, File) != has_files or self.is_elsewhere(fact, before)]
-        assert not elsewhere, f"the restore lacks {elsewhere}, which are in other packs:\n{output}"
-        if has_table and self.name != "pack-header" and self.case.harm == "flip":
-            assert len(owners) == 1, f"one bit costs {owners}:\n{output}"
-        unlisted = [owner for owner in owners if owner not in output and (has_table or path.name not in output)]
-        assert not unlisted, f"the restore lacks {unlisted}, and does not say so:\n{output}"
+        assert not elsewhere, f"the restore lacks {elsewhere}, which are in other packs: {result}"
+        listed = {*lacks["accounts"], *lacks["files"]}
+        if self.case.harm == "flip":
+            assert len(listed) == (0 if self.name.startswith("pack-") else 1), f"one bit costs {listed}"
+        gone = listed.intersection(fact.owner for fact in self.story.facts) - set(result.get("filesWithoutRecord", []))
+        assert gone == {fact.owner for fact in missing}, f"the restore lacks {missing}, but says {result}"
+        assert not lacks["hasUnknown"], result
+        lost = [loss["lost"] for loss in self.site.losses(node)]
+        recorded = {name for each in lost for name in each["accounts"] + each["files"]}
+        assert recorded == listed, f"the cluster records {recorded} of {listed}"
 
     def is_elsewhere(self, fact, pack):
         return not self.key and isinstance(fact, File | Message) and fact.body[:1000] not in pack

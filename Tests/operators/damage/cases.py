@@ -8,6 +8,8 @@ from . import targets
 from .targets import MOMENTS
 
 ACTIONS = ("restart", "backup", "grow", "shrink")
+# How a single node that keeps running meets its damage.
+FINDINGS = ("read", "save")
 SIZES = {1: "one", 3: "three"}
 # The faults of release 0.7, and two cases that show that the checks pass without damage.
 ALWAYS = [
@@ -48,6 +50,11 @@ def of_nodes():
                         yield Case(size, target, harm, moment, "restart" if only_restarts else action)
 
 
+def of_running_node():
+    for name in "message", "last-message", "group-message", "bundle", "message-beside-bundle", "photo":
+        yield from (Case(1, targets.BY_NAME[name], "flip", "running", action) for action in FINDINGS)
+
+
 def of_backups():
     for action in "restore", "backup":
         yield Case(None, None, "", "", action)
@@ -62,11 +69,11 @@ def named(name):
         for rest in itertools.product(target.harms if target else [""], MOMENTS, ACTIONS):
             if str(case := Case(size, target, *rest)) == name:
                 return case
-    return next(case for case in of_backups() if str(case) == name)
+    return next(case for case in [*of_running_node(), *of_backups()] if str(case) == name)
 
 
 def every():
-    return list(dict.fromkeys([*map(named, ALWAYS), *of_nodes(), *of_backups()]))
+    return list(dict.fromkeys([*map(named, ALWAYS), *of_nodes(), *of_running_node(), *of_backups()]))
 
 
 def short():

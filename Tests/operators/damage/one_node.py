@@ -114,7 +114,7 @@ class OneNode(Trial):
         [older] = self.site.indexes()
         self.site.back_up(self.node, "--keep", 1)
         restored = self.site.spare()
-        self.site.restore(restored)
+        self.site.restore(restored, "--number", 2)
         lacking = self.story.missing(restored)
         restored.kill()
         self.expect_no_more_than_the_damage(lacking, "the backup")

@@ -23,6 +23,7 @@ from . import cases, targets
 from .backups import DamagedBackups
 from .one_node import OneNode
 from .prepared import Prepared
+from .running_node import RunningNode
 from .servers import Site
 from .three_nodes import ThreeNodes
 
@@ -52,7 +53,8 @@ def prepared(roost, tmp_path_factory):
 def play(case, roost, prepared, folder):
     with network.free_ports() as port:
         site = Site(roost, folder / str(case), port)
-        trial = TRIALS[case.size](case, site, prepared[case.size or 1], random.Random(f"{SEED} {case}"))
+        kind = RunningNode if case.action in cases.FINDINGS else TRIALS[case.size]
+        trial = kind(case, site, prepared[case.size or 1], random.Random(f"{SEED} {case}"))
         try:
             with site:
                 trial.run()
@@ -84,7 +86,8 @@ def test_the_sweep_knows_each_kind_of_file(prepared):
     for each in prepared.values():
         for state in "kill", "term":
             assert not targets.unknown(each.state(state) / "n0", targets.OF_NODES, targets.PASSING)
-    assert not targets.unknown(prepared[1].state("backed-up") / "backups", targets.OF_BACKUPS, targets.BACKUP_LOCK)
+    backups = prepared[1].state("backed-up") / "backups"
+    assert not targets.unknown(backups, targets.OF_BACKUPS, targets.EMPTY_IN_BACKUPS)
     assert len(cases.every()) >= 500
 
 

@@ -9,6 +9,8 @@ from . import harms, segments, targets
 from .servers import admin, copy, data, eventually, is_running
 from .story import READER
 
+CONTROL_HEADER_BYTES = 16
+
 
 class Trial:
     """The first node is the victim."""
@@ -72,6 +74,7 @@ class Trial:
             for path, content in self.damage.files.items():
                 if self.case.target.heals:
                     assert path.exists() and path.read_bytes() != content, f"{path} is not written again"
+                    self.expect_equal_copies(path)
             for file in self.story.files if has_peers else []:
                 stored = data(self.victim) / "media" / file.name[:2] / file.name
                 assert stored.read_bytes() == file.body and stored.with_suffix(".info").exists(), f"{file} is damaged"
@@ -79,6 +82,17 @@ class Trial:
             assert not self.status()["slotsQuarantined"], "slots stay quarantined"
 
         eventually(is_repaired)
+
+    def expect_equal_copies(self, path):
+        """Other bytes are no repair yet. The first file has the content behind a header, and its copy at the end."""
+        if path.suffix == ".info":
+            pair = [data(self.victim) / folder / path.parent.name / path.name for folder in ("media", "media-records")]
+        else:
+            pair = [path.with_suffix(""), path.with_suffix(".copy")]
+        first, second = (file.read_bytes() for file in pair)
+        content = first[CONTROL_HEADER_BYTES:]
+        assert content and int.from_bytes(first[8:12], "little") == len(content), f"{pair[0]} is not whole"
+        assert second.endswith(content), f"{pair[0]} differs from {pair[1]}"
 
     def status(self):
         return next(entry for entry in admin(self.victim, "status") if entry["name"] == self.victim.folder.name)
@@ -94,5 +108,5 @@ class Trial:
         for node in self.site.nodes:
             unknown = targets.unknown(data(node), targets.OF_NODES, targets.PASSING)
             assert not unknown, f"targets.py knows no file like {unknown}"
-        unknown = targets.unknown(self.site.backups, targets.OF_BACKUPS, targets.BACKUP_LOCK)
+        unknown = targets.unknown(self.site.backups, targets.OF_BACKUPS, targets.EMPTY_IN_BACKUPS)
         assert not unknown, f"targets.py knows no file of a backup like {unknown}"
