@@ -2,6 +2,7 @@ import Foundation
 import GRDB
 import RoostConnection
 import RoostCore
+import RoostDevice
 import RoostEncryption
 
 /// A text and files that another process has written down. The client takes them in one transaction and under a name,
@@ -90,6 +91,30 @@ extension RoostClient {
                 ends.updateValue(isOpen ? nil : try end(of: record, named: name, in: history), forKey: name)
             }
             return ends
+        }
+    }
+
+    /// Fails what is not sent of a batch, so that it never leaves. Does nothing if a message is encrypted and not
+    /// confirmed: it may have arrived, and it has a number in its stream.
+    package func withdrawBatch(_ name: String, reason: String) throws(Failure) {
+        try step { step in
+            let history = step.history
+            var waiting: [OutboxEntry] = []
+            for id in try history.batch(name)?.messages ?? [] {
+                guard try history.outbox(where: "message = ? AND hash IS NOT NULL", [id]).isEmpty else { return }
+                waiting += try history.outbox(where: "message = ?", [id])
+            }
+            for entry in waiting {
+                if let draft = entry.draft, machine?.withdraw(draft) != true { return }
+                try history.fail(entry, reason: reason)
+            }
+            let uploads = try history.fileExchange().outgoing.filter { $0.copy?.batch == name }
+            for file in uploads {
+                try history.keep(FailedSend(file.name, to: file.to, reason: reason, batch: name, hadEvent: false))
+            }
+            try dropTransfers(in: step) { exchange in
+                for file in uploads { exchange.cancelUpload(file.number) }
+            }
         }
     }
 

@@ -38,22 +38,22 @@ struct ClientOptions: ParsableArguments {
     }
 
     /// Opens the client, and logs in if necessary. Returns `nil` if another process has opened it.
-    func openIfFree(_ directory: DeviceDirectory) async throws -> RoostClient? {
-        let client: RoostClient
+    private func openIfFree(_ directory: DeviceDirectory) async throws -> RoostClient? {
+        guard let client = try await directory.openIfFree() else { return nil }
         do {
-            client = try await RoostClient.open(directory: directory.url, nodes: directory.nodes)
-        } catch RoostClient.Failure.directoryInUse {
-            return nil
-        }
-        do {
-            try await directory.importFormerState(into: client)
-            if await client.state == .loggedOut { try await logIn(client, directory) }
-            try directory.remember()
+            try await prepare(client, in: directory)
         } catch {
             await client.close()
             throw error
         }
         return client
+    }
+
+    /// Logs a client in that was just opened, if necessary.
+    func prepare(_ client: RoostClient, in directory: DeviceDirectory) async throws {
+        try await directory.importFormerState(into: client)
+        if await client.state == .loggedOut { try await logIn(client, directory) }
+        try directory.remember()
     }
 
     /// Runs a command that keeps the client for long. Meanwhile it also sends the messages of `roost send`.
@@ -114,6 +114,17 @@ struct ClientOptions: ParsableArguments {
             case .tooManyDevices: throw ChatFailure("\(error). Add --replace and its number")
             default: throw error
             }
+        }
+    }
+}
+
+extension DeviceDirectory {
+    /// Returns `nil` if another process has opened the client.
+    func openIfFree() async throws -> RoostClient? {
+        do {
+            return try await RoostClient.open(directory: url, nodes: nodes)
+        } catch RoostClient.Failure.directoryInUse {
+            return nil
         }
     }
 }

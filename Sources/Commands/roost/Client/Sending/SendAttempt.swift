@@ -3,11 +3,15 @@ import RoostClient
 
 /// Waits for the end of an entry in the spool. Whenever no other process has the device's keys, this one takes them and
 /// works for all.
+///
+/// A script may repeat a message that has failed. So an attempt fails only if its message can no longer leave.
 struct SendAttempt {
     enum Outcome {
         case ended(SpoolEntry.End)
         /// The entry stays.
         case kept(reason: String)
+        /// This device cannot send now, and the message cannot be taken back.
+        case stranded(reason: String)
     }
 
     let entry: SpoolEntry
@@ -23,9 +27,7 @@ struct SendAttempt {
     func run() async throws -> Outcome {
         while true {
             if let outcome = try takeEnd() { return outcome }
-            if !hasResident, let client = try await open(), let outcome = try await work(with: client) {
-                return outcome
-            }
+            if !hasResident, let outcome = try await workIfFree() { return outcome }
             guard .now < deadline else {
                 return .kept(
                     reason: entry.delay
@@ -37,18 +39,61 @@ struct SendAttempt {
 
     private func takeEnd() throws -> Outcome? {
         guard let end = try entry.end() else { return nil }
-        try entry.remove()
+        do {
+            try entry.remove()
+        } catch {
+            // An entry with an end is never sent again.
+            Output.warning("\(error)")
+        }
         return .ended(end)
     }
 
-    private func open() async throws -> RoostClient? {
+    private func workIfFree() async throws -> Outcome? {
+        let client: RoostClient?
         do {
-            return try await options.openIfFree(directory)
+            client = try await directory.openIfFree()
         } catch {
-            // The script is told that it has failed, and may send it again.
-            try entry.remove()
-            throw error
+            // Another process may have put the message into the database that this one cannot open.
+            guard entry.delay == nil else { return .stranded(reason: "\(error)") }
+            return try discard(after: error)
         }
+        guard let client else { return nil }
+        return try await work(with: client)
+    }
+
+    /// Takes the message back, whichever process has passed it to the client. Throws the failure if that works.
+    private func giveUp(after failure: any Error, _ client: RoostClient) async throws -> Outcome {
+        if let outcome = try takeEnd() { return outcome }
+        let batches: [String: RoostClient.BatchEnd?]
+        do {
+            try await client.withdrawBatch(entry.name, reason: "the message was taken back, and will not go out")
+            batches = try await client.batches()
+        } catch {
+            return .stranded(reason: "\(failure)")
+        }
+        guard let submitted = batches[entry.name] else { return try discard(after: failure) }
+        guard let end = submitted else { return .stranded(reason: "\(failure)") }
+        do {
+            // In the other order, the entry could be sent again.
+            try entry.remove()
+            try await client.forgetBatch(entry.name, told: end)
+        } catch {
+            Output.warning("\(error)")
+        }
+        guard let reason = end.reason else { return .ended(SpoolEntry.End(failure: nil)) }
+        Output.warning(reason)
+        throw failure
+    }
+
+    /// Removes an entry that no client has taken, and throws the failure.
+    private func discard(after failure: any Error) throws -> Outcome {
+        do {
+            try entry.remove()
+        } catch {
+            if entry.exists { return .stranded(reason: "\(failure)") }
+        }
+        Output.warning("Nothing was sent, and this device does not keep the message.")
+        throw failure
     }
 
     /// Returns `nil` if a chat or a listener wants the keys.
@@ -56,11 +101,10 @@ struct SendAttempt {
         let worker = SpoolWorker(client, in: directory.url)
         let outcome: Outcome?
         do {
+            try await options.prepare(client, in: directory)
             outcome = try await wait(client, worker)
-        } catch {
-            await client.close()
-            try entry.remove()
-            throw error
+        } catch let failure {
+            return try await client.closing { try await giveUp(after: failure, client) }
         }
         var goesOn = false
         do {

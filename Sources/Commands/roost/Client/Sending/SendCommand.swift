@@ -21,9 +21,11 @@ struct SendCommand: AsyncParsableCommand {
 
             Exit codes:
               0   sent
-              1   failed; the reason is on standard error
+              1   failed, and it will not go out later; the reason is on
+                  standard error
               64  wrong usage
-              75  not sent in time. Do not repeat the message: this device keeps it,
+              75  not sent in time, or too late to take back after a failure.
+                  Do not repeat the message: this device keeps it,
                   and it goes out with the next roost send, listen or chat.
                   If it fails then, that command says so once
             """)
@@ -68,6 +70,12 @@ struct SendCommand: AsyncParsableCommand {
             case .kept(let reason):
                 Output.warning("not sent within \(timeout) s: \(reason)")
                 Output.warning("This device keeps the message. It goes out with the next roost send, listen or chat.")
+                throw SendCommand.queued
+            case .stranded(let reason):
+                Output.warning("not sent yet: \(reason)")
+                Output.warning(
+                    "This device keeps the message, and it may have arrived. Do not repeat it: when the device works "
+                        + "again, roost send, listen or chat sends it or says that it has failed.")
                 throw SendCommand.queued
             }
         }

@@ -38,7 +38,12 @@ struct Spool: Sendable {
             let digits = String(number + 1)
             let entry = self[String(repeating: "0", count: 20 - digits.count) + "\(digits)-\(UUID().uuidString)"]
             guard rename(new.url.path, entry.url.path) == 0 else { throw ChatFailure(system: "write", entry.url) }
-            for folder in [url, directory] { try FileCopy.sync(folder: folder.path) }
+            do {
+                for folder in [url, directory] { try FileCopy.sync(folder: folder.path) }
+            } catch {
+                // Another process may be sending the entry already, so this is no failure of the message.
+                Output.warning("a power failure may lose the message until it is sent: \(error)")
+            }
             return (entry, lock)
         } catch {
             try new.remove()

@@ -20,12 +20,13 @@ struct SpoolEntry: Sendable {
     let url: URL
 
     var name: String { url.lastPathComponent }
+    var exists: Bool { FileManager.default.fileExists(atPath: url.path) }
     private var batchFile: URL { url.appending(path: "batch") }
 
     var sender: Sender {
         if FileLock.isTaken(batchFile) { return .waiting }
         // A sender removes its entry before it lets the lock go.
-        return FileManager.default.fileExists(atPath: url.path) ? .gone : .done
+        return exists ? .gone : .done
     }
 
     func copies(of batch: RoostClient.Batch) -> [URL] { batch.files.indices.map { url.appending(path: "\($0)") } }
@@ -47,7 +48,7 @@ struct SpoolEntry: Sendable {
 
     // MARK: Answers
 
-    /// Why it is not sent yet; `nil` if no process has looked at it.
+    /// Why it is not sent yet; `nil` if no process has looked at it. A worker sets it before a client gets the entry.
     var delay: String? {
         FileManager.default.contents(atPath: url.appending(path: "delay").path).map {
             String(decoding: $0, as: UTF8.self)

@@ -129,6 +129,7 @@ actor SpoolWorker {
             if await client.connection.isConnected { startCheck(of: batch.recipient) }
             return false
         }
+        if entry.delay == nil { try entry.setDelay(try await reasonForDelay(to: batch.recipient)) }
         do {
             try await client.submit(batch, named: entry.name, copies: entry.copies(of: batch))
         } catch {
