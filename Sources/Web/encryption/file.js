@@ -94,6 +94,9 @@ export async function fileId(stored) {
     return sha256(join(...hashes));
 }
 
+/** @param {Source} stored @param {Uint8Array} id */
+export const hasId = async (stored, id) => isSame(await fileId(parts(stored)), id);
+
 /** @param {Source} source */
 async function* parts({ size, read }) {
     for (let at = 0; at < size; at += partBytes) yield read(at, Math.min(at + partBytes, size));
@@ -120,7 +123,7 @@ export async function* openFile({ id, key, size }, stored) {
         throw new Refused("format", "the stored file has another length than the message says");
     }
     // The encryption alone would let a sender craft a file that opens with two keys. The id rules that out.
-    if (!isSame(await fileId(parts(stored)), id)) throw new Refused("tampered", "this is not the file of the message");
+    if (!(await hasId(stored, id))) throw new Refused("tampered", "this is not the file of the message");
     const count = chunkCount(size);
     for (let index = 0; index < count; index++) {
         const start = index * (chunkBytes + tagBytes);

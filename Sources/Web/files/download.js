@@ -1,12 +1,16 @@
 import { Refusal } from "../account/api.js";
 import { toBase64Url } from "../encryption/bytes.js";
-import { blobSource, openFile, storedLength } from "../encryption/file.js";
+import { blobSource, hasId, openFile, storedLength } from "../encryption/file.js";
 import { Refused } from "../encryption/refused.js";
 import { keepFile, keptFile } from "./file-cache.js";
 import { safeType } from "./kinds.js";
 
+/** Each owner of a file may have a wrong copy. */
+const wrongCopiesMax = 3;
+
 /**
- * Loads a file, checks it and opens it.
+ * Loads a file, checks it and opens it. `FILE_DAMAGED` passes: the nodes check a file after a download, and then repair
+ * it or say that it is gone.
  *
  * @param {import("../account/api.js").Api} api
  * @param {import("../history/body.js").NamedFile} file
@@ -14,11 +18,21 @@ import { safeType } from "./kinds.js";
  */
 export async function downloadFile(api, file) {
     const kept = await keptFile(file.id);
-    const stored = kept ?? await fetchStored(api, file.id, storedLength(file.size));
-    const opened = [];
-    for await (const chunk of openFile(file, blobSource(stored))) opened.push(chunk);
-    if (!kept) await keepFile(file.id, stored);
-    return new Blob(opened, { type: safeType(file) });
+    const length = storedLength(file.size);
+    for (let attempt = 1; ; attempt++) {
+        const stored = kept ?? await fetchStored(api, file.id, length);
+        try {
+            const opened = [];
+            for await (const chunk of openFile(file, blobSource(stored))) opened.push(chunk);
+            if (!kept) await keepFile(file.id, stored);
+            return new Blob(opened, { type: safeType(file) });
+        } catch (error) {
+            // No repair helps a message that names a wrong length or key.
+            if (kept || stored.size !== length || await hasId(blobSource(stored), file.id)) throw error;
+        }
+        if (attempt === wrongCopiesMax) throw new Refusal("FILE_DAMAGED", "the server has sent other bytes");
+        await new Promise((resolve) => setTimeout(resolve, 250 * 2 ** attempt));
+    }
 }
 
 /**

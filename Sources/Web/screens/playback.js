@@ -1,4 +1,5 @@
 import { Refusal } from "../account/api.js";
+import { Refused } from "../encryption/refused.js";
 import { keptFile } from "../files/file-cache.js";
 import { openStream } from "../files/stream.js";
 import { Unreadable } from "./file-loading.js";
@@ -37,7 +38,8 @@ export async function playFile(home, file, playback) {
         stream.abort();
         // Loading a file asks its sender if it is gone. And not every player takes its bytes from a service worker.
         const isGone = error instanceof Refusal && error.code === "MEDIA_GONE";
-        if (isGone || (error instanceof Unreadable && !hasBegun)) void playWhole();
+        // Only the whole file shows whether a chunk that does not open is the fault of a node or of the message.
+        if (isGone || error instanceof Refused || (error instanceof Unreadable && !hasBegun)) void playWhole();
         else fail(error);
     };
     const streamed = { player, signal: stream.signal, fail: giveUp };

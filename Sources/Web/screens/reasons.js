@@ -47,6 +47,7 @@ export const reasons = () => ({
     MEMBERS_UNCONFIRMED: t("No member has confirmed who is in this group. Answer the question in the chat first."),
     NO_KEYS: t("This person has not opened Roost yet."),
     FILE_ASKED: t("The server no longer has this file. Roost has asked the sender for it."),
+    FILE_DAMAGED: t("The server has a damaged copy of this file. Try again later."),
     MEDIA_GONE: t("The server no longer has this file."),
     MEDIA_TOO_LARGE: t("This file is too large."),
     MEDIA_QUOTA: t("You have sent very much today. Try again tomorrow."),

@@ -1,3 +1,4 @@
+import { blobSource, fileId, sealFile } from "../../../Sources/Web/encryption/file.js";
 import { downloadFile } from "../../../Sources/Web/files/download.js";
 import { safeName } from "../../../Sources/Web/files/file-name.js";
 import { fileName } from "../../../Sources/Web/screens/words.js";
@@ -21,4 +22,30 @@ test("a download ends at the length that its message claims", async () => {
     const api = /** @type {any} */ ({ send: async () => new Response(body) });
     await refuses("format", () => downloadFile(api, { id: new Uint8Array(32), key: new Uint8Array(32), size: 4000 }));
     holds(kibibytes < 10, `${kibibytes} KiB were read`);
+});
+
+/** @param {number} wrongCopies How often the nodes send wrong bytes. */
+async function damagedFile(wrongCopies) {
+    const key = crypto.getRandomValues(new Uint8Array(32));
+    const seal = () => sealFile(key, blobSource(new Blob(["a photo"])));
+    const parts = [];
+    for await (const part of seal()) parts.push(...part);
+    const whole = Uint8Array.from(parts);
+    const api = /** @type {any} */ ({
+        requests: 0,
+        send: async () => new Response(++api.requests > wrongCopies ? whole : whole.map((byte) => byte ^ 1)),
+    });
+    return { api, file: { id: await fileId(seal()), key, size: 7 } };
+}
+
+test("a damaged copy of a file is loaded again, and its failure can pass", async () => {
+    const { api, file } = await damagedFile(4);
+    same([await downloadFile(api, file).catch(({ code }) => code), api.requests], ["FILE_DAMAGED", 3]);
+    same(await (await downloadFile(api, file)).text(), "a photo");
+});
+
+test("a whole file with a wrong key is not loaded again", async () => {
+    const { api, file } = await damagedFile(0);
+    await refuses("tampered", () => downloadFile(api, { ...file, key: new Uint8Array(32) }));
+    same(api.requests, 1);
 });

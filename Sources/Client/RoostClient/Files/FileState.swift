@@ -14,8 +14,12 @@ struct FileState {
     var retrying: Task<Void, Never>?
     /// The latest transfers that have ended, for callers who begin to wait only afterwards.
     private var ended: [Transfer] = []
+    /// How often a transfer has waited for the repair of its file.
+    private var repairWaits: [Transfer.ID: Int] = [:]
 
     static let downloadsMax = 4
+    /// Each attempt loads the whole file, and some copies are never repaired.
+    private static let repairWaitsMax = 3
 
     var runningUploads: Set<Int> {
         Set(running.keys.compactMap { if case .upload(let number) = $0 { number } else { nil } })
@@ -24,7 +28,16 @@ struct FileState {
 
     func lastState(of id: Transfer.ID) -> Transfer.State? { ended.last { $0.id == id }?.state }
 
+    /// Whether a transfer is tried again after this failure.
+    mutating func continues(_ id: Transfer.ID, after failure: TransferFailure) -> Bool {
+        if case .interrupted = failure { return true }
+        guard failure.isWrongCopy, repairWaits[id, default: 0] < Self.repairWaitsMax else { return false }
+        repairWaits[id, default: 0] += 1
+        return true
+    }
+
     mutating func end(_ transfer: Transfer) {
+        repairWaits[transfer.id] = nil
         running[transfer.id]?.task.cancel()
         ended = ended.suffix(2 * FileExchange.waitingMax) + [transfer]
     }

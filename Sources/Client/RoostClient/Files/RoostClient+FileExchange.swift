@@ -142,7 +142,7 @@ extension RoostClient.Transfer {
         case .saved(let file, let path): self.init(file, .saved(URL(fileURLWithPath: path)))
         case .notSaved(let file, let failure):
             self.init(file, .failed(reason: "\(failure)"))
-            if case .damaged = failure { return }
+            if case .damaged = failure, !failure.isWrongCopy { return }
             canBeRepeated = failure != .gone
         case .lost(let file): self.init(file, .failed(reason: "\(file.author) no longer has it"))
         case .notSent(let file, let failure):

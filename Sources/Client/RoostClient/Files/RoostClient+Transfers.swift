@@ -49,7 +49,8 @@ extension RoostClient {
         }
     }
 
-    /// `work` throws if the transfer must be tried again: no node answers, or the result cannot be stored.
+    /// `work` throws if the transfer must be tried again: no node answers or has a whole copy, or the result cannot
+    /// be stored.
     private func start(_ transfer: Transfer, _ work: @escaping @Sendable (isolated RoostClient) async throws -> Void) {
         let task = Task {
             do {
@@ -85,7 +86,7 @@ extension RoostClient {
             try await transfers.send(
                 upload, days: file.days, changed: { await self.keep($0, of: file) }, progress: meter(Transfer(file)))
         } catch let error as TransferFailure {
-            if case .interrupted = error { throw error }
+            if files.continues(.upload(file.number), after: error) { throw error }
             failure = error.naming(file.path)
         }
         try step { step in
@@ -125,7 +126,7 @@ extension RoostClient {
             result = .success(
                 try await transfers.load(wanted.file, to: wanted.place, progress: meter(Transfer(wanted))))
         } catch {
-            if case .interrupted = error { throw error }
+            if files.continues(.download(wanted.message), after: error) { throw error }
             result = .failure(error)
         }
         try step { try exchangeFiles(in: $0) { $0.downloadEnded(of: wanted.message, result) } }

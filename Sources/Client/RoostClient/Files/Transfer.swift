@@ -41,7 +41,7 @@ extension RoostClient {
         public let name: String
         /// How far the transfer is.
         public internal(set) var state: State
-        /// Whether a download has failed for a reason that can pass, such as a full disk.
+        /// Whether a download has failed for a reason that can pass, such as a full disk or a damaged copy on a node.
         public internal(set) var canBeRepeated = false
 
         /// Whether this is the last state.

@@ -63,6 +63,9 @@ extension FileTransfers {
         do {
             let refusal = try await resources.receive(head) { answer in
                 skipped = answer.status == .partialContent ? 0 : offset
+                // No repair helps a message that names a wrong length, so it must not pass for a damaged copy.
+                let total = answer.headers.first(name: "Content-Range")?.split(separator: "/").last.flatMap { Int($0) }
+                if let total, total != size { throw TransferFailure.damaged(.wrongLength) }
             } read: { piece in
                 var piece = piece
                 let known = min(skipped, piece.readableBytes)

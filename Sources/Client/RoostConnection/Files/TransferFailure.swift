@@ -54,6 +54,10 @@ public enum TransferFailure: Error, Equatable, Sendable, CustomStringConvertible
         }
     }
 
+    /// Whether the nodes have sent other bytes than those that were uploaded. They check a file after a download, and
+    /// then repair it or say that it is gone.
+    package var isWrongCopy: Bool { self == .damaged(.wrongID) }
+
     /// The same failure in terms of the file that the person knows, instead of its copy.
     package func naming(_ path: String) -> TransferFailure {
         switch self {

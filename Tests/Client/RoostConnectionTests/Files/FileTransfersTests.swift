@@ -201,6 +201,17 @@ import Testing
         #expect(try savedNames == [])
     }
 
+    @Test func `a message with a wrong length does not pass for a damaged copy`() async throws {
+        let transfers = try await transfers()
+        let upload = try await transfers.prepare(source, name: "photo.jpg")
+        try await transfers.send(upload)
+        store.with { $0.files["/v1/media/\(upload.reference.id)"]?.insert(0, at: 0) }
+        let place = saved
+        await #expect(throws: TransferFailure.damaged(.wrongLength)) {
+            try await transfers.load(upload.reference, to: place)
+        }
+    }
+
     @Test func `a file that the nodes no longer have is gone`() async throws {
         let transfers = try await transfers()
         let upload = try await transfers.prepare(source, name: "photo.jpg")

@@ -147,7 +147,9 @@ private final class MediaHandler: ChannelInboundHandler {
                 Int($0) ?? 0
             }
             guard store.with({ $0.hasRanges }), range.count == 2 else { return reply(200, [:], file, context) }
-            reply(206, [:], Array(file[range[0]...min(range[1], file.count - 1)]), context)
+            let last = min(range[1], file.count - 1)
+            let headers: HTTPHeaders = ["Content-Range": "bytes \(range[0])-\(last)/\(file.count)"]
+            reply(206, headers, Array(file[range[0]...last]), context)
         }
     }
 
