@@ -15,6 +15,7 @@ import "./screens/links.test.js";
 import "./screens/names.test.js";
 import "./screens/typing.test.js";
 import "./session/push.test.js";
+import "./session/readers.test.js";
 import "./session/session.test.js";
 import "./session/tabs.test.js";
 

@@ -41,6 +41,7 @@ public actor RoostClient {
     var eventLog = EventLog()
     var files = FileState()
     var backupSchedule = BackupSchedule()
+    var readerCheck = ReaderCheck()
     /// The safety numbers that the app has got, by user.
     var shownNumbers: [UserName: SafetyNumber] = [:]
     var lastDelay: (reason: String, at: Instant)?
@@ -88,9 +89,11 @@ public actor RoostClient {
             if store.wasLost { try step.history.tell(.databaseLost) }
             try step.history.removeExpired()
             try step.history.tidyReports()
+            try DeletedReaders(step.history).doubtUnchecked()
         }
         removeUnusedCopies()
         if login.credentials != nil { connect() }
+        checkReaders()
     }
 
     /// Ends the connection and ``events``, and releases the directory. Unsent messages wait for the next start.
@@ -99,6 +102,7 @@ public actor RoostClient {
         let ending = network.link == nil ? nil : network.task
         disconnect(reason: "closed")
         timer.cancel()
+        readerCheck.cancel()
         machine = nil
         self.store = nil
         do {

@@ -26,7 +26,8 @@ import { isBarred, writersAfter } from "./writers.js";
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
- *     { type: "restored", chat: string, lostMs: number[] } |
+ *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
+ *     { type: "started" } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "done", key: number }} Update
  */
 
@@ -54,6 +55,8 @@ import { isBarred, writersAfter } from "./writers.js";
  * @property {number[][]} [lostTimes] Members may lack the messages of these times, which restores have lost.
  * @property {number[]} [ticking] The own entries of a group whose ticks can still rise.
  * @property {Map<string, number>} [identities] By reader: the last own entry before a new identity became known.
+ * @property {import("../session/readers.js").Doubt} [doubt] The nodes must be asked whether the account exists.
+ * @property {number} [deletedUpToMs] Own messages up to this time went to an account that is known to be deleted.
  * @property {Record<string, number>} stored The latest number of each stream that arrived here.
  * @property {Record<string, number>} seen The latest number of each stream that the person has seen on any device.
  * @property {string} [draft] A text that is not sent yet.
@@ -128,6 +131,8 @@ export class Changes {
             case "receipt": return this.#marks.takeReceipt(update.receipt);
             case "groupReceipt": return this.#marks.takeGroupReceipt(update.receipt);
             case "report": return this.#marks.takeReport(update);
+            case "account": return this.#marks.takeAccount(update);
+            case "started": return this.#marks.doubtUnchecked();
             case "newcomer": return this.#tellLifetimes(update.chat, update.tells);
             case "restored": {
                 const chat = await this.chat(update.chat);

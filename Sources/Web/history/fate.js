@@ -11,6 +11,7 @@ import { ticks } from "../session/outbound-stream.js";
  *     reader. `isNew`: a new identity became known after the message was sent.
  * @property {boolean} isInGroup
  * @property {boolean} hasExpired It has a lifetime that has ended.
+ * @property {boolean} isAccountDeleted The nodes have said that the account to which it went is gone. No receipt does.
  */
 
 /**
@@ -28,11 +29,11 @@ import { ticks } from "../session/outbound-stream.js";
  * @param {number} shown
  * @returns {{ tick: number, loss?: Loss }}
  */
-export function markOf({ receipts, dropped, reports, isInGroup, hasExpired }, shown) {
+export function markOf({ receipts, dropped, reports, isInGroup, hasExpired, isAccountDeleted }, shown) {
     const lost = reports.filter(({ state, isNew }) => state === states.lost || (state === states.waiting && isNew));
     const readers = [...new Set([...dropped, ...lost.map(({ reader }) => reader)])].sort();
     if (dropped.length > 0) {
-        const other = isInGroup ? "leftOut" : receipts > ticks.sent ? "dropped" : "accountDeleted";
+        const other = isInGroup ? "leftOut" : isAccountDeleted ? "accountDeleted" : "dropped";
         return { tick: ticks.sent, loss: { reason: hasExpired ? "expired" : other, readers } };
     }
     if (lost.length > 0) {

@@ -62,6 +62,32 @@ export class Marks {
         }
         if (tick !== before || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
             await this.#changes.put({ ...entry, tick, loss });
+            if (loss?.reason !== "dropped") return;
+            // The receipt is the same for a deleted account and for a damaged disk.
+            const { upToMs = 0, count = 0 } = chat.doubt ?? {};
+            chat.doubt = { upToMs: Math.max(upToMs, entry.atMs), count: count + 1 };
+        }
+    }
+
+    /**
+     * Takes the nodes' answer to a doubt. It holds up to a time, because the name can get another holder.
+     *
+     * @param {import("../session/readers.js").Answer} answer
+     */
+    async takeAccount({ chat: name, asked, deletedUpToMs }) {
+        const chat = await this.#changes.chat(name);
+        if (chat.doubt?.count === asked.count) chat.doubt = undefined;
+        if (deletedUpToMs <= (chat.deletedUpToMs ?? 0)) return;
+        chat.deletedUpToMs = deletedUpToMs;
+        for (const entry of await this.#lost("dropped")) {
+            if (entry.chat === name && entry.atMs <= deletedUpToMs) await this.settle(entry);
+        }
+    }
+
+    /** Release 0.7 and earlier named a deleted account without asking. */
+    async doubtUnchecked() {
+        for (const entry of await this.#lost("accountDeleted")) {
+            if (entry.atMs > ((await this.#changes.chat(entry.chat)).deletedUpToMs ?? 0)) await this.settle(entry);
         }
     }
 
@@ -81,8 +107,7 @@ export class Marks {
             read > known.read ? known.read : Infinity, delivered > known.delivered ? known.delivered : Infinity);
         const risen = lowest < Infinity ? [[lowest + 1, Math.max(delivered, read)]] : [];
         for (const [from, upTo] of [...added, ...risen].filter(([from, upTo]) => from <= upTo)) {
-            const range = IDBKeyRange.bound([device, stream, from], [device, stream, upTo]);
-            for (const entry of await result(this.#entries.index("origin").getAll(range))) await this.settle(entry);
+            for (const entry of await this.#sentOn(device, stream, [from, upTo])) await this.settle(entry);
         }
         if (added.length > 0) await this.#recall(({ origin }) => origin?.[0] === device && origin?.[1] === stream);
     }
@@ -221,9 +246,30 @@ export class Marks {
             receipts: n <= (read ?? 0) ? ticks.read : n <= (delivered ?? 0) ? ticks.delivered : ticks.sent,
             dropped: [...receipts].flatMap(([reader, { dropped }]) =>
                 ((isInGroup || reader === name) && dropped.some(isDropped) ? reader : [])),
-            reports, isInGroup,
+            reports, isInGroup, isAccountDeleted: atMs <= (chat.deletedUpToMs ?? 0),
             hasExpired: !!lifetimeS && (type === "gone" || Date.now() + slackMs >= (endsAtMs ?? 0)),
         };
+    }
+
+    /** @param {string} device @param {string} stream @param {number[]} numbers @returns {Promise<Entry[]>} */
+    #sentOn(device, stream, [from, upTo]) {
+        const range = IDBKeyRange.bound([device, stream, from], [device, stream, upTo]);
+        return result(this.#entries.index("origin").getAll(range));
+    }
+
+    /** @param {string} reason Of the messages that the nodes have dropped. */
+    async #lost(reason) {
+        const range = IDBKeyRange.bound(["receipts"], ["receipts", []]);
+        const keys = /** @type {string[][]} */ (await result(this.#store.getAllKeys(range)));
+        /** @type {Receipts[]} */
+        const all = await result(this.#store.getAll(range));
+        const entries = [];
+        for (const [index, [, device, stream]] of keys.entries()) {
+            for (const run of [...all[index].values()].flatMap(({ dropped }) => dropped)) {
+                if (run[0] <= run[1]) entries.push(await this.#sentOn(device, stream, run));
+            }
+        }
+        return entries.flat().filter(({ loss }) => loss?.reason === reason);
     }
 
     /** @param {string} chat @param {string[]} ids */

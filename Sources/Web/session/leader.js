@@ -10,9 +10,12 @@ import { downloadFile } from "../files/download.js";
 import { answerFileRequest, releaseFile } from "../files/requests.js";
 import { deleteFile } from "../files/upload.js";
 import { Connection } from "./connection.js";
+import { ReaderCheck } from "./readers.js";
 
 /** How often to look for messages whose time is over. */
 const endingPauseMs = 2000;
+/** How often to repeat a question about an account that got no answer. */
+const askingPauseMs = 30_000;
 
 /**
  * Holds the keys and the connection, for all tabs.
@@ -35,7 +38,11 @@ export async function lead({ account, database, api, node, share, term, socket }
         const count = changed.entries.length + changed.gone.length + changed.chats.length;
         if (count > 0) share({ type: "changed", ...changed });
         if (changed.hasTasks) takeTasks();
+        readers.note(changed.chats);
     };
+    /** @param {import("../history/changes.js").Update} update */
+    const apply = async (update) => report(await database.change(async (all) => void (await all.apply(update))));
+    const readers = new ReaderCheck(api, apply);
     await database.claim(term.id);
     const records = await loadRecords(database, term.id, () => share({ type: "keysLost" }));
     const device = await Device.open(account, records, systemRandomness);
@@ -43,6 +50,7 @@ export async function lead({ account, database, api, node, share, term, socket }
         device, api, node, socket,
         tell(action) {
             if (action.type === "drained") failed.splice(0).forEach(transfer);
+            if (action.type === "drained") void readers.ask();
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
@@ -119,6 +127,8 @@ export async function lead({ account, database, api, node, share, term, socket }
 
     takeTasks();
     connection.open();
+    apply({ type: "started" }).then(async () => readers.note(await database.chats())).catch(fail);
+    const asking = setInterval(() => device.session.isOnline && readers.ask(), askingPauseMs);
     const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
     return {
         take(command) {
@@ -136,6 +146,7 @@ export async function lead({ account, database, api, node, share, term, socket }
         isSending: () => device.session.isOnline && device.session.unsentCount > 0,
         close() {
             clearInterval(ending);
+            clearInterval(asking);
             return connection.close();
         },
     };

@@ -45,6 +45,7 @@ private final class ScenarioDevice {
     private var readUpTo: StreamNumber = 0
     private var opened: [MessageID] = []
     private var told: [String: [UInt32]] = [:]
+    private var asked: DeletedReaders.Doubt?
 
     init() throws {
         test = try TestHistory()
@@ -100,6 +101,11 @@ private final class ScenarioDevice {
             var receipt = try receipt(of: rest[0], 0, 0)
             receipt.expired = NumberRuns([try #require(NumberRuns.Run(from: number(rest[1]), upTo: number(rest[2])))])
             try history.receive(receipt)
+        case "ask": asked = try DeletedReaders(history).doubts().first { $0.reader == chat }
+        case "answer":
+            let released = rest.dropFirst().first.map { Int64(time($0).milliseconds) }
+            let answer: DeletedReaders.Answer = rest[0] == "known" ? .account(releasedAtMs: released) : .noAccount
+            try DeletedReaders(history).take(answer, to: try #require(asked))
         case "report":
             let state = try #require(["waiting": Report.State.waiting, "lost": .lost, "opened": .opened][rest[1]])
             try history.receive(Report(state, [id(rest[2])]), by: rest[0], in: chat)
@@ -144,6 +150,7 @@ private final class ScenarioDevice {
         let conversation = words.count > 1 ? chat(words[1]) : ""
         switch words[0] {
         case "lines": return (try test.run { try $0.messages(in: conversation) }.map(line).joined(separator: " | "), 1)
+        case "doubts": return (try test.run { try DeletedReaders($0).doubts() }.map(\.reader).joined(separator: " "), 0)
         case "read": return ("\(readUpTo)", 0)
         case "opened":
             return (

@@ -1,10 +1,12 @@
 // Plays the files in Tests/Scenarios, which the Swift library must pass too. Node has no database, so this runs only in
 // browsers.
 
+import { Refusal } from "../../../Sources/Web/account/api.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { ticks } from "../../../Sources/Web/session/outbound-stream.js";
+import { askAboutReader } from "../../../Sources/Web/session/readers.js";
 import { same, test } from "../suite.js";
 
 const account = { user: "alice", device: "7" };
@@ -23,6 +25,7 @@ class ScenarioDevice {
     opened = /** @type {string[]} */ ([]);
     told = /** @type {Map<string, number[]>} */ (new Map());
     lastTask = 0;
+    asked = /** @type {any} */ (undefined);
 
     /** @param {Database} database */
     constructor(database) {
@@ -77,6 +80,16 @@ class ScenarioDevice {
                 return [{ type: "groupReceipt", receipt: { group, members: 3, delivered, read } }];
             }
             case "dropped": return receipt({ reader: a, expired: [{ from: b, upTo: Number(c) }] });
+            case "ask":
+                this.asked = (await this.chat(chat))?.doubt;
+                return [];
+            case "answer": {
+                const get = async () => {
+                    if (a === "unknown") throw new Refusal("UNKNOWN_USER", "");
+                    return b ? { releasedAtMs: timeOf(b) } : {};
+                };
+                return [await askAboutReader({ get }, chat, this.asked)];
+            }
             case "report":
                 return [{ type: "report", chat, reader: a, state: /** @type {any} */ (states)[b], ids: [idOf(c)] }];
             case "identity":
@@ -133,6 +146,8 @@ class ScenarioDevice {
         const name = chatOf(word);
         switch (check) {
             case "lines": return [(await this.database.entries(name)).map(lineOf).join(" | "), 1];
+            case "doubts":
+                return [(await this.database.chats()).flatMap((chat) => (chat.doubt ? chat.name : [])).join(" "), 0];
             case "read": return [`${this.readUpTo}`, 0];
             case "opened": return [this.opened.map((id) => `m${atob(id).charCodeAt(0)}`).sort().join(" "), 0];
             case "unread": return [`${(await this.chat(name))?.unread}`, 1];
@@ -178,4 +193,24 @@ if (typeof document !== "undefined") {
             test(title.slice(2), () => run(lines));
         }
     }
+
+    test("a deleted account that release 0.7 has named is checked once", async () => {
+        await Database.delete(account.user);
+        const device = new ScenarioDevice(await Database.open(account));
+        const { database } = device;
+        const play = async (/** @type {string[]} */ ...lines) => {
+            for (const line of lines) await device.play(line.split(" "));
+            await database.save(new Map(), [{ type: "started" }]);
+            return [(await device.lookUp(["lines", "bob"]))?.[0], (await device.lookUp(["doubts"]))?.[0]];
+        };
+        try {
+            await play("write bob m1", "sent bob m1", "dropped bob bob 1 1", "ask bob", "answer bob known");
+            const [{ key }] = await database.entries("bob");
+            await database.change((all) => all.amend(key, { loss: { reason: "accountDeleted", readers: ["bob"] } }));
+            same(await play(), ["m1: dropped bob", "bob"]);
+            same(await play("ask bob", "answer bob unknown"), ["m1: accountDeleted bob", ""]);
+        } finally {
+            database.close();
+        }
+    });
 }

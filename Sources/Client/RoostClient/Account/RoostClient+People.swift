@@ -70,7 +70,7 @@ extension RoostClient {
         try await request(.DELETE, "/v1/blocks/\(Self.userName(user))")
     }
 
-    private func find<Value: Decodable & Sendable>(
+    func find<Value: Decodable & Sendable>(
         _ path: String, _ type: Value.Type, missing code: String
     ) async throws(Failure) -> Value? {
         do {

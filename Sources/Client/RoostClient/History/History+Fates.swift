@@ -20,7 +20,10 @@ extension History {
         var fate = try fate(of: row)
         fate.receipts = try tick(in: row["conversation"], row["origin"], row["originNumber"])
         let shown = [Fate.Tick.delivered, .read].first { Message.Status($0).rawValue == row["status"] as Int }
-        if try show(fate.mark(after: shown ?? .sent), on: id), !isNew { try report(id, as: RoostClient.Event.tick) }
+        let mark = fate.mark(after: shown ?? .sent)
+        guard try show(mark, on: id) else { return }
+        if case .lost(.dropped, _) = mark { try DeletedReaders(self).doubt(row["conversation"], at: row["time"]) }
+        if !isNew { try report(id, as: RoostClient.Event.tick) }
     }
 
     /// The same for several messages. Those that have disappeared come back as a line if they were lost.
@@ -77,6 +80,9 @@ extension History {
             "SELECT reader FROM dropped WHERE sentOn = ? AND ? BETWEEN first AND last",
             [row["sentOn"] as String?, row["sentNumber"] as Int64?])
         fate.dropped = Set(dropped.map { $0[0] as String }.filter { fate.isInGroup || $0 == conversation })
+        if !fate.dropped.isEmpty {
+            fate.isAccountDeleted = try DeletedReaders(self).isDeleted(conversation, at: row["time"])
+        }
         let reports = try rows(
             """
             SELECT reader, state, wasLost, upTo FROM report LEFT JOIN identity USING (conversation, reader)

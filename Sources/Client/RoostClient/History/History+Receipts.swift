@@ -36,10 +36,7 @@ extension History {
         let sent = [Int64(Message.Status.sent.rawValue), Int64(remote: max(deliveredUpTo, readUpTo))]
         let delivered = [Int64(Message.Status.delivered.rawValue), Int64(remote: readUpTo)]
         let behind = try [sent, delivered].flatMap { try numbers(sql, stream + StatementArguments($0)) }
-        // A reader who goes past a dropped message still has an account.
-        let failed = [Int64(Message.Status.failed.rawValue), Int64(remote: max(deliveredUpTo, readUpTo))]
-        let passed = try numbers(sql + " AND instr(loss, 'accountDeleted')", stream + StatementArguments(failed))
-        for id in (behind + passed).sorted() { try settle(id) }
+        for id in behind.sorted() { try settle(id) }
     }
 
     func raise(_ id: Message.ID, to status: Message.Status) throws {

@@ -18,6 +18,8 @@ package final class History {
         package var opened: [(hash: MessageID, conversation: String)] = []
         /// Messages whose content is gone.
         var removed: [Message.ID] = []
+        /// Whether the nodes must be asked about the account of a reader.
+        var hasDoubts = false
     }
 
     static let ownerName = "owner"

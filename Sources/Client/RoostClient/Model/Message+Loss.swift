@@ -7,9 +7,9 @@ extension RoostClient.Message {
             public static let expired = Reason(rawValue: "expired")
             /// The reader's mailbox had no room for a message of a group.
             public static let leftOut = Reason(rawValue: "leftOut")
-            /// The reader's account was deleted.
+            /// The reader's account was deleted. The reason is ``dropped`` until the nodes have confirmed that.
             public static let accountDeleted = Reason(rawValue: "accountDeleted")
-            /// The nodes have dropped it for another reason, and the reader has got later messages.
+            /// The nodes have dropped or lost it, and no reason is known.
             public static let dropped = Reason(rawValue: "dropped")
             /// It was encrypted for devices that the reader has lost.
             public static let newIdentity = Reason(rawValue: "newIdentity")

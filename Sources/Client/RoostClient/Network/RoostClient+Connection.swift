@@ -93,6 +93,7 @@ extension RoostClient {
             case .drained:
                 if case .catchingUp(let node) = connection { connection = .online(node: node) }
                 catchUp()
+                checkReaders()
             case .presence(let user, let state):
                 if !user.isGroup { emit(.presence(user: user.text, Presence(state))) }
             case .typing(let typing):

@@ -30,6 +30,7 @@ extension RoostClient {
         }
         step.history.effects.events.forEach(emit)
         for work in step.followUps { work() }
+        if step.history.effects.hasDoubts { checkReaders() }
         updateState()
         setTimer()
         wakeWaiters()

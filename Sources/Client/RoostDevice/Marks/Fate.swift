@@ -21,9 +21,9 @@ public struct Fate: Equatable, Sendable {
         case expired
         /// The reader's mailbox had no room for a message of a group.
         case leftOut
-        /// The reader's account was deleted.
+        /// The nodes have said that the reader's account was deleted.
         case accountDeleted
-        /// The reader has gone past it without getting it: it was blocked, or the nodes have lost it.
+        /// The nodes have dropped it, and no reason is known. It may have been blocked, or lost with a disk.
         case dropped
         /// It was encrypted for devices that the reader has lost.
         case newIdentity
@@ -53,6 +53,8 @@ public struct Fate: Equatable, Sendable {
     public var isInGroup = false
     /// Whether the message has a lifetime that has ended.
     public var hasExpired = false
+    /// Whether the nodes have said that the account to which the message went is gone. No receipt says that.
+    public var isAccountDeleted = false
 
     /// Creates the fate of a message of which nothing is known.
     public init() {}
@@ -62,7 +64,7 @@ public struct Fate: Equatable, Sendable {
         let lost = reports.filter { $1 == .lost || $1 == .waiting && newIdentities.contains($0) }.keys
         let readers = dropped.union(lost).sorted()
         if !dropped.isEmpty {
-            let other: Reason = isInGroup ? .leftOut : receipts > .sent ? .dropped : .accountDeleted
+            let other: Reason = isInGroup ? .leftOut : isAccountDeleted ? .accountDeleted : .dropped
             return .lost(hasExpired ? .expired : other, readers: readers)
         }
         if !lost.isEmpty {

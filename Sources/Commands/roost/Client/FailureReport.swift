@@ -37,7 +37,7 @@ struct FailureReport: Sendable {
     }
 
     private func tell(where isNews: (RoostClient.FailedSend) -> Bool) async throws {
-        let failures = try await client.failedSends().filter(isNews)
+        let failures = try await client.explainedFailures().filter(isNews)
         for failure in failures { try await show(failure) }
         try await client.acknowledge(failures)
     }

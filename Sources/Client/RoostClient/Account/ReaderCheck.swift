@@ -1,0 +1,70 @@
+import RoostCore
+import RoostDevice
+
+/// Asks the nodes about the open doubts of ``DeletedReaders``.
+struct ReaderCheck {
+    fileprivate var task: Task<Void, Never>?
+    /// False while the task waits for its next attempt.
+    fileprivate var isAsking = false
+
+    fileprivate static let pause = TimeSpan.seconds(30)
+    /// How long a report of failures waits for their reasons.
+    fileprivate static let patience = TimeSpan.seconds(5)
+
+    func cancel() { task?.cancel() }
+}
+
+extension RoostClient {
+    /// Without a connection it tries once. The next connection calls it again.
+    func checkReaders() {
+        guard !readerCheck.isAsking, store != nil, login.credentials != nil else { return }
+        readerCheck.cancel()
+        readerCheck.isAsking = true
+        readerCheck.task = Task {
+            let isDone = await askAboutReaders()
+            readerCheck.isAsking = false
+            if !isDone, await RoostClient.sleep(ReaderCheck.pause), connection.isConnected { checkReaders() }
+        }
+    }
+
+    /// ``failedSends()`` for those who tell each failure only once. It waits for reasons that are on their way.
+    package func explainedFailures() async throws(Failure) -> [FailedSend] {
+        let end = now.instant + ReaderCheck.patience
+        while readerCheck.isAsking, now.instant < end, try !failedSends().isEmpty {
+            guard await RoostClient.sleep(.milliseconds(20)) else { throw .cancelled }
+        }
+        return try failedSends()
+    }
+
+    /// Returns whether no doubt is left. A reader whose owners are away does not hold up the others.
+    private func askAboutReaders() async -> Bool {
+        var unanswered: Set<String> = []
+        do {
+            while true {
+                let doubts = try read { try DeletedReaders($0).doubts() }
+                guard let doubt = doubts.first(where: { !unanswered.contains($0.reader) }) else {
+                    return doubts.isEmpty
+                }
+                if let answer = await lookUp(reader: doubt.reader) {
+                    try step { try DeletedReaders($0.history).take(answer, to: doubt) }
+                } else {
+                    unanswered.insert(doubt.reader)
+                }
+            }
+        } catch {
+            report(Failure(error))
+            return false
+        }
+    }
+
+    /// `nil` if the nodes have not said it.
+    private func lookUp(reader: String) async -> DeletedReaders.Answer? {
+        struct Person: Decodable { let releasedAtMs: Int64? }
+        do throws(Failure) {
+            let person = try await find("/v1/users/\(Self.userName(reader))", Person.self, missing: "UNKNOWN_USER")
+            return person.map { .account(releasedAtMs: $0.releasedAtMs) } ?? .noAccount
+        } catch {
+            return nil
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import GRDB
+
+/// What the nodes have said about the accounts of people whose messages they have dropped.
+///
+/// The receipt of a message that went with its reader's account looks like that of one that a disk has lost. So each
+/// dropped message raises a doubt, which stays until the nodes have answered. An answer holds for the messages up to a
+/// time, because the name can get another holder. Times are those of the nodes.
+package struct DeletedReaders {
+    /// An open question about an account.
+    package struct Doubt: Codable, Equatable, Sendable {
+        package let reader: String
+        /// The time of the latest dropped message.
+        fileprivate let upToMs: Int64
+        /// An answer does not cover a message that was dropped while the request was on its way.
+        fileprivate let count: Int
+    }
+
+    /// What the nodes say about a name.
+    package enum Answer: Sendable {
+        case noAccount
+        /// With the time at which operators gave the name out again, if they did.
+        case account(releasedAtMs: Int64?)
+    }
+
+    private let history: History
+
+    package init(_ history: History) {
+        self.history = history
+    }
+
+    package func doubts() throws -> [Doubt] { try history.settings("doubt").compactMap(doubt(about:)) }
+
+    /// A message of this time was dropped.
+    func doubt(_ reader: String, at time: Int64) throws {
+        let known = try doubt(about: reader)
+        let doubt = Doubt(reader: reader, upToMs: max(time, known?.upToMs ?? 0), count: (known?.count ?? 0) + 1)
+        try history.setValue(doubt, named: "doubt \(reader)")
+        history.effects.hasDoubts = true
+    }
+
+    /// Whether the account that had the name at this time is known to be deleted.
+    func isDeleted(_ reader: String, at time: Int64) throws -> Bool {
+        try history.value(Int64.self, named: "deletedUpTo \(reader)").map { time <= $0 } ?? false
+    }
+
+    package func take(_ answer: Answer, to asked: Doubt) throws {
+        let reader = asked.reader
+        if try doubt(about: reader) == asked { try history.setValue(nil, named: "doubt \(reader)") }
+        let upTo: Int64? =
+            switch answer {
+            case .noAccount: asked.upToMs
+            case .account(let released): released.map { min($0, asked.upToMs) }
+            }
+        guard let upTo, try !isDeleted(reader, at: upTo) else { return }
+        try history.setValue(upTo, named: "deletedUpTo \(reader)")
+        let sql = Self.lost(.dropped) + " AND conversation = ? AND time <= ? ORDER BY id"
+        for id in try history.numbers(sql, [reader, upTo]) { try history.settle(id) }
+    }
+
+    /// Release 0.7 and earlier named a deleted account without asking. Their marks are taken back without an event.
+    func doubtUnchecked() throws {
+        let claimed = try history.rows(Self.lost(.accountDeleted))
+        for row in claimed where try !isDeleted(row["conversation"], at: row["time"]) {
+            try history.settle(row["id"], isNew: true)
+        }
+    }
+
+    private func doubt(about reader: String) throws -> Doubt? {
+        try history.value(Doubt.self, named: "doubt \(reader)")
+    }
+
+    /// The query for the messages with this loss. The conversations are named so that the index finds them.
+    private static func lost(_ reason: RoostClient.Message.Loss.Reason) -> String {
+        """
+        SELECT id, conversation, time FROM message
+        WHERE conversation IN (SELECT id FROM conversation) AND status IS NOT NULL
+        AND status = \(RoostClient.Message.Status.failed.rawValue) AND instr(loss, '"reason":"\(reason.rawValue)"')
+        """
+    }
+}

@@ -1,0 +1,226 @@
+"""What `roost send` and `roost listen` say of messages and files that have not arrived."""
+
+import base64
+import contextlib
+import json
+import os
+import signal
+import sqlite3
+import subprocess
+
+import pytest
+
+from harness import build, nodes
+from harness.memory_s3 import MemoryS3
+from harness.operating import finish, run
+from harness.waiting import PATIENCE, wait_for
+
+LOGIN = ["--register", "--password", "correct horse"]
+TAKEN_BACK = "the message was taken back, and will not go out"
+
+
+class Device:
+    """The scripts of a new user. The fixture `person` opens the same device."""
+
+    def __init__(self, name, node, folder, stack):
+        self.folder, self.stack = folder / name, stack
+        self.environment = {**os.environ, "XDG_STATE_HOME": str(self.folder)}
+        self.environment.pop("ROOST_PASSWORD", None)
+        self.roost("listen", "--count", 0, "--user", name, "--node", node.url, *LOGIN)
+
+    def roost(self, *words, code=0):
+        return finish(build.ROOST, *words, code=code, env=self.environment)
+
+    def start(self, *words):
+        """The process, and a function that returns its output so far."""
+        path = self.folder / f"{words[0]}.txt"
+        with path.open("wb") as output:
+            process = subprocess.Popen(
+                [build.ROOST, *map(str, words)], env=self.environment, stdin=subprocess.DEVNULL, stdout=output,
+                stderr=output)
+        self.stack.callback(process.wait)
+        self.stack.callback(process.kill)
+        return process, path.read_text
+
+    def first(self, event):
+        """The first such event of a listener."""
+        process, output = self.start("listen", "--json")
+        line = wait_for(event, lambda: next((line for line in output().splitlines() if f'"{event}"' in line), None))
+        process.kill()
+        process.wait()
+        return json.loads(line)
+
+    def texts(self, count):
+        lines = self.roost("listen", "--json", "--count", count).stdout.splitlines()
+        return [json.loads(line)["text"] for line in lines]
+
+    def sql(self, statement, *values):
+        [path] = self.folder.glob("roost/*/roost.sqlite")
+        with contextlib.closing(sqlite3.connect(path, PATIENCE)) as database, database:
+            return database.execute(statement, values).fetchall()
+
+    def reasons(self):
+        return [json.loads(loss)["reason"] for [loss] in self.sql("SELECT loss FROM message WHERE loss NOT NULL")]
+
+    def doubts(self):
+        return self.sql("SELECT name FROM setting WHERE name LIKE 'doubt %'")
+
+
+@pytest.fixture
+def acquainted(start_cluster, tmp_path):
+    """`acquainted(options)` gives a single node, and alice and bob, who have written to each other."""
+    with contextlib.ExitStack() as stack:
+        def start(options=()):
+            [node] = start_cluster(1, options, slots=8).nodes
+            alice, bob = (Device(name, node, tmp_path, stack) for name in ["alice", "bob"])
+            bob.roost("send", "alice", "hello")
+            assert alice.texts(1) == ["hello"]
+            alice.roost("send", "bob", "hi")
+            assert bob.texts(1) == ["hi"]
+            return node, alice, bob
+        yield start
+
+
+def operate(node, *words):
+    run(build.ROOST, "user", *words, "--data", node.folder / "data")
+
+
+def restart(node):
+    node.start()
+    node.wait_until_ready()
+
+
+def test_a_message_that_a_disk_has_lost_names_no_deleted_account(acquainted, person):
+    node, alice, bob = acquainted()
+    [segment] = node.folder.glob("data/log/*.segment")
+    before = len(segment.read_bytes().rstrip(b"\0"))
+    text = base64.b64encode(nodes.RANDOM.randbytes(9000)).decode()
+    alice.roost("send", "bob", text)
+    node.kill(signal.SIGTERM)
+    content = bytearray(segment.read_bytes())
+    content[before + 6000] ^= 1
+    segment.write_bytes(content)
+    restart(node)
+
+    lost = alice.first("notDelivered")
+    assert (lost["loss"], lost["readers"], lost["reason"]) == ("dropped", ["bob"], "it has not reached bob")
+    chat = person("alice", node, registers=False)
+    wait_for("the answer about bob", lambda: not alice.doubts())
+    assert alice.reasons() == ["dropped"]
+    chat.enter("/to bob", f"/again #{lost['id']}")
+    _, output = bob.start("listen")
+    wait_for("the message", lambda: text in output())
+
+
+@pytest.mark.parametrize("is_given_out", [False, True])
+def test_a_deleted_account_is_named_once_the_nodes_have_said_so(acquainted, person, is_given_out):
+    node, alice, _ = acquainted()
+    alice.roost("send", "bob", "too late")
+    operate(node, "delete", "bob", "--yes")
+    if is_given_out:
+        operate(node, "release", "bob", "--yes")
+        nodes.register(node, "bob")
+    assert alice.first("notDelivered")["loss"] == "accountDeleted"
+
+    node.kill()
+    chat = person("alice", node, registers=False)
+    chat.enter("/to bob", "/history")
+    chat.prints("the account of bob was deleted")
+
+
+def test_a_reason_of_release_0_7_is_neutral_until_it_is_checked(acquainted):
+    node, alice, _ = acquainted()
+    alice.roost("send", "bob", "too late")
+    operate(node, "delete", "bob", "--yes")
+    alice.first("notDelivered")
+    node.kill(signal.SIGTERM)
+    alice.sql("DELETE FROM setting WHERE name = 'deletedUpTo bob'")
+    assert alice.reasons() == ["accountDeleted"]
+
+    alice.roost("listen", "--count", 0)
+    assert (alice.reasons(), alice.doubts()) == (["dropped"], [("doubt bob",)])
+    # The first format of both settings.
+    alice.sql("REPLACE INTO setting VALUES ('doubt bob', ?)", b'{"count":1,"reader":"bob","upToMs":9000000000000}')
+    alice.sql("REPLACE INTO setting VALUES ('deletedUpTo bob', ?)", b"1700000000000")
+    _, output = alice.start("listen")
+    wait_for("a failed connection", output)
+    assert alice.reasons() == ["dropped"]
+    restart(node)
+    wait_for("the reason", lambda: alice.reasons() == ["accountDeleted"] and not alice.doubts())
+
+
+def test_a_damaged_copy_of_a_file_is_loaded_again(acquainted, tmp_path):
+    with MemoryS3(tmp_path) as s3:
+        node, alice, bob = acquainted(s3.node_options)
+        source = nodes.random_file(tmp_path, 1000)
+        alice.roost("send", "bob", "--file", source)
+        [key] = wait_for("the object", lambda: list(s3.objects))
+        node.kill(signal.SIGTERM)
+        [copy] = node.folder.glob(f"data/media/*/{key.rsplit('/', 1)[-1]}")
+        copy.unlink()
+        whole, stored = s3.objects[key]
+        s3.objects[key] = bytes([whole[0] ^ 1]) + whole[1:], stored
+        restart(node)
+
+        inbox = tmp_path / "inbox"
+        process, output = bob.start("listen", "--save", inbox, "--count", 1)
+        assert process.wait(PATIENCE) == 1
+        assert output().count("the file is damaged") == 4, output()
+
+        process, output = bob.start("listen", "--save", inbox, "--count", 0)
+        wait_for("a delay", lambda: "the file is damaged" in output())
+        s3.objects[key] = whole, stored
+        assert process.wait(PATIENCE) == 0, output()
+        assert (inbox / source.name).read_bytes() == source.read_bytes()
+
+
+@pytest.mark.parametrize("has_file", [False, True])
+def test_a_send_that_has_failed_does_not_go_out_later(acquainted, tmp_path, has_file):
+    node, alice, bob = acquainted()
+    operate(node, "disable", "alice")
+    options = ["--file", nodes.random_file(tmp_path, 1000)] if has_file else []
+    errors = alice.roost("send", "bob", "refused", *options, code=1).stderr
+    operate(node, "enable", "alice")
+    later = alice.roost("send", "bob", "later", "--file", nodes.random_file(tmp_path, 2000)).stderr
+    assert bob.texts(2)[0] == "later"
+    assert "disabled" in errors and (TAKEN_BACK in errors or "Nothing was sent" in errors)
+    assert later == ""
+    assert alice.sql("SELECT count(*) FROM message WHERE file NOT NULL") == [(1,)]
+
+
+def test_a_logged_out_device_takes_back_what_another_process_has_queued(acquainted):
+    node, alice, bob = acquainted()
+    node.kill(signal.SIGTERM)
+    listener, output = alice.start("listen")
+    wait_for("a failed connection", output)
+    sender, errors = alice.start("send", "bob", "refused", "--timeout", PATIENCE)
+    wait_for("the outbox", lambda: alice.sql("SELECT 1 FROM outbox"))
+    alice.sql("DELETE FROM setting WHERE name = 'token'")
+    listener.kill()
+    assert sender.wait(PATIENCE) == 64
+    assert TAKEN_BACK in errors() and "no password" in errors()
+
+    restart(node)
+    alice.roost("send", "bob", "later", *LOGIN)
+    assert bob.texts(1) == ["later"]
+
+
+def test_a_send_that_may_have_left_is_kept_and_does_not_fail(acquainted):
+    node, alice, bob = acquainted()
+    listener, output = alice.start("listen")
+    wait_for("the connection", lambda: "connected" in output())
+    alice.roost("send", "bob", "first")
+    node.freeze()
+    sender, errors = alice.start("send", "bob", "on its way", "--timeout", PATIENCE)
+    wait_for("the encryption", lambda: alice.sql("SELECT 1 FROM outbox WHERE hash NOT NULL"))
+    listener.send_signal(signal.SIGSTOP)
+    node.kill()
+    restart(node)
+    operate(node, "disable", "alice")
+    listener.kill()
+    assert sender.wait(PATIENCE) == 75
+    assert "disabled" in errors() and "Do not repeat it" in errors()
+
+    operate(node, "enable", "alice")
+    alice.roost("send", "bob", "last")
+    assert bob.texts(3) == ["first", "on its way", "last"]

@@ -1,0 +1,52 @@
+import { Refusal } from "../../../Sources/Web/account/api.js";
+import { markOf } from "../../../Sources/Web/history/fate.js";
+import { ticks } from "../../../Sources/Web/session/outbound-stream.js";
+import { askAboutReader, ReaderCheck } from "../../../Sources/Web/session/readers.js";
+import { same, test } from "../suite.js";
+
+const doubt = { upToMs: 500, count: 1 };
+const refuse = (/** @type {string} */ code) => Promise.reject(new Refusal(code, ""));
+const turn = () => new Promise((resolve) => setTimeout(resolve, 0));
+
+test("a receipt alone does not name a deleted account", () => {
+    const fate = { receipts: ticks.sent, dropped: ["bob"], reports: [], isInGroup: false, hasExpired: false };
+    const reasons = [false, true].map((isAccountDeleted) => markOf({ ...fate, isAccountDeleted }, ticks.sent).loss);
+    same(reasons.map((loss) => loss?.reason), ["dropped", "accountDeleted"]);
+});
+
+test("an account counts as deleted up to the release of its name, and never beyond the question", async () => {
+    const answers = [{}, { releasedAtMs: 300 }, { releasedAtMs: 900 }].map((person) => async () => person);
+    const all = [...answers, () => refuse("UNKNOWN_USER")].map((get) => askAboutReader({ get }, "bob", doubt));
+    same((await Promise.all(all)).map(({ deletedUpToMs }) => deletedUpToMs), [0, 300, 500, 500]);
+});
+
+test("a doubt stays until the nodes answer, and does not hold up another", async () => {
+    const codes = new Map([["users/bob", "OFFLINE"], ["users/carol", "UNKNOWN_USER"]]);
+    const saved = /** @type {string[]} */ ([]);
+    const check = new ReaderCheck({ get: (path) => refuse(codes.get(path) ?? "") }, async ({ chat }) => {
+        saved.push(chat);
+        check.note([{ name: chat }]);
+    });
+    check.note([{ name: "bob", doubt }, { name: "carol", doubt }, { name: "dave" }]);
+    await turn();
+    codes.set("users/bob", "RATE_LIMITED");
+    await check.ask();
+    same(saved, ["carol"]);
+    codes.set("users/bob", "UNKNOWN_USER");
+    await check.ask();
+    await check.ask();
+    same(saved, ["carol", "bob"]);
+});
+
+test("a message that is dropped during the question causes another", async () => {
+    const counts = /** @type {number[]} */ ([]);
+    const later = { upToMs: 600, count: 2 };
+    const check = new ReaderCheck({ get: async () => ({}) }, async ({ chat, asked }) => {
+        counts.push(asked.count);
+        check.note([{ name: chat, doubt: asked === later ? undefined : later }]);
+    });
+    check.note([{ name: "bob", doubt }]);
+    check.note([{ name: "bob", doubt: later }]);
+    await turn();
+    same(counts, [1, 2]);
+});
