@@ -42,15 +42,24 @@ def test_a_start_with_a_wrong_clock_deletes_nothing(roost, start_cluster, tmp_pa
     # These requests would delete what has expired.
     invite(node)
     assert file.get(node).body == file.content
-    wait_for("the warning", lambda: problems(node).get("clockJump") == "warning", 0.5)
-    status = finish(roost, "status", "--check", "--data", node.folder / "data", code=None)
-    assert status.returncode != 0 and "730 days later than expected" in status.stdout
+    # The nodes cannot tell this from a long stop, which fails no check.
+    wait_for("the notice", lambda: problems(node).get("clockJump") == "notice", 0.5)
+    check = [roost, "status", "--check", "--data", node.folder / "data"]
+    assert "730 days later than expected" in finish(*check).stdout
 
     restart(cluster, [])
     assert "clockJump" not in problems(node)
     assert file.get(node).body == file.content
     request("HEAD", node.url + unfinished.upload, token=token, headers=TUS).ok()
     assert invitation in admin_request(node, "/admin/v1/invitations")
+
+
+def test_a_start_with_a_clock_that_another_node_contradicts_is_a_warning(start_cluster, tmp_path):
+    cluster = start_cluster(2).nodes
+    clock = Clock(datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=3), tmp_path).command()
+    restart(cluster[1:], clock)
+    for node in cluster:
+        wait_for("the warning", lambda node=node: problems(node).get("clockJump") == "warning", 0.5)
 
 
 def test_a_running_node_waits_and_then_catches_up(start_cluster, tmp_path):
@@ -62,8 +71,11 @@ def test_a_running_node_waits_and_then_catches_up(start_cluster, tmp_path):
     restart([node], [*clock, f"FAKETIME_TIMESTAMP_FILE={offset}", "FAKETIME_NO_CACHE=1"])
     (tmp_path / "next").write_text("+730d")
     (tmp_path / "next").replace(offset)
-    wait_for("the warning", lambda: "clockJump" in problems(node), 0.5)
+    wait_for("the warning", lambda: problems(node).get("clockJump") == "warning", 0.5)
     assert file.get(node).body == file.content
+    node.kill(signal.SIGTERM)
+    start(node)
+    assert problems(node)["clockJump"] == "warning", "a restart does not hide what the node has seen"
 
     node.kill(signal.SIGTERM)
     node.command += ["--clock-jump-wait-seconds", "5"]

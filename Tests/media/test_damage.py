@@ -1,16 +1,19 @@
 """Damages the stored files of real nodes."""
 
+import json
 import os
 import shutil
 import urllib.parse
 
-from harness.http_client import request
+import pytest
+
+from harness.http_client import Refusal, request
 from harness.memory_s3 import MemoryS3
 from harness.nodes import MIB, Node, register
-from harness.operating import run
+from harness.operating import admin_request, run
 from harness.waiting import wait_for
 
-from .stored import flip, has_checked, lost_files, open_losses, overview, problems, start, upload
+from .stored import TUS, begin, flip, has_checked, lost_files, open_losses, overview, problems, start, upload
 
 HARMS = [
     lambda path: flip(path, 5),
@@ -106,6 +109,59 @@ def test_a_single_node_records_each_loss_once(roost, start_cluster):
     start(node)
     wait_for("another pass", lambda: has_checked(node), 0.5)
     assert not open_losses(node) and lost[1].get(node).body == lost[1].content
+
+
+def test_the_list_of_losses_is_not_complete_while_a_file_is_in_repair(start_cluster):
+    cluster = start_cluster(2, slots=8).nodes
+    first, second = cluster
+    (file,) = everywhere(cluster, 1)
+    # While this folder is a file, the node cannot fetch a file again.
+    obstacle = second.folder / "data/media/copies"
+    shutil.rmtree(obstacle, ignore_errors=True)
+    obstacle.touch()
+    file.path(second).unlink()
+    wait_for("the warning", lambda: "damagedFiles" in problems(first), 0.5)
+    for node in cluster:
+        answer = json.loads(admin_request(node, "/admin/v1/losses"))
+        assert (answer["isComplete"], answer["repairing"]) == (False, ["n1"])
+    obstacle.unlink()
+    wait_for("the repair", lambda: json.loads(admin_request(first, "/admin/v1/losses"))["isComplete"], 0.5)
+    assert file.is_whole_at(second)
+
+
+def test_the_status_names_a_file_that_cannot_be_opened(start_cluster):
+    (node,) = start_cluster(1).nodes
+    (file,) = everywhere([node], 1)
+    node.kill()
+    file.path(node).unlink()
+    file.path(node).symlink_to(file.path(node).name)
+    start(node)
+    wait_for("the warning", lambda: problems(node).get("unreadable") == "warning", 0.5)
+    assert "Too many levels of symbolic links" in overview(node)["headline"]
+    assert not has_checked(node) and not open_losses(node)
+
+
+def test_a_crash_before_the_last_step_of_an_upload_is_no_loss(start_cluster):
+    (node,) = start_cluster(1).nodes
+    (file,) = everywhere([node], 1)
+    node.kill()
+    (terms,) = node.folder.glob("data/media/uploads/*")
+    file.path(node).rename(f"{terms}.part")
+    start(node)
+    request("DELETE", node.url + file.upload, token=file.token, headers=TUS)
+    assert file.get(node).body == file.content
+    wait_for("a pass", lambda: has_checked(node), 0.5)
+    assert not open_losses(node) and "damagedFiles" not in problems(node)
+
+
+def test_a_failed_last_step_of_an_upload_leaves_no_record(start_cluster):
+    (node,) = start_cluster(1).nodes
+    file = begin(node, register(node, "alice"))
+    # No file can be renamed to a folder.
+    file.path(node).mkdir(parents=True)
+    with pytest.raises(Refusal):
+        file.send(node)
+    assert not list(node.folder.glob("data/media*/??/*.info"))
 
 
 def test_a_missing_object_is_a_loss_and_the_status_names_what_is_not_read(start_cluster, tmp_path):

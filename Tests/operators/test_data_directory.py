@@ -9,7 +9,7 @@ import pytest
 
 from harness.http_client import request
 from harness.nodes import register
-from harness.operating import run
+from harness.operating import finish, run
 from harness.waiting import wait_for
 from released.samples.clock import Clock
 
@@ -72,6 +72,23 @@ def test_the_status_says_when_the_log_was_read(roost, start_cluster):
     status = [roost, "status", "--data", node.folder / "data"]
     wait_for("the first pass", lambda: "logCheckedAtMs" in run(*status, "--json"), pause=0.5)
     wait_for("its age", lambda: re.search(r"Read in full on n0.*the log (just now|\d.* ago)", run(*status)), pause=0.5)
+
+
+def test_the_status_names_a_segment_that_cannot_be_opened(roost, start_cluster):
+    node = start_cluster(1).nodes[0]
+    data = ["--data", node.folder / "data"]
+    [segment] = node.folder.glob("data/log/*.segment")
+    aside, obstacle = node.folder / "aside", node.folder / "obstacle"
+    aside.hardlink_to(segment)
+    # Rights do not stop root, but a link to itself does.
+    obstacle.symlink_to(segment.name)
+    obstacle.replace(segment)
+    wait_for("a check that fails", lambda: finish(roost, "status", "--check", *data, code=None).returncode, pause=0.5)
+    for text in run(roost, "status", "--check", *data, code=1), run(roost, "status", *data):
+        assert f"n0 cannot read a part of its data (open {segment}: Too many levels of symbolic links)" in text
+    assert "More may be lost: n0 cannot read" in run(roost, "losses", *data)
+    aside.replace(segment)
+    wait_for("its end", lambda: not finish(roost, "status", "--check", *data, code=None).returncode, pause=0.5)
 
 
 @pytest.mark.needs("libfaketime")

@@ -84,8 +84,8 @@ def without_accounts(start_cluster):
 
 
 @pytest.fixture
-def without_message(start_cluster):
-    """A cluster of one node, with one flipped bit in a message from alice that waits for bob."""
+def stopped_with_damage(start_cluster):
+    """A stopped cluster of one node, with one flipped bit in a message from alice that waits for bob."""
     cluster = start_cluster(1, slots=8)
     [node] = cluster.nodes
     nodes.register(node, "bob")
@@ -99,8 +99,13 @@ def without_message(start_cluster):
     content = bytearray(segment.read_bytes())
     content[content.index(body[100:120])] ^= 1
     segment.write_bytes(content)
-    start(node)
     return cluster, bytes(content)
+
+
+@pytest.fixture
+def without_message(stopped_with_damage):
+    start(stopped_with_damage[0].nodes[0])
+    return stopped_with_damage
 
 
 def test_a_loss_shows_everywhere_until_it_is_accepted(without_message):
@@ -135,6 +140,50 @@ def test_a_loss_shows_everywhere_until_it_is_accepted(without_message):
     assert (answer["losses"], [each["id"] for each in answer["accepted"]]) == ([], [loss["id"]])
     assert not any(b"alice" in path.read_bytes() for path in node.folder.glob("data/losses*"))
     assert "has lost" not in operate(node, "status") + doctor(node)[1]
+
+
+@pytest.mark.parametrize("name, words", [
+    ("losses.new", "n0 cannot store the record of losses"), ("damaged", "n0 cannot keep a damaged file")])
+def test_a_damaged_segment_stays_until_its_loss_is_on_disk(stopped_with_damage, name, words):
+    cluster, damaged = stopped_with_damage
+    [node] = cluster.nodes
+    [segment] = node.folder.glob("data/log/*.segment")
+    # Rights do not stop root, but a link to itself does.
+    obstacle = node.folder / "data" / name
+    obstacle.symlink_to(name)
+    node.start()
+    node.wait_until_ready("/livez")
+    check = [build.ROOST, "status", "--check", "--data", node.folder / "data"]
+    wait_for("writes that wait", lambda: re.search(
+        f"{words} .*symbolic links.*it stores nothing", finish(*check, code=None).stdout), pause=0.5)
+    assert segment.exists()
+
+    obstacle.unlink()
+    wait_for("the log is rid of the damage", lambda: not segment.exists())
+    assert damaged in [path.read_bytes() for path in kept(node)]
+    wait_for("the end of the problem", lambda: "cannot" not in finish(*check, code=2).stdout, pause=0.5)
+    node.kill()
+    start(node)
+    assert open_loss(node)["lost"]["messages"] == [{"sender": "alice", "recipient": "bob", "count": 1}]
+
+
+def test_a_member_that_records_no_losses_is_named_and_fails_nothing(start_cluster, tmp_path):
+    first, _, old = start_cluster(3, slots=8).nodes
+    nodes.register(first, "alice")
+    version = json.loads(admin_request(first, "/admin/v1/overview"))["ring"]["version"]
+    old.kill(signal.SIGTERM)
+    # Without the capability `questions` it answers none, as an earlier release answers none about losses.
+    old.command += ["--pretend-versions", f"{version},{version},identities,gaps,admission,backup"]
+    start(old)
+    wait_for("its answer", lambda: not losses(first)["unreached"], pause=0.3)
+    assert not losses(first)["isComplete"]
+    assert "More may be lost: n2 runs a release that records no losses" in operate(first, "losses")
+    for _ in range(2):
+        operate(first, "backup", tmp_path / "backups", "--keep", 1)
+    assert len(list(tmp_path.glob("backups/*.index"))) == 2
+    check = [build.ROOST, "status", "--check", "--data", first.folder / "data"]
+    wait_for("a check that passes", lambda: finish(*check, code=None).returncode == 0, pause=0.5)
+    assert "Not checked: the losses of n2." in operate(first, "status")
 
 
 def test_only_an_operator_gives_out_a_lost_name(without_accounts):

@@ -62,6 +62,16 @@ tests:
       - {eval_time: 1m, expr: *firing, exp_samples: [{labels: '{alertname="RoostFilesDamaged"}', value: 1}]}
       - {eval_time: 2m, expr: *firing, exp_samples: []}
 
+  - name: the system refuses a read, and then a write
+    interval: 1m
+    input_series:
+      - {series: 'roost_problem{job="roost", instance="n1", kind="unreadable"}', values: 1 1 stale}
+      - {series: 'roost_problem{job="roost", instance="n1", kind="lossNotStored"}', values: _ _ 1 stale}
+    promql_expr_test:
+      - {eval_time: 0m, expr: *firing, exp_samples: []}
+      - {eval_time: 2m, expr: *firing, exp_samples: [{labels: '{alertname="RoostDiskErrors"}', value: 1}]}
+      - {eval_time: 3m, expr: *firing, exp_samples: []}
+
   - name: a loss raises one alert until it is accepted
     interval: 1m
     input_series:

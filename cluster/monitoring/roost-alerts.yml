@@ -115,13 +115,13 @@ groups:
           summary: The clock of {{ $labels.instance }} differs from the others by {{ $value | humanizeDuration }}.
           command: sudo timedatectl set-ntp true
 
-      # A stop of some hours looks like a jump too, but is only a notice.
+      # A long stop looks like a jump too, but is only a notice.
       - alert: RoostClockJump
         expr: max by (job) (roost_problem{kind="clockJump", severity="warning"})
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: The time of a node is a day or more later than expected. Check its clock before it deletes by it.
+          summary: The time of a node is later than expected. Check its clock before it deletes by it.
           command: roost status --check
 
       - alert: RoostWrongSettings
@@ -197,6 +197,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A node has damaged or missing files that are not repaired yet. Its disk may be failing.
+          command: roost status --check
+
+      - alert: RoostDiskErrors
+        expr: max by (job) (roost_problem{kind=~"unreadable|lossNotStored"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A node cannot read a part of its data, or cannot store what it has lost.
           command: roost status --check
 
       - alert: RoostBackupOld

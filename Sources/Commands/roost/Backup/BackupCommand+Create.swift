@@ -89,8 +89,11 @@ extension BackupCommand {
             (report.pruned, report.recheckedBytes) = (outcome.pruned.map(PruneReport.init), outcome.recheckedBytes)
             if outcome.isDamaged { report.isDamaged = true }
             if let hold = report.pruned?.hold {
-                // The status shows an open loss anyway, and must end with its acceptance.
-                if outcome.pruned?.hold == .openLoss { opened.display.remark(hold) } else { opened.display.warn(hold) }
+                // The status shows a loss or a doubt while it lasts. A rolling upgrade must leave no warning behind.
+                switch outcome.pruned?.hold {
+                case .openLoss?, .unknownLosses?: opened.display.remark(hold)
+                default: opened.display.warn(hold)
+                }
             }
             report.isOnNodeDisk = await (opened.target as? FolderTarget)?.sharesDisk
             if report.isOnNodeDisk == true {

@@ -44,8 +44,7 @@ struct ClusterRestoration: BackupCluster {
                     hasUnknown: lost.contains { $0.holdsAllNames || !$0.unknownSlots.isEmpty }))
         }
         guard !answer.isComplete else { return .absent }
-        let doubts: [String] =
-            answer.unreached.map { "\($0) does not answer" } + answer.repairing.map { "\($0) repairs its log" }
+        let doubts: [String] = answer.doubts
         return .unknown(doubts.isEmpty ? "see roost losses" : doubts.joined(separator: ", "))
     }
 

@@ -22,8 +22,7 @@ struct LossesCommand: AsyncParsableCommand {
     }
 
     private static func printDoubts(of answer: LossesAnswer) {
-        for name in answer.unreached { Output.line("Not checked: \(name) does not answer, and may know of more.") }
-        for name in answer.repairing { Output.line("Not known yet: whether \(name) can repair all of its damage.") }
+        for doubt in answer.doubts { Output.line("More may be lost: \(doubt).") }
     }
 
     /// `roost losses list`
@@ -76,7 +75,8 @@ struct LossesCommand: AsyncParsableCommand {
             lines += lost.messages.map { "  messages from \($0.sender) to \($0.recipient): at least \($0.count)" }
             lines += lost.files.map { "  the file \($0)" }
             if !lost.unknownSlots.isEmpty {
-                lines.append("  any account, message or change in those slots may be gone")
+                let place: String = lost.holdsAllNames ? "any slot" : "those slots"
+                lines.append("  any account, message or change in \(place) may be gone")
             }
             if loss.lastFoundAtMs.since(loss.foundAtMs) > .seconds(60) {
                 lines.append("  the latest part was found \(loss.lastFoundAtMs.utcText)")

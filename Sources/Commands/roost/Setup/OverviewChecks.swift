@@ -32,7 +32,8 @@ struct OverviewChecks {
 
     var findings: [Finding] {
         guard let view else { return [unchecked] }
-        return view.problems.filter { !Self.shown.contains($0.kind) }.map(Self.finding)
+        let untold: [Finding] = view.unknownLosses.map { [Finding(.warning, "cluster", "Not checked: \($0).")] } ?? []
+        return view.problems.filter { !Self.shown.contains($0.kind) }.map(Self.finding) + untold
             + otherCertificates(in: view) + view.members.filter(\.answers).map { reading(of: $0, now: view.atMs) }
     }
 

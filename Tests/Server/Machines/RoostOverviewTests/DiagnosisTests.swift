@@ -27,11 +27,27 @@ import Testing
         },
         Trouble(.warning, "the time on n1…is 730 days later than expected…only in 24 hours…`timedatectl`") {
             for node in 0..<5 {
-                $0.parts[node].figures.clockJump = .init(aheadMs: 730 * 86_400_000, waitLeftMs: 86_400_000)
+                $0.parts[node].figures.clockJump = .init(
+                    aheadMs: 730 * 86_400_000, waitLeftMs: 86_400_000, wasSeen: true)
             }
         },
+        Trouble(.notice, "the time on n1…is 3 days later than expected") {
+            for node in 0..<5 { $0.parts[node].figures.clockJump = .init(aheadMs: 3 * 86_400_000, waitLeftMs: 1000) }
+        },
+        Trouble(.warning, "the time on n3 is 3 days later than expected") {
+            $0.parts[2].figures.clockJump = .init(aheadMs: 3 * 86_400_000, waitLeftMs: 1000)
+            ($0.parts[1].figures.clockMs, $0.parts[2].figures.clockMs) = (Scene.start, Scene.start + .days(3))
+        },
+        Trouble(.warning, "n3 cannot read a part of its data (open x: Permission denied)…`journalctl") {
+            $0.parts[2].figures.readFailure = "open x: Permission denied"
+        },
+        Trouble(.critical, "n3 cannot keep a damaged file (why), so it stores nothing…`sudo dmesg`") {
+            ($0.parts[2].figures.lossFailure, $0.parts[2].figures.diskWaitMs) = (
+                "cannot keep a damaged file (why)", 6000
+            )
+        },
         Trouble(.notice, "the time on n3 is 21 days later than expected") {
-            $0.parts[2].figures.clockJump = .init(aheadMs: 21 * 86_400_000, waitLeftMs: 86_400_000)
+            $0.parts[2].figures.clockJump = .init(aheadMs: 21 * 86_400_000, waitLeftMs: 86_400_000, wasSeen: true)
         },
         Trouble(.warning, "n3 has 2 damaged or missing files…`sudo dmesg`") { $0.parts[2].figures.filesInRepair = 2 },
         Trouble(.warning, "n3 hangs…`sudo systemctl restart roost`") { $0.lose(.hanging, 2) },

@@ -69,6 +69,14 @@ struct LossTests {
         #expect(try JSONEncoder().encode(huge).count < 200 * 1024)
     }
 
+    @Test func `a loss in all slots changes the record only for the first of them`() throws {
+        var book = LossBook()
+        for slot in (UInt16(0)..<4096).reversed() { book.find("a") { $0.unknownSlots = [slot] } }
+        let loss: Loss = try #require(book.open.first)
+        #expect(loss.revision == 65 && loss.summary == "unknown data in 64 slots and more")
+        #expect(loss.lost.holds(try #require(UserName("zoe")), in: Slot(0)))
+    }
+
     @Test func `the diagnosis shows the worst loss at once, and names no user`() {
         var scene = Scene()
         scene.book.find("a") { $0.files = ["f"] }
@@ -87,6 +95,8 @@ struct LossTests {
         #expect(scene.survey().headline.hasSuffix("Not checked yet: the stored data of n2."))
         scene.parts[3].figures.logCheckedAtMs = Scene.start - .days(8)
         #expect(scene.survey().headline.hasSuffix("the stored data of n2 and n4."))
+        scene.untold = ["n5"]
+        #expect(scene.survey().headline.hasSuffix("n2 and n4; the losses of n5.") && scene.survey().severity == .ok)
         health.answered()
         scene.parts[2].services["apns"] = health.state(now: .zero)
         #expect(scene.survey().services.map(\.hasWorked) == [nil])

@@ -11,6 +11,7 @@ struct Scene {
     var parts: [NodeContribution] = Array(repeating: NodeContribution(), count: 5)
     var move: RingFigures.Move?
     var book = LossBook()
+    var untold: [String] = []
     var restoringSince: WallTime?
 
     init() {
@@ -62,7 +63,7 @@ struct Scene {
             epoch: 1, version: 8, members: nodes.map(\.name),
             slots: sets.filter { $0.count == 3 }.map { RingFigures.Arc(owners: $0) })
         view.ring?.move = move
-        view.losses = book.open.map(LossNote.init)
+        (view.losses, view.lossesUnknownOn) = (book.open.map(LossNote.init), untold)
         (view.nodes, view.backupKnown, view.restoringSinceMs) = (nodes, true, restoringSince)
         let byID = Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), parts))
         return machine.complete(view, with: byID, now: .zero + .seconds(seconds))

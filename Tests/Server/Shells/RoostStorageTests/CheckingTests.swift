@@ -86,21 +86,24 @@ import Testing
         #expect(clean(log) { !files.exists(path) } == [0, 1, 3, 4, 5, 7, 8, 9])
     }
 
-    @Test func `a damaged segment stays while the disk has no space for the record of its loss`() throws {
+    @Test(arguments: [true, false])
+    func `a damaged segment stays while the record of its loss cannot be stored`(isFull: Bool) throws {
+        let failure: StorageError =
+            isFull ? .noSpace(path: "losses") : .system(call: "write", path: "losses", code: EIO)
         let (log, blocks, path) = try filled(isSealed: true)
         defer { log.close() }
         try Harm.flip.apply(to: path, at: Int(blocks[2].blockOffset))
         log.check()
         let attempts = Atomic(0)
-        let hasSpace = Atomic(false)
+        let isStored = Atomic(false)
         log.service.runBeforeLaterWrites {
             attempts.add(1, ordering: .relaxed)
-            return hasSpace.load(ordering: .relaxed)
+            return isStored.load(ordering: .relaxed) ? nil : failure
         }
         log.service.repaired(segment: 1)
         let early: [Int] = clean(log) { attempts.load(ordering: .relaxed) >= 3 }
-        #expect(early.isEmpty && files.exists(path) && log.service.isDiskFull)
-        hasSpace.store(true, ordering: .relaxed)
+        #expect(early.isEmpty && files.exists(path) && log.service.isDiskFull == isFull)
+        isStored.store(true, ordering: .relaxed)
         #expect(clean(log) { !files.exists(path) }.count == 9)
     }
 
@@ -124,6 +127,33 @@ import Testing
         defer { again.close() }
         #expect(again.replayed.count == 9 && again.service.report.tornBytes == 0)
         #expect(again.service.report.corruptions.map(\.hasLostHeads) == [true])
+    }
+
+    @Test func `a refused read begins a pass, which names the cause and does not end before it has read all`() throws {
+        try filled(isSealed: false).log.close()
+        let log = try open { $0.firstCheckDelay = .days(1) }
+        defer { log.close() }
+        let path = try scratch.segments()[0]
+        log.service.begin()
+        files.failReads(of: path, at: 5000, code: EACCES)
+        _ = try log.replayedBodies()
+        #expect(eventually { log.service.checkFailure == .system(call: "pread", path: path, code: EACCES) })
+        #expect(log.service.lastCheck == nil && reports.all.isEmpty)
+        files.failReads(of: "", at: 0, code: 0)
+        #expect(eventually { log.service.lastCheck != nil })
+        #expect(log.service.checkFailure == nil)
+    }
+
+    @Test func `a control file that cannot be read shows until it can`() throws {
+        let log = try open { $0.firstCheckDelay = .days(1) }
+        defer { log.close() }
+        log.service.begin()
+        let path = scratch.data + "/identity.copy"
+        files.failReads(of: path, at: 0, code: EACCES)
+        log.check()
+        #expect(log.service.checkFailure == .system(call: "pread", path: path, code: EACCES))
+        files.failReads(of: "", at: 0, code: 0)
+        #expect(eventually { log.service.checkFailure == nil })
     }
 
     @Test func `passes repeat without a request`() throws {

@@ -87,6 +87,19 @@ import Testing
         #expect(await node.pass() == (code == EIO))
         #expect(node.store.fault(of: file)?.parts == (code == EIO ? [0] : nil))
         #expect((node.store.health.checkedAt != nil) == (code == EIO), "a pass claims only what it has read")
+        #expect(node.store.health.checkFailure == (code == EIO ? nil : .system(call: "pread", path: path, code: code)))
+        files.failReads(of: "", at: 0, code: 0)
+        #expect(await node.pass())
+        #expect(node.store.health.checkFailure == nil)
+        node.stop()
+    }
+
+    @Test func `a folder that cannot be listed is not empty`() async throws {
+        let node = try await start()
+        try files.makeDirectory(scratch.data + "/media")
+        try scratch.write([], to: scratch.data + "/media/00")
+        #expect(await node.store.files(inFolder: 0) == nil)
+        #expect(await node.store.files(inFolder: 1) == [])
         node.stop()
     }
 

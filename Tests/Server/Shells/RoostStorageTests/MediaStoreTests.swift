@@ -470,7 +470,7 @@ extension MediaStore {
 
     fileprivate func files(in folder: Int) async -> [MediaListing] {
         var listings: [MediaListing] = []
-        for file in await files(inFolder: folder) {
+        for file in await files(inFolder: folder) ?? [] {
             if let listing = await listing(of: file) { listings.append(listing) }
         }
         return listings

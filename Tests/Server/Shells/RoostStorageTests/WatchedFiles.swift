@@ -37,6 +37,7 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
     private var heldPath: String?
     private var badByte: (path: String, offset: Int, code: Int32)?
     private var waitingReads = 0
+    private var hasLinks = true
     private var openFiles: Set<OpenFile> = []
 
     // MARK: Calls for tests
@@ -78,6 +79,9 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
 
     /// Each read that includes this byte fails.
     func failReads(of path: String, at offset: Int, code: Int32) { locked { badByte = (path, offset, code) } }
+
+    /// Each link fails like one to another disk.
+    func refuseLinks() { locked { hasLinks = false } }
 
     var heldReads: Int { locked { waitingReads } }
 
@@ -195,6 +199,11 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
     }
 
     func rename(_ path: String, to target: String) throws(StorageError) { try system.rename(path, to: target) }
+
+    func link(_ path: String, to target: String) throws(StorageError) {
+        guard locked({ hasLinks }) else { throw .system(call: "link", path: path, code: EXDEV) }
+        try system.link(path, to: target)
+    }
 
     func reserve(_ file: OpenFile, bytes: Int) throws(StorageError) { try system.reserve(file, bytes: bytes) }
 

@@ -26,8 +26,8 @@ package struct Overview: Codable, Sendable {
     package var problems: [Problem] = []
     /// The losses that nobody has accepted; `nil` from an older release.
     package var losses: [LossNote]?
-    /// False if a member that answers has not told its losses.
-    package var lossesKnown: Bool?
+    /// The members that have not told their losses: they do not answer, or their release records none.
+    package var lossesUnknownOn: [String]?
     /// True if the node that has asked has records in its log, and no ring.
     package var hasLostRing: Bool?
     /// The nodes that did not answer.
@@ -69,6 +69,11 @@ package struct Overview: Codable, Sendable {
     /// Adds the actions of operators to ``changes``.
     package mutating func add(_ actions: [ClusterChange]) {
         changes = Array((changes + actions).sorted { $0.atMs > $1.atMs }.prefix(ClusterChange.countMax))
+    }
+
+    /// Like `the losses of n2`; `nil` if all members have told theirs.
+    package var unknownLosses: String? {
+        lossesUnknownOn.flatMap { $0.isEmpty ? nil : "the losses of \(Words.list($0))" }
     }
 
     package mutating func removeUserNames() {

@@ -60,7 +60,7 @@ package struct OverviewNode: Codable, Sendable {
     /// The log is read every day. A reading that is over a week old means that the later ones do not end.
     package func hasReadDisks(at now: WallTime) -> Bool {
         guard let log = figures?.logCheckedAtMs, figures?.mediaCheckedAtMs != nil else { return false }
-        return now.since(log) < .days(7)
+        return now.since(log) < .days(7) && figures?.readFailure == nil
     }
 
     var hasHangingDisk: Bool { figures?.diskWaitMs ?? 0 > 5000 }

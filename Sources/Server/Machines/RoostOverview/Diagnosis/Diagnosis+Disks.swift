@@ -97,6 +97,30 @@ extension Diagnosis {
             since: worst.foundAtMs)
     }
 
+    var unreadable: Finding? {
+        let failing: [OverviewNode] = members.filter { $0.figures?.readFailure != nil }
+        guard let first = failing.first, let reason = first.figures?.readFailure else { return nil }
+        return Finding(
+            kind: .unreadable, severity: .warning, nodes: failing,
+            cause: "\(first.name) cannot read a part of its data (\(reason))",
+            effect: "users may wait for that data, its damage stays unnoticed, and a change of the ring may not end",
+            advice: "on \(failing.names), find the reason with", command: Self.readLog,
+            hint: "Check the rights of the files, and the limit of open files. The node keeps trying.")
+    }
+
+    /// While the log waits for the record, its disk counts as hanging.
+    var lossNotStored: Finding? {
+        let failing: [OverviewNode] = members.filter { $0.figures?.lossFailure != nil }
+        guard let first = failing.first, let failure = first.figures?.lossFailure else { return nil }
+        let isWaiting: Bool = failing.contains(where: \.hasHangingDisk)
+        return Finding(
+            kind: .lossNotStored, severity: isWaiting ? .critical : .warning, nodes: failing,
+            cause: "\(first.name) \(failure)",
+            effect: isWaiting ? "it stores nothing for its users" : "it may forget what users have lost",
+            advice: "on \(failing.names), check the disk with", command: "sudo dmesg",
+            hint: "Check the free space, and the rights of the data directory. The node keeps trying.")
+    }
+
     var damagedFiles: Finding? {
         let damaged: [OverviewNode] = members.filter { $0.figures?.filesInRepair ?? 0 > 0 }
         guard let most = damaged.compactMap({ $0.figures?.filesInRepair }).max() else { return nil }

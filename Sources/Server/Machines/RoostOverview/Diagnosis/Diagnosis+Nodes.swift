@@ -103,15 +103,20 @@ extension Diagnosis {
             command: "sudo timedatectl set-ntp true")
     }
 
-    /// A long stop looks the same. So it is a notice if it is short, or if a majority has seen no jump and agrees.
+    /// A long stop looks the same, and only delays deletions. So it is a notice without evidence of a wrong clock.
     var clockJump: Finding? {
         let jumped: [OverviewNode] = members.filter { $0.figures?.clockJump != nil }
         let jumps: [NodeFigures.ClockJump] = jumped.compactMap { $0.figures?.clockJump }
         guard let ahead = jumps.map(\.aheadMs).max(), let wait = jumps.map(\.waitLeftMs).min() else { return nil }
-        let steady: Int = members.count { $0.figures != nil } - jumped.count
-        let isConfirmed: Bool = 2 * steady > members.count && jumped.allSatisfy { $0.clockAheadMs == 0 }
+        let earliest: WallTime = members.compactMap { $0.figures?.clockMs }.min() ?? .highest
+        let isDisputed: Bool = jumped.contains { node in
+            node.clockAheadMs > 3_600_000 || (node.figures?.clockMs ?? 0).since(earliest) > .seconds(3600)
+        }
+        let isConfirmed: Bool = 2 * (members.count { $0.figures != nil } - jumped.count) > members.count
+        // A host that has slept for some hours sees a jump too.
+        let isSuspect: Bool = !isConfirmed && jumps.contains { $0.wasSeen && $0.aheadMs >= 86_400_000 }
         return Finding(
-            kind: .clockJump, severity: isConfirmed || ahead < 86_400_000 ? .notice : .warning, nodes: jumped,
+            kind: .clockJump, severity: isDisputed || isSuspect ? .warning : .notice, nodes: jumped,
             cause: "the time on \(jumped.names) is \(Words.span(seconds: Double(ahead) / 1000)) later than expected",
             effect: "users' files and devices expire by it only in \(Words.span(seconds: Double(wait) / 1000))",
             advice: "on \(jumped.names), check the clock with", command: "timedatectl",

@@ -17,7 +17,7 @@ struct Diagnosis {
         let singles: [Finding?] = [
             absence, brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
-            regionAway, regionLink, dataLost, clockJump, damagedFiles,
+            regionAway, regionLink, dataLost, clockJump, damagedFiles, unreadable, lossNotStored,
         ]
         let all: [Finding] = singles.compactMap { $0 } + services + backupRun
         return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
@@ -33,7 +33,7 @@ struct Diagnosis {
         let unread: [OverviewNode] = members.filter { !$0.hasReadDisks(at: view.atMs) }
         let parts: [String?] = [
             unread.isEmpty ? nil : "the stored data of \(unread.names)",
-            view.lossesKnown == false ? "the losses of other nodes" : nil, view.backupKnown ? nil : "the last backup",
+            view.unknownLosses, view.backupKnown ? nil : "the last backup",
         ]
         let text: String = parts.compactMap { $0 }.joined(separator: "; ")
         let hasBucket: Bool = members.contains { $0.figures?.hasBucket == true }

@@ -19,8 +19,8 @@ package enum Severity: String, Codable, Comparable, CaseIterable, Sendable {
 struct Finding {
     /// At equal severity this is the order of the page: causes, then their symptoms, then what hurts nobody yet.
     enum Kind: String, CaseIterable {
-        case noCluster, partition, noMajority, restore, nodeAway, brokenLink, diskFull, slowDisk
-        case dataLost, damage, damagedFiles, memoryFull
+        case noCluster, partition, noMajority, restore, nodeAway, brokenLink, diskFull, lossNotStored, slowDisk
+        case dataLost, unreadable, damage, damagedFiles, memoryFull
         case regionAway, regionLink, wrongClock, clockJump, mediaFull, s3, push, reconnectStorm, slowNode, slowSent
         case backupFailed, backupLacks, backupTarget, backupWarns
         case diskFilling, certificate, epochs, oldBackup, drain, move, settings, noBackup, backupOnNodeDisk, fewCopies

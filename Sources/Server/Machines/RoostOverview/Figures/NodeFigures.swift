@@ -21,9 +21,11 @@ package struct NodeFigures: Codable, Sendable {
         package let aheadMs: UInt64
         /// The running time until it deletes by the clock again.
         package let waitLeftMs: UInt64
+        /// Whether the clock jumped while the node ran. Otherwise the node may just have been stopped.
+        package let wasSeen: Bool
 
-        package init(aheadMs: UInt64, waitLeftMs: UInt64) {
-            (self.aheadMs, self.waitLeftMs) = (aheadMs, waitLeftMs)
+        package init(aheadMs: UInt64, waitLeftMs: UInt64, wasSeen: Bool = false) {
+            (self.aheadMs, self.waitLeftMs, self.wasSeen) = (aheadMs, waitLeftMs, wasSeen)
         }
     }
 
@@ -43,10 +45,16 @@ package struct NodeFigures: Codable, Sendable {
     /// When it last ended a reading of its whole log, and of all its files, by its own clock.
     package var logCheckedAtMs: WallTime?
     package var mediaCheckedAtMs: WallTime?
+    /// Why its check of the log or of the files leaves something unread.
+    package var readFailure: String?
+    /// What it cannot do for its record of losses, and why.
+    package var lossFailure: String?
     /// Damaged or missing files that are neither repaired nor recorded as lost.
     package var filesInRepair: Int?
     /// Whether files move to S3, where no check reads their bytes.
     package var hasBucket: Bool?
+    /// The time by its own clock.
+    package var clockMs: WallTime?
     package var clockJump: ClockJump?
     package var certificates: [Certificate] = []
     package var traffic = Traffic()

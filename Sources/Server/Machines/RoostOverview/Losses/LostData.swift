@@ -17,7 +17,9 @@ package struct LostData: Codable, Equatable, Sendable {
     /// With these limits, a loss fits into one question between nodes.
     private static let accountsMax: Int = 1000
     private static let listMax: Int = 300
-    private static let slotsMax: Int = 4096
+    /// Each slot of a cluster reports by itself, and all writes wait while the record changes. So further slots add
+    /// nothing.
+    private static let slotsMax: Int = 64
 
     /// The addresses of lost records: users, groups, their parts, and claims.
     package var accounts: [String] = []
@@ -35,7 +37,7 @@ package struct LostData: Codable, Equatable, Sendable {
     /// Adds one report. A node repeats reports after a crash, so counts of different reports are not summed.
     package mutating func add(_ report: LostData) {
         let allAccounts: [String] = Set(accounts + report.accounts).sorted()
-        let allSlots: [UInt16] = Set(unknownSlots + report.unknownSlots).sorted()
+        let allSlots: [UInt16] = unknownSlots + Set(report.unknownSlots).subtracting(unknownSlots).sorted()
         let allFiles: [String] = Set(files + report.files).sorted()
         let allMessages: [Messages] = counts.merging(report.counts, uniquingKeysWith: max)
             .map { Messages(sender: $0.key[0], recipient: $0.key[1], count: $0.value) }
@@ -43,7 +45,9 @@ package struct LostData: Codable, Equatable, Sendable {
         let lacksNames: Bool = allAccounts.count > Self.accountsMax || allSlots.count > Self.slotsMax
         holdsAllNames = holdsAllNames || report.holdsAllNames || lacksNames
         isCut = isCut || lacksNames || max(allFiles.count, allMessages.count) > Self.listMax
-        (accounts, unknownSlots) = (Array(allAccounts.prefix(Self.accountsMax)), Array(allSlots.prefix(Self.slotsMax)))
+        (accounts, unknownSlots) = (
+            Array(allAccounts.prefix(Self.accountsMax)), allSlots.prefix(Self.slotsMax).sorted()
+        )
         (files, messages) = (Array(allFiles.prefix(Self.listMax)), Array(allMessages.prefix(Self.listMax)))
     }
 

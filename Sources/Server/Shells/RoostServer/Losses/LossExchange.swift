@@ -13,6 +13,17 @@ actor LossExchange {
         let news: Loss?
     }
 
+    /// The nodes that have not told their losses.
+    struct Untold: Sendable {
+        var silent: [NodeID] = []
+        /// Their release records no losses, so they cannot tell whether they have any.
+        var outdated: [NodeID] = []
+    }
+
+    private enum Outcome {
+        case shared, silent, outdated
+    }
+
     private static let topic: String = "losses"
     private static let roundsMax: Int = 256
     /// A node that joins must have the losses before the one that it replaces has left.
@@ -64,35 +75,38 @@ actor LossExchange {
     /// The open losses. After a start it first asks the members, who may have found some meanwhile.
     func openLosses() async -> [Loss] {
         if !hasAsked, let members = await control.record()?.members {
-            hasAsked = await 2 * compare(with: members.map(\.id)).count < members.count
+            hasAsked = await 2 * compare(with: members.map(\.id)).silent.count < members.count
         }
         return ledger.book.open
     }
 
-    /// Exchanges entries with these nodes. Returns those with which that has failed.
+    /// Exchanges entries with these nodes.
     @discardableResult
-    func compare(with nodes: [NodeID]) async -> [NodeID] {
-        let tasks: [(NodeID, Task<Bool, any Error>)] = nodes.filter { $0 != control.local.id }.map { node in
+    func compare(with nodes: [NodeID]) async -> Untold {
+        let tasks: [(NodeID, Task<Outcome, any Error>)] = nodes.filter { $0 != control.local.id }.map { node in
             (node, Task { try await exchange(with: node) })
         }
-        var failed: [NodeID] = []
+        var untold = Untold()
         for (node, task) in tasks {
-            if case .success(true) = await task.result { continue }
-            failed.append(node)
+            switch await task.result {
+            case .success(.shared): break
+            case .success(.outdated): untold.outdated.append(node)
+            case .success(.silent), .failure: untold.silent.append(node)
+            }
         }
-        return failed
+        return untold
     }
 
-    private func exchange(with node: NodeID) async throws -> Bool {
+    private func exchange(with node: NodeID) async throws -> Outcome {
         var news: Loss?
         for _ in 0..<Self.roundsMax {
             let ours = Offer(versions: ledger.book.versions, news: news)
             switch await control.questions.ask(node, Self.topic, Array(try JSONEncoder().encode(ours))) {
-            case .silent: return false
+            case .silent: return .silent
             case .unsupported:
-                // An older release records no losses.
+                // It is asked again by each survey, and gets the book that way after its upgrade.
                 shared[node] = ours.versions
-                return true
+                return .outdated
             case .answered(let body):
                 let theirs: Offer = try JSONDecoder().decode(Offer.self, from: Data(body))
                 if let found = theirs.news { ledger.edit { $0.take(found) } }
@@ -100,9 +114,9 @@ actor LossExchange {
                 news = book.news(for: theirs.versions)
                 guard news == nil, theirs.news == nil else { continue }
                 shared[node] = book.versions
-                return true
+                return .shared
             }
         }
-        return false
+        return .silent
     }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Glibc
 import Logging
 import Metrics
 import RoostCore
@@ -10,18 +11,36 @@ import Synchronization
 /// This node's copy of the record of losses. It has a file of its own, because the log is what gets damaged. Safe on
 /// any thread. Reading it never waits for the disk.
 final class LossLedger: Sendable {
-    private struct State {
-        var book = LossBook()
-        /// What the disk has; `nil` if that is not known.
-        var saved: LossBook? = LossBook()
-        /// The last loss of owners in this run, with the lists that the book drops.
-        var ofOwners: Loss?
-        /// What has failed since the last success. Each is logged once, because it is tried again and again.
-        var failures: Set<String> = []
+    /// A loss that is in the book, and what must be on disk before its finder may delete its own files.
+    struct Report: Sendable {
+        fileprivate let key: String
+        fileprivate let segments: Set<UInt32>
+        fileprivate let paths: [String]
     }
 
-    private enum Outcome {
-        case done, noSpace, failed
+    private struct State {
+        var book = LossBook()
+        /// What the file has; `nil` if that is not known.
+        var saved: LossBook?
+        /// The book to which the folder `damaged` fits; `nil` if that is not known.
+        var tidied: LossBook?
+        /// The last loss of owners in this run, with the lists that the book drops.
+        var ofOwners: Loss?
+        /// What has failed since its last success. Each is logged once, because it is tried again and again.
+        var failures: [Job: StorageError] = [:]
+    }
+
+    private enum Job: Hashable {
+        case record, folder
+        case keeping(key: String)
+
+        var text: String {
+            switch self {
+            case .record: "store the record of losses"
+            case .folder: "update the folder damaged"
+            case .keeping: "keep a damaged file"
+            }
+        }
     }
 
     private static let fileName: String = "losses"
@@ -43,17 +62,20 @@ final class LossLedger: Sendable {
         (self.directory, self.node, self.logger) = (directory, node, logger)
         kept = KeptFiles(dataPath: directory.path)
         var stored = LossBook()
+        var isWhole: Bool = true
         var keys: Set<String> = []
-        attempt("list the folder damaged") { keys = try kept.keys() }
+        let failure: StorageError? = attempt(.folder) { keys = try kept.keys() }
         do {
             if let bytes = try directory.read(Self.fileName) {
                 stored = try JSONDecoder().decode(LossBook.self, from: Data(bytes))
             }
         } catch StorageError.controlFileDamaged(_), is DecodingError {
             logger.error("both copies of the record of losses are damaged: see roost losses")
+            isWhole = false
             if keys.isEmpty { keys = [Self.newKey()] }
         }
-        state.withLock { ($0.book, $0.saved) = (stored, keys == Set(stored.open.map(\.key)) ? stored : nil) }
+        let isTidy: Bool = failure == nil && keys == Set(stored.open.map(\.key))
+        state.withLock { ($0.book, $0.saved, $0.tidied) = (stored, isWhole ? stored : nil, isTidy ? stored : nil) }
         // These have the lowest version, so the real entry wins, from the file or from another node.
         edit { book in for key in keys { book.take(newLoss(Loss.lostRecord, key: key)) } }
     }
@@ -63,38 +85,47 @@ final class LossLedger: Sendable {
     /// Yields after the book has changed. It can have one reader.
     var changes: AsyncStream<Void> { signal.stream }
 
-    /// Records a loss, and keeps its segments and `paths`, so that the caller may delete its own. Blocks until that is
-    /// on disk. If the disk refuses, the loss shows all the same, and ``save()`` tries again to store it.
-    /// - Returns: false if the disk had no space for all of that. The call can be repeated.
-    @discardableResult
-    func record(_ loss: DataLoss, keeping paths: [String] = []) -> Bool {
-        guard !loss.isEmpty else { return true }
+    /// Why the record or the damaged files of an open loss are not on disk, if that has failed.
+    var failure: String? {
+        state.withLock { state in
+            let jobs: [Job] = [.record] + state.book.open.map { Job.keeping(key: $0.key) } + [.folder]
+            return jobs.compactMap { job in state.failures[job].map { "cannot \(job.text) (\($0))" } }.first
+        }
+    }
+
+    /// Puts a loss into the book, where it shows at once. It does not wait for the disk.
+    /// - Returns: what to pass to ``store(_:)``; `nil` if nothing has to wait for the disk.
+    func note(_ loss: DataLoss, keeping paths: [String] = []) -> Report? {
+        guard !loss.isEmpty else { return nil }
         guard loss.cause != .lostOwners else {
             recordAccepted(loss)
-            return true
+            return nil
         }
         let before: LossBook.Versions = book.versions
         let entry: Loss = edit { $0.record(LostData(loss), in: newLoss(loss.cause.rawValue)) }
         if before[entry.key] == nil {
             logger.error("data is lost: see roost losses", metadata: ["so-far": "\(entry.summary)"])
         }
-        var all: [String] = paths
-        var isOpen: Bool { book.open.contains { $0.key == entry.key } }
-        var outcomes: [Outcome] = disk.sync {
-            var outcomes: [Outcome] = [write()]
-            guard isOpen else { return outcomes }
-            outcomes.append(attempt("mark the loss in the folder damaged") { try kept.mark(entry.key) })
-            attempt("find the damaged segments") { all += try kept.paths(ofSegments: loss.segments) }
-            return outcomes
-        }
-        // One turn for each file: media may need long copies, and all writes wait while the log records a loss.
-        for path in all {
-            disk.sync {
-                guard isOpen else { return }
-                outcomes.append(attempt("keep a damaged file") { try kept.keep(path, for: entry.key) })
+        return Report(key: entry.key, segments: loss.segments, paths: paths)
+    }
+
+    /// Stores the book, and keeps the report's files while its loss is open. It blocks, and can be repeated. Reports
+    /// that were noted together share one write.
+    /// - Returns: `nil` if all of that is on disk.
+    func store(_ report: Report) -> StorageError? {
+        if let failure = disk.sync(execute: writeRecord) { return failure }
+        return attempt(.keeping(key: report.key)) {
+            var isOpen: Bool { book.open.contains { $0.key == report.key } }
+            guard isOpen else { return }
+            try disk.sync { if isOpen { try kept.mark(report.key) } }
+            // One turn for each file: media may need long copies, and all writes wait while the log stores a loss.
+            for path in try report.paths + kept.paths(ofSegments: report.segments) {
+                guard try !disk.sync(execute: { try !isOpen || kept.keep(path, for: report.key) }) else { continue }
+                logger.warning(
+                    "a damaged file is not kept: its copy would leave less than a fifth of the disk free",
+                    metadata: ["path": "\(path)"])
             }
         }
-        return !outcomes.contains(.noSpace)
     }
 
     /// Changes the book in memory.
@@ -112,9 +143,9 @@ final class LossLedger: Sendable {
     /// Stores the book if it has changed, and deletes the files of accepted losses. Returns whether that is done.
     @discardableResult
     func save() async -> Bool {
-        if state.withLock({ $0.book == $0.saved }) { return true }
+        if state.withLock({ $0.book == $0.saved && $0.book == $0.tidied }) { return true }
         return await withCheckedContinuation { waiter in
-            disk.async { waiter.resume(returning: self.write() == .done) }
+            disk.async { waiter.resume(returning: self.writeAll()) }
         }
     }
 
@@ -133,31 +164,41 @@ final class LossLedger: Sendable {
     }
 
     /// Runs on `disk`.
-    private func write() -> Outcome {
-        let (book, saved): (LossBook, LossBook?) = state.withLock { ($0.book, $0.saved) }
-        guard book != saved else { return .done }
+    private func writeAll() -> Bool {
+        let book: LossBook = self.book
         // First, because it frees space for the record. Its failure must not keep a new loss from the disk.
         let deletion = Result { try kept.delete(book.accepted.map(\.key)) }
-        return attempt("store the record of losses") {
-            try directory.write(Self.fileName, Array(try JSONEncoder().encode(book)))
+        guard writeRecord() == nil else { return false }
+        let failure: StorageError? = attempt(.folder) {
             try deletion.get()
             for loss in book.open { try kept.mark(loss.key) }
+        }
+        state.withLock { $0.tidied = failure == nil ? book : nil }
+        return failure == nil
+    }
+
+    /// Runs on `disk`.
+    private func writeRecord() -> StorageError? {
+        let (book, saved): (LossBook, LossBook?) = state.withLock { ($0.book, $0.saved) }
+        guard book != saved else { return nil }
+        return attempt(.record) {
+            try directory.write(Self.fileName, Array(try JSONEncoder().encode(book)))
             state.withLock { $0.saved = book }
         }
     }
 
-    @discardableResult
-    private func attempt(_ what: String, _ work: () throws -> Void) -> Outcome {
+    private func attempt(_ job: Job, _ work: () throws -> Void) -> StorageError? {
         do {
             try work()
-            state.withLock { _ = $0.failures.remove(what) }
-            return .done
+            state.withLock { $0.failures[job] = nil }
+            return nil
         } catch {
-            if state.withLock({ $0.failures.insert(what).inserted }) {
-                logger.error("cannot \(what): check the disk", metadata: ["error": "\(error)"])
+            let failure: StorageError =
+                error as? StorageError ?? .system(call: "encode", path: Self.fileName, code: EINVAL)
+            if state.withLock({ $0.failures.updateValue(failure, forKey: job) }) == nil {
+                logger.error("cannot \(job.text): check the disk", metadata: ["error": "\(error)"])
             }
-            guard case StorageError.noSpace = error else { return .failed }
-            return .noSpace
+            return failure
         }
     }
 

@@ -10,12 +10,25 @@ package struct LossesAnswer: Codable, Sendable {
     /// Those that nobody has accepted, the oldest first.
     package let losses: [Loss]
     package let accepted: [Loss]
-    /// Whether `unreached` and `repairing` are empty.
+    /// Whether the four lists of members are empty.
     package let isComplete: Bool
     /// Members that may know of more.
     package let unreached: [String]
-    /// Nodes that cannot tell yet whether their damage is a loss.
+    /// Members that cannot tell yet whether the damage of their log or their files is a loss.
     package let repairing: [String]
+    /// Members that cannot read a part of their data.
+    package let unreadable: [String]
+    /// Members whose release records no losses.
+    package let outdated: [String]
+
+    /// Why there may be more losses, in words.
+    package var doubts: [String] {
+        let lists: [(names: [String], text: String)] = [
+            (unreached, "does not answer"), (repairing, "repairs its log or its files"),
+            (unreadable, "cannot read a part of its data"), (outdated, "runs a release that records no losses"),
+        ]
+        return lists.flatMap { list in list.names.map { "\($0) \(list.text)" } }
+    }
 }
 
 /// The answer of `POST /admin/v1/losses/accept`.
@@ -47,14 +60,24 @@ struct LossResources: Sendable {
     private func list() async -> LossesAnswer {
         // First, because a repair records its loss before it ends.
         let statuses: [NodeStatus] = await exchange.control.statuses()
-        let failed: [NodeID] = await exchange.compare(with: statuses.filter(\.isAnswer).map(\.id))
-        let members: [NodeStatus] = statuses.filter { $0.standing != .none && $0.standing != .removed }
-        let unreached: [String] = members.filter { !$0.isAnswer || failed.contains($0.id) }.map(\.name)
-        let repairing: [String] = members.filter { $0.slotsQuarantined > 0 }.map(\.name)
+        let answering: [NodeID] = statuses.filter(\.isAnswer).map(\.id)
+        let figures: [NodeID: NodeFigures] = await ClusterSurveyor.figures(
+            of: answering, asking: exchange.control.questions)
+        let untold: LossExchange.Untold = await exchange.compare(with: answering)
+        func members(where isMeant: (NodeStatus) -> Bool) -> [String] {
+            statuses.filter { $0.standing != .none && $0.standing != .removed && isMeant($0) }.map(\.name)
+        }
+        let outdated: [String] = members { untold.outdated.contains($0.id) }
+        let unreached: [String] = members {
+            untold.silent.contains($0.id) || figures[$0.id] == nil && !untold.outdated.contains($0.id)
+        }
+        let repairing: [String] = members { $0.slotsQuarantined > 0 || figures[$0.id]?.filesInRepair ?? 0 > 0 }
+        let unreadable: [String] = members { figures[$0.id]?.readFailure != nil }
         let book: LossBook = exchange.ledger.book
         return LossesAnswer(
-            losses: book.open, accepted: book.accepted, isComplete: unreached.isEmpty && repairing.isEmpty,
-            unreached: unreached, repairing: repairing)
+            losses: book.open, accepted: book.accepted,
+            isComplete: (unreached + repairing + unreadable + outdated).isEmpty, unreached: unreached,
+            repairing: repairing, unreadable: unreadable, outdated: outdated)
     }
 
     private func accept(_ ids: [String]) async throws -> AcceptedLossesAnswer {
@@ -69,7 +92,7 @@ struct LossResources: Sendable {
         guard await exchange.ledger.save() else {
             throw AdminRefusal(
                 .serviceUnavailable, "OUTCOME_UNKNOWN",
-                "this node cannot store the acceptance, and keeps trying: check its disk, or the loss may show again")
+                "this node cannot store the acceptance or delete the damaged files, and keeps trying: see roost status")
         }
         return AcceptedLossesAnswer(losses: accepted, unreached: await list().unreached)
     }

@@ -23,17 +23,22 @@ struct FileHandoff {
     /// Returns true when all files are safe, or false if the task is cancelled first.
     func run() async -> Bool {
         var pending: [FileID] = []
-        for folder in 0..<256 { pending += await store.files(inFolder: folder) }
+        var unread: Set<Int> = Set(0..<256)
         var logAt = ContinuousClock.now
         while true {
+            for folder in unread.sorted() {
+                guard let files = await store.files(inFolder: folder) else { continue }
+                pending += files
+                unread.remove(folder)
+            }
             pending = await offer(pending)
-            // The store of a stopping node lists no files.
-            if pending.isEmpty { return !Task.isCancelled }
+            // The store of a stopping node reads no records.
+            if pending.isEmpty, unread.isEmpty { return !Task.isCancelled }
             if logAt <= .now {
                 logAt = .now + FileHandoff.logInterval
                 logger.notice(
                     "waiting for other nodes to copy files: keep this node running",
-                    metadata: ["files": "\(pending.count)"])
+                    metadata: ["files": "\(pending.count)", "unreadable-folders": "\(unread.count)"])
             }
             do {
                 try await Task.sleep(for: FileHandoff.retryInterval)

@@ -89,14 +89,11 @@ struct FileMender: Sendable {
         guard !files.isEmpty, !Task.isCancelled else { return [] }
         var loss = DataLoss(cause: .damagedFile)
         loss.files = files.map(\.description)
-        let paths: [String] = files.flatMap(store.paths)
-        await withCheckedContinuation { (waiter: CheckedContinuation<Void, Never>) in
-            DispatchQueue.global().async { [loss] in
-                losses.record(loss, keeping: paths)
-                waiter.resume()
-            }
+        guard let report = losses.note(loss, keeping: files.flatMap(store.paths)) else { return [] }
+        let failure: StorageError? = await withCheckedContinuation { waiter in
+            DispatchQueue.global().async { waiter.resume(returning: losses.store(report)) }
         }
-        guard await losses.save() else { return files }
+        guard failure == nil else { return files }
         for file in files {
             keeper.logger.error("no node has a whole copy of a file", metadata: ["file": "\(file)"])
             await store.markLost(file)

@@ -71,7 +71,8 @@ final class LogRepairs: Sendable {
 
     /// Records a loss, and keeps its segments. The log writes nothing that comes later before that is on disk.
     func lost(_ loss: DataLoss) {
-        state.withLock { $0.log }?.runBeforeLaterWrites { [losses] in losses.record(loss) }
+        guard let report = losses.note(loss) else { return }
+        state.withLock { $0.log }?.runBeforeLaterWrites { [losses] in losses.store(report) }
     }
 
     /// The slot is complete again, as complete as possible, or no longer owned by this node.

@@ -144,7 +144,7 @@ public struct NodeServer: Sendable {
         options.onSync = Timer(label: "roost_log_sync_seconds").record(span:)
         options.onProgress = { health.replayed(records: $0) }
         let log = try machines.openLog(in: directory, options: options, router: logRouter, logger: logger)
-        if record == nil, log.report.records > 0 { logger.error("\(RingFile.lossText)") }
+        if RingFile.isLost(record, beside: log) { logger.error("\(RingFile.lossText)") }
         let address = Array(local.address.utf8)
         if try directory.read(AddressFile.name) != address { try directory.write(AddressFile.name, address) }
         let identityGuard = SharedIdentityGuard(

@@ -9,6 +9,11 @@ enum RingFile {
     /// For a node that has data and no ring.
     static let lossText: String = "the files ring and ring.copy are missing, but the log has data: see roost status"
 
+    /// Whether a node has no ring, although its log had records at the start.
+    static func isLost(_ record: EpochRecord?, beside log: LogService) -> Bool {
+        record == nil && log.report.records > 0
+    }
+
     /// Reads the ring; `nil` if there is none. Refuses a version that the program cannot open.
     static func read(in directory: String, offer: VersionOffer) throws -> EpochRecord? {
         guard let bytes = try DataDirectory.read(name, in: directory) else { return nil }

@@ -54,6 +54,7 @@ actor ClusterSurveyor {
 
     private func contribution() async -> NodeContribution {
         var part: NodeContribution = await meter.contribution()
+        part.figures.lossFailure = losses.ledger.failure
         part.backup = await notes.backup
         part.backupRun = await notes.backupRun
         return part
@@ -67,7 +68,7 @@ actor ClusterSurveyor {
         let asking = Task { await control.questions.ask(all: known.filter { $0 != own }, Self.figuresTopic) }
         let statuses: [NodeStatus] = await control.statuses(isExact: false)
         // After the statuses, because a repair records its loss before it ends.
-        let unasked: [NodeID] = await losses.compare(with: statuses.filter(\.isAnswer).map(\.id))
+        let untold: LossExchange.Untold = await losses.compare(with: statuses.filter(\.isAnswer).map(\.id))
         var parts: [String: NodeContribution] = [:]
         for (node, answer) in await asking.value {
             if let part: NodeContribution = Self.decode(answer), part.isInRange { parts[node.description] = part }
@@ -94,7 +95,7 @@ actor ClusterSurveyor {
             return node
         }
         (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
-        if record == nil, control.log.report.records > 0 { view.hasLostRing = true }
+        if RingFile.isLost(record, beside: control.log) { view.hasLostRing = true }
         view.region = record?.region?.name
         // A backup is noted after its end, so it does not contain its own note.
         view.backup = record?.restoration.map { LastBackup(atMs: $0.backupAt) }
@@ -103,7 +104,9 @@ actor ClusterSurveyor {
             view.restoringSinceMs = restoration.restoredAt
         }
         view.losses = losses.ledger.book.open.map(LossNote.init)
-        view.lossesKnown = !present.contains { unasked.contains($0.id) }
+        let unknown: [NodeID] = silent + untold.silent + untold.outdated
+        let unasked: Set<String> = Set(unknown.map(\.description))
+        view.lossesUnknownOn = view.members.filter { unasked.contains($0.id) }.map(\.name)
         view = machine.complete(view, with: parts, now: Clock.now)
         gauges.record(view, of: own.description, own: ownPart)
         (latest, running) = ((view, Clock.now), nil)

@@ -55,9 +55,10 @@ actor NodeMeter {
         part.figures.pauseMaxMs = Double(LongestTicks.ofProcess.recent.nanoseconds / 1000) / 1000
         part.figures.logCheckedAtMs = control.log.lastCheck
         part.figures.settingMistakes = settings.mistakes.count
-        part.figures.clockJump = ClockFile.jump
+        (part.figures.clockMs, part.figures.clockJump) = (Clock.wallTime, ClockFile.jump)
         let media: MediaHealth = control.mediaHealth
         (part.figures.mediaCheckedAtMs, part.figures.filesInRepair) = (media.checkedAt, media.filesInRepair)
+        part.figures.readFailure = (control.log.checkFailure ?? media.checkFailure)?.description
         part.figures.hasBucket = media.filesMove
         part.figures.isDrained = !drain.report.isOpen
         if let (space, reserve) = control.log.space {

@@ -4,7 +4,6 @@ import RoostControl
 import RoostCore
 import RoostNode
 import RoostRing
-import RoostStorage
 import RoostTransport
 
 /// Describes the cluster for a backup, and takes it through the stages of a restore. Each request may be repeated.
@@ -72,8 +71,8 @@ struct RestorationResources: Sendable {
 
     private func check(_ request: RestorationRequest, in record: EpochRecord?) async throws {
         let wanted: Restoration = try request.restoration(at: Clock.wallTime)
+        if RingFile.isLost(record, beside: control.log) { throw AdminRefusal.hasAccounts }
         guard let record else {
-            guard control.log.report.records == 0 else { throw AdminRefusal.hasAccounts }
             if request.create == nil { throw AdminRefusal.nodesWait }
             return
         }

@@ -54,6 +54,7 @@ struct TimedFiles: FileSystem {
     func truncate(_ file: OpenFile, to bytes: Int) throws(StorageError) { try base.truncate(file, to: bytes) }
     func delete(_ path: String) throws(StorageError) { try base.delete(path) }
     func rename(_ path: String, to target: String) throws(StorageError) { try base.rename(path, to: target) }
+    func link(_ path: String, to target: String) throws(StorageError) { try base.link(path, to: target) }
     func reserve(_ file: OpenFile, bytes: Int) throws(StorageError) { try base.reserve(file, bytes: bytes) }
     func space(at path: String) throws(StorageError) -> DiskSpace { try base.space(at: path) }
 }

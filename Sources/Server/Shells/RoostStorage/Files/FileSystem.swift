@@ -31,6 +31,8 @@ public protocol FileSystem: Sendable {
     func delete(_ path: String) throws(StorageError)
     /// Renames a file, and replaces an existing one at the target.
     func rename(_ path: String, to target: String) throws(StorageError)
+    /// Gives a file a second name on the same file system.
+    func link(_ path: String, to target: String) throws(StorageError)
     /// Allocates disk space for a file without writing it.
     func reserve(_ file: OpenFile, bytes: Int) throws(StorageError)
     /// Returns the free and total space of the file system that holds `path`.

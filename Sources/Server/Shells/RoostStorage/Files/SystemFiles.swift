@@ -135,6 +135,11 @@ public struct SystemFiles: FileSystem {
         guard Glibc.rename(path, target) == 0 else { throw .last("rename", path) }
     }
 
+    /// Gives a file a second name on the same file system.
+    public func link(_ path: String, to target: String) throws(StorageError) {
+        guard Glibc.link(path, target) == 0 else { throw .last("link", path) }
+    }
+
     /// Allocates disk space for a file without writing it.
     public func reserve(_ file: OpenFile, bytes: Int) throws(StorageError) {
         let code = posix_fallocate(file.descriptor, 0, bytes)

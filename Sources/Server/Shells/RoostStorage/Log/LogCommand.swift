@@ -19,8 +19,8 @@ enum LogCommand: Sendable {
     case seal(segment: UInt32)
     /// Write both lists of segments again: either may be damaged or missing by now.
     case renewLists
-    /// Work that must be done before the later commands. It returns false if the disk has no space for it.
-    case run(@Sendable () -> Bool)
+    /// Work that must be done before the later commands. It returns why it has failed, if it has.
+    case run(@Sendable () -> StorageError?)
     /// The active key may have changed.
     case keysChanged
     /// The shards are ready for results that they did not ask for.

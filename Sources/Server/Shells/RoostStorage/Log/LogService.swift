@@ -72,8 +72,10 @@ public final class LogService: Sendable {
         completions: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) throws(StorageError) {
         let writing = CommandQueue<LogCommand>(deferralMax: options.lazyWriteDelay, bytesMax: Limits.logQueueBytesMax)
+        let checking = CommandQueue<LogChecker.Request>(deferralMax: LogChecker.gatherSpan, bytesMax: 0)
         let reading = ReaderPool(
-            log: writing, reader: LogReader(directory: path, segments: recovered.segments, files: directory.files),
+            log: writing, checker: checking,
+            reader: LogReader(directory: path, segments: recovered.segments, files: directory.files),
             segments: recovered.segments, options: options, logger: logger, deliver: completions)
         let status = LogStatus()
         let keys = LogKeys(options.keyring, segments: recovered.segments)
@@ -83,7 +85,6 @@ public final class LogService: Sendable {
                 directory: directory.path, bytes: DataDirectory.startReserveBytes, files: directory.files),
             node: directory.nodeID, recovered: recovered, files: directory.files, options: options,
             logger: logger, status: status, keys: keys, queue: writing, reading: reading, deliver: completions)
-        let checking = CommandQueue<LogChecker.Request>(deferralMax: LogChecker.gatherSpan, bytesMax: 0)
         let checker = LogChecker(
             directory: directory, reading: reading, queue: checking, status: status, options: options, logger: logger)
         self.checking = checking
@@ -144,8 +145,8 @@ public final class LogService: Sendable {
     }
 
     /// Runs `work` on the writer's thread, before later appends are written and before later repairs delete a segment.
-    /// All writes wait for it. If it returns false, the disk is full: the log releases its reserve, and repeats it.
-    public func runBeforeLaterWrites(_ work: @escaping @Sendable () -> Bool) {
+    /// All writes wait for it. The log repeats it while it returns a failure, and releases its reserve on a full disk.
+    public func runBeforeLaterWrites(_ work: @escaping @Sendable () -> StorageError?) {
         writing.push(.run(work), .urgent)
     }
 
@@ -183,6 +184,9 @@ public final class LogService: Sendable {
 
     /// When this process last finished reading the whole log, slowly or on request.
     public var lastCheck: WallTime? { status.lastCheck.withLock { $0 } }
+
+    /// Why a part of the log or a control file cannot be checked, such as a lack of rights. The check keeps trying.
+    public var checkFailure: StorageError? { status.checkFailure.withLock { $0 } }
 
     // MARK: Space
 

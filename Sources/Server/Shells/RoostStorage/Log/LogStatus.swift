@@ -12,6 +12,8 @@ final class LogStatus: Sendable {
     let durableLSN = Atomic<UInt64>(0)
     /// When the last complete pass of the ``LogChecker`` ended.
     let lastCheck = Mutex<WallTime?>(nil)
+    /// What keeps the ``LogChecker`` from reading everything.
+    let checkFailure = Mutex<StorageError?>(nil)
     let hasFailed = Atomic(false)
     /// Whether shards are asked to append the live records of a segment again.
     let isCleaning = Atomic(false)

@@ -41,9 +41,7 @@ extension LogWriterThread {
             }
             isCleanerDue = true
         case .run(let work):
-            try waitingForSpace { () throws(StorageError) in
-                guard work() else { throw .noSpace(path: dataDirectory) }
-            }
+            try insist(on: work)
         case .begin:
             break
         case .keysChanged:

@@ -64,7 +64,7 @@ final class LogWriterThread {
     /// A longer sync is logged, but at most once per `warningInterval`.
     private static let syncSpanUsual = TimeSpan.milliseconds(250)
     private static let warningInterval = TimeSpan.seconds(10)
-    private static let noSpacePauseMicroseconds: UInt32 = 100_000
+    private static let retryPauseMicroseconds: UInt32 = 100_000
 
     init(
         dataDirectory: String, startReserve: SpaceReserve, node: NodeID, recovered: RecoveredLog, files: any FileSystem,
@@ -216,9 +216,20 @@ final class LogWriterThread {
                 guard hasBegun, !queue.hasClosed else { throw .noSpace(path: path) }
                 reportDiskFull()
                 reportWaiting(path)
-                usleep(LogWriterThread.noSpacePauseMicroseconds)
+                usleep(LogWriterThread.retryPauseMicroseconds)
                 // A full disk does not hang: it has answered.
                 status.busySince = MonotonicClock.now
+            }
+        }
+    }
+
+    /// Repeats `work` until it succeeds. After another failure than a full disk, the wait counts as a disk that hangs.
+    func insist(on work: () -> StorageError?) throws(StorageError) {
+        try waitingForSpace { () throws(StorageError) in
+            while let failure = work() {
+                if case .noSpace = failure { throw failure }
+                guard !queue.hasClosed else { throw failure }
+                usleep(LogWriterThread.retryPauseMicroseconds)
             }
         }
     }

@@ -46,7 +46,10 @@ public struct MediaChecker: Sendable {
             let unknown: [FileID]? = await store.step(on: store.checker, at: &pace) { () throws(MediaRefusal) in
                 try shelf.listing(folder).filter { file in shelf.withIndex { $0[file] == nil } }
             }
-            if unknown == nil { isComplete = false }
+            if unknown == nil {
+                shelf.noteUnread()
+                isComplete = false
+            }
             for file in unknown ?? [] {
                 if await !check(file, at: &pace) { isComplete = false }
             }
@@ -56,7 +59,10 @@ public struct MediaChecker: Sendable {
     }
 
     private func check(_ file: FileID, at pace: inout CheckPace) async -> Bool {
-        guard case .done(let listing) = await store.examine(file, at: &pace) else { return false }
+        guard case .done(let listing) = await store.examine(file, at: &pace) else {
+            store.shelf.noteUnread()
+            return false
+        }
         if let listing, !listing.hasBytes, store.shelf.filesMove, listing.record.isKept(at: store.shelf.now) {
             await checkObject(listing)
         }

@@ -12,8 +12,8 @@ struct MediaJob: Sendable {
         case open(FileID, @Sendable (OpenFile?) -> Void)
         /// Read bytes of an open file into the system's cache.
         case load(Range<Int>, OpenFile, @Sendable (Bool) -> Void)
-        /// List the files in one of the 256 folders.
-        case list(Int, @Sendable ([FileID]) -> Void)
+        /// List the files in one of the 256 folders. The reply has that list, or none after a failure.
+        case list(Int, @Sendable ([[FileID]]) -> Void)
         /// Read the records of files, and correct the index.
         case inspect([FileID], @Sendable ([MediaListing]) -> Void)
         /// A step of a check, on either kind of thread.
@@ -30,6 +30,8 @@ struct MediaJob: Sendable {
         case adopt(FileID, StoredFile)
         /// Delete the bytes of a file and keep its record, unless that has changed.
         case release(FileID, StoredFile)
+        /// Store the file of an upload if a crash has left its record without the bytes.
+        case resume(UploadToken)
         /// Delete the files of these uploads.
         case end([UploadToken])
     }

@@ -26,7 +26,7 @@ final class MediaReader {
         case .list(let index, let reply): reply(list(index))
         case .run(let step): step()
         case .digest(let file, let reply): reply(digest(of: file))
-        case .inspect, .put, .endCopy, .remove, .adopt, .release, .end:
+        case .inspect, .put, .endCopy, .remove, .adopt, .release, .resume, .end:
             preconditionFailure("\(work) is for a thread that writes")
         }
     }
@@ -113,11 +113,10 @@ final class MediaReader {
         }
     }
 
-    private func list(_ index: Int) -> [FileID] {
+    private func list(_ index: Int) -> [[FileID]] {
         do throws(MediaRefusal) {
-            return try shelf.listing(index)
+            return [try shelf.listing(index)]
         } catch {
-            shelf.doubtIndex()
             return []
         }
     }

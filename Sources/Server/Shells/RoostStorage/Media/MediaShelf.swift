@@ -12,6 +12,9 @@ final class MediaShelf: Sendable {
     /// Whether a copy without a file shows a loss. Otherwise an older release may have deleted the file.
     let areCopiesCurrent = Atomic<Bool>(false)
     let checkedAt = Mutex<WallTime?>(nil)
+    /// Why the current or the last pass has left something unread.
+    let checkFailure = Mutex<StorageError?>(nil)
+    private let latestFailure = Mutex<StorageError?>(nil)
     /// Only the thread that writes a file changes its fault.
     private let faults = Mutex(FileFaults())
     /// Files that were read and wait for a check, the most urgent one first.
@@ -111,6 +114,13 @@ final class MediaShelf: Sendable {
     func noteChecked() {
         let time: WallTime = options.checkTime?() ?? now
         checkedAt.withLock { $0 = time }
+        checkFailure.withLock { $0 = nil }
+    }
+
+    /// Call it right after a step of a pass has failed.
+    func noteUnread() {
+        let failure: StorageError? = latestFailure.withLock { $0 }
+        checkFailure.withLock { $0 = failure }
     }
 
     /// Downloads check no hashes, so a check follows them. Then the reader's next attempt gets whole bytes.
@@ -196,6 +206,7 @@ final class MediaShelf: Sendable {
             throw .diskFull
         } catch {
             logger.error("cannot read or write media", metadata: ["error": "\(error)"])
+            latestFailure.withLock { $0 = error }
             throw .failed
         }
     }

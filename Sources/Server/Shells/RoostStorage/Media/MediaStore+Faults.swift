@@ -8,6 +8,8 @@ import Synchronization
 public struct MediaHealth: Equatable, Sendable {
     /// When a pass last read all files.
     public let checkedAt: WallTime?
+    /// Why the current or the last pass has left something unread.
+    public let checkFailure: StorageError?
     /// Damaged or missing files that are neither repaired nor recorded as lost.
     public let filesInRepair: Int
     /// Whether files move to an object store, where no pass reads them.
@@ -27,8 +29,8 @@ extension MediaStore {
     /// For operators.
     public var health: MediaHealth {
         MediaHealth(
-            checkedAt: shelf.checkedAt.withLock { $0 }, filesInRepair: withFaults { $0.inRepairCount },
-            filesMove: shelf.filesMove)
+            checkedAt: shelf.checkedAt.withLock { $0 }, checkFailure: shelf.checkFailure.withLock { $0 },
+            filesInRepair: withFaults { $0.inRepairCount }, filesMove: shelf.filesMove)
     }
 
     /// Reads the faults, or takes those that are due. Keep `body` short.

@@ -19,7 +19,9 @@ extension MediaStore {
             await inspect(withIndex { $0.files(in: start..<start + 16) }.map(\.file))
         }
         for folder in 0..<256 {
-            await inspect(files(inFolder: folder).filter { file in withIndex { $0[file] == nil } })
+            let listed: [FileID]? = await files(inFolder: folder)
+            if listed == nil { shelf.doubtIndex() }
+            await inspect((listed ?? []).filter { file in withIndex { $0[file] == nil } })
         }
         guard !Task.isCancelled else { return }
         var pace = CheckPace.brisk
@@ -27,9 +29,10 @@ extension MediaStore {
         shelf.isIndexed.store(true, ordering: .releasing)
     }
 
-    /// The files in one of the 256 folders; none if it cannot be read.
-    public func files(inFolder index: Int) async -> [FileID] {
-        await results(from: checker) { .list(index, $0) }
+    /// The files in one of the 256 folders; `nil` if it cannot be read.
+    public func files(inFolder index: Int) async -> [FileID]? {
+        let listings: [[FileID]] = await results(from: checker) { .list(index, $0) }
+        return listings.first
     }
 
     /// Reads the record of a file, and corrects the index. Returns `nil` if there is none that can be read.

@@ -44,11 +44,16 @@ public final class MediaStore: Sendable {
         let copies: RecordCopies? = options.directory.map {
             RecordCopies(path: $0.path + "/media-records", boot: $0.boot, files: files)
         }
-        let shelf = MediaShelf(folder, copies: copies, uploads: try folder.uploads(), options: options, logger: logger)
+        let uploads: [MediaFolder.FoundUpload] = try folder.uploads()
+        let shelf = MediaShelf(folder, copies: copies, uploads: uploads, options: options, logger: logger)
         shelf.attempt { () throws(StorageError) in
             if try copies?.areCurrent() == true { shelf.trustCopies() }
         }
-        return try MediaStore(shelf)
+        let store = try MediaStore(shelf)
+        for upload in uploads where upload.written == upload.terms.length {
+            store.push(.resume(upload.token), to: store.writer(of: upload.token.file))
+        }
+        return store
     }
 
     private init(_ shelf: MediaShelf) throws(StorageError) {

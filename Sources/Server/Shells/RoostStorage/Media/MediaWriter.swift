@@ -45,6 +45,8 @@ final class MediaWriter {
             _ = answer { () throws(MediaRefusal) in try adopt(record, of: file) }
         case .release(let file, let record):
             _ = answer { () throws(MediaRefusal) in try release(file, record) }
+        case .resume(let token):
+            _ = answer { () throws(MediaRefusal) in try resume(token) }
         case .end(let tokens):
             for token in tokens { _ = answer { () throws(MediaRefusal) in try end(token) } }
         case .run(let step): step()
@@ -193,6 +195,14 @@ final class MediaWriter {
         return .stored(upload.terms)
     }
 
+    /// Without the bytes, the record would show a loss once the upload has ended.
+    private func resume(_ token: UploadToken) throws(MediaRefusal) -> MediaAnswer {
+        guard !files.exists(folder.path(of: token.file)), let terms = shelf.withTable({ $0.upload(token)?.terms }),
+            try shelf.record(of: token.file)?.holders(at: shelf.now).contains(terms.account) == true
+        else { return .done }
+        return try commit(token)
+    }
+
     private func sync(_ token: UploadToken, _ upload: OwnedUpload) throws(MediaRefusal) {
         do throws(MediaRefusal) {
             try shelf.disk { () throws(StorageError) in
@@ -274,16 +284,22 @@ final class MediaWriter {
             try delete(token)
             throw .wrongHash
         }
-        var record =
-            try shelf.record(of: file) ?? StoredFile(length: terms.length, digests: hasher.partDigests(), holds: [])
+        let old: StoredFile? = try shelf.record(of: file)
+        var record: StoredFile = old ?? StoredFile(length: terms.length, digests: hasher.partDigests(), holds: [])
         record.keep(
             by: terms.account, until: terms.keptUntil,
             at: max(shelf.now, terms.begunAt))
         try change(file) { () throws(StorageError) in
-            // The record first: bytes without one would never be deleted.
-            try folder.write(record, of: file)
-            // Earlier bytes may be damaged, and these were just hashed.
-            try files.rename(folder.part(of: token), to: folder.path(of: file))
+            do throws(StorageError) {
+                // The record first: bytes without one would never be deleted.
+                try folder.write(record, of: file)
+                // Earlier bytes may be damaged, and these were just hashed.
+                try files.rename(folder.part(of: token), to: folder.path(of: file))
+            } catch {
+                // A record that promises these bytes would show a loss once the upload has ended.
+                if let old { try folder.write(old, of: file) } else { try folder.deleteRecord(of: file) }
+                throw error
+            }
             try files.syncDirectory(folder.directory(of: file))
             inspector(file).setFault(nil)
         }

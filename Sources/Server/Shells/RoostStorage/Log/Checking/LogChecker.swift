@@ -10,8 +10,14 @@ final class LogChecker {
     enum Request: Sendable {
         /// Start the slow passes: reports have a receiver now.
         case begin
+        /// The system has refused a read: begin the next slow pass now.
+        case hurry
         /// Make a quick pass that begins after this request.
         case check(done: @Sendable () -> Void)
+    }
+
+    private enum Subject: CaseIterable {
+        case segments, openSegment, controlFiles
     }
 
     /// The shards of a node ask at almost the same time. Requests within this time share a pass.
@@ -26,6 +32,7 @@ final class LogChecker {
     private static let warningInterval = TimeSpan.seconds(60)
 
     private let directory: DataDirectory
+    private let reading: ReaderPool
     private let reader: LogReader
     private let reporter: DamageReporter
     private let queue: CommandQueue<Request>
@@ -41,12 +48,19 @@ final class LogChecker {
     private var nextPass = Instant.distantFuture
     private var nextGlance = Instant.distantFuture
     private var nextWarning = Instant.zero
+    private var failures: [Subject: StorageError] = [:] {
+        didSet {
+            let first: StorageError? = Subject.allCases.compactMap { failures[$0] }.first
+            status.checkFailure.withLock { $0 = first }
+        }
+    }
 
     init(
         directory: DataDirectory, reading: ReaderPool, queue: CommandQueue<Request>, status: LogStatus,
         options: LogOptions, logger: Logger
     ) {
         self.directory = directory
+        self.reading = reading
         reader = reading.reader
         reporter = reading.reporter
         log = reading.log
@@ -65,7 +79,9 @@ final class LogChecker {
             let served: [@Sendable () -> Void] = exchange(&waiting, with: [])
             isQuick = !served.isEmpty
             if nextPass < .distantFuture { nextPass = MonotonicClock.now + options.checkInterval }
+            reading.isCheckAsked.store(false, ordering: .relaxed)
             guard pass() else { continue }
+            failures[.segments] = nil
             let now: WallTime = options.wallTime()
             status.lastCheck.withLock { $0 = now }
             for done in served { done() }
@@ -78,18 +94,26 @@ final class LogChecker {
     /// Returns whether it has read everything.
     private func pass() -> Bool {
         passBytes = 0
-        attempt { () throws(StorageError) in try directory.healControlFiles(logger) }
+        healControlFiles()
         log.push(.renewLists, .urgent)
         var left: [UInt32] = reader.snapshot.keys.sorted()
         while !left.isEmpty, !isInterrupted {
             left.removeAll { number in
-                attempt { () throws(StorageError) in
+                let failure: StorageError? = attempt { () throws(StorageError) in
                     if !isInterrupted, try looksDamaged(number) { try reporter.examine(number) }
                 }
+                if let failure { failures[.segments] = failure }
+                return failure == nil
             }
             if !left.isEmpty { rest(LogChecker.retryPause) }
         }
         return !isInterrupted
+    }
+
+    private func healControlFiles() {
+        let failure: StorageError? = attempt { () throws(StorageError) in try directory.healControlFiles(logger) }
+        // A full disk is a problem of its own.
+        if case .noSpace? = failure { failures[.controlFiles] = nil } else { failures[.controlFiles] = failure }
     }
 
     private func looksDamaged(_ number: UInt32) throws(StorageError) -> Bool {
@@ -126,12 +150,14 @@ final class LogChecker {
         for request in requests {
             switch request {
             case .begin: (nextPass, nextGlance) = (now + options.firstCheckDelay, now)
+            case .hurry: if nextPass < .distantFuture { nextPass = min(nextPass, now + LogChecker.retryPause) }
             case .check(let done): waiting.append(done)
             }
         }
         guard now >= nextGlance, !isClosed else { return }
         nextGlance = now + LogChecker.glanceInterval
-        attempt { () throws(StorageError) in try glanceAtOpenSegment() }
+        failures[.openSegment] = attempt { () throws(StorageError) in try glanceAtOpenSegment() }
+        if failures[.controlFiles] != nil { healControlFiles() }
     }
 
     /// Writes to a removed or replaced file succeed, so that must not go on until the next pass.
@@ -141,17 +167,16 @@ final class LogChecker {
         if try segment.size() < extent.bytes { try reporter.examine(number, unreadableAt: extent.bytes - 1) }
     }
 
-    /// Returns whether `body` has succeeded.
-    @discardableResult
-    private func attempt(_ body: () throws(StorageError) -> Void) -> Bool {
+    /// Returns the failure of `body`, if there is one.
+    private func attempt(_ body: () throws(StorageError) -> Void) -> StorageError? {
         do throws(StorageError) {
             try body()
-            return true
+            return nil
         } catch {
-            guard MonotonicClock.now >= nextWarning else { return false }
+            guard MonotonicClock.now >= nextWarning else { return error }
             nextWarning = MonotonicClock.now + LogChecker.warningInterval
             logger.warning("cannot check the data directory for damage", metadata: ["error": "\(error)"])
-            return false
+            return error
         }
     }
 

@@ -22,6 +22,9 @@ final class ReaderPool: Sendable {
     let reader: LogReader
     let reporter: DamageReporter
     let log: CommandQueue<LogCommand>
+    /// Whether a failed read has asked for a pass that has not begun yet.
+    let isCheckAsked = Atomic(false)
+    private let checker: CommandQueue<LogChecker.Request>
     private let small: PoolQueue<Job>
     private let bulk: PoolQueue<Job>
     private let options: LogOptions
@@ -32,11 +35,13 @@ final class ReaderPool: Sendable {
     private let threads = Mutex<[SystemThread]>([])
 
     init(
-        log: CommandQueue<LogCommand>, reader: LogReader, segments: [SegmentState], options: LogOptions, logger: Logger,
+        log: CommandQueue<LogCommand>, checker: CommandQueue<LogChecker.Request>, reader: LogReader,
+        segments: [SegmentState], options: LogOptions, logger: Logger,
         deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) {
         precondition(options.readersPerLane > 0, "a log needs readers, not \(options.readersPerLane)")
         self.log = log
+        self.checker = checker
         self.reader = reader
         self.options = options
         self.logger = logger
@@ -143,6 +148,7 @@ final class ReaderPool: Sendable {
 
     /// Finds the slots affected by damage that is discovered while the node runs. A deleted segment has none.
     private func report(_ failure: StorageError, offset: Int?) {
+        if case .system = failure, !isCheckAsked.exchange(true, ordering: .relaxed) { checker.push(.hurry, .urgent) }
         guard case .log(let name, let reason) = failure else { return }
         if case .noSuchRecord = reason { return }
         do throws(StorageError) {
