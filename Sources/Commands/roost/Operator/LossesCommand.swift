@@ -90,8 +90,9 @@ struct LossesCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "accept", abstract: "Go on without the lost data.",
             discussion: """
-                The nodes delete the damaged files and the list of names. Anybody who may sign up can then take a lost \
-                name, and roost backup deletes old backups again.
+                Lost accounts leave their groups and everybody's contacts, so first give names back with roost user \
+                add. The nodes delete the damaged files and the list of names. Anybody who may sign up can then take a \
+                lost name, and roost backup deletes old backups again.
                 """)
 
         @Argument(help: "The losses, as roost losses shows them.", transform: { $0.lowercased() })
@@ -111,7 +112,7 @@ struct LossesCommand: AsyncParsableCommand {
             let chosen: [String] = all ? known.losses.map(\.id) : ids
             guard !chosen.isEmpty else { return print("No open loss is known.") }
             let answer: AcceptedLossesAnswer = try await node.post(
-                "\(LossesCommand.path)/accept", ["ids": chosen], as: AcceptedLossesAnswer.self)
+                "\(LossesCommand.path)/accept", ["ids": chosen], answerSeconds: 600, as: AcceptedLossesAnswer.self)
             for loss in answer.losses { Output.line("Accepted \(loss.id): \(loss.node) has lost \(loss.summary).") }
             for name in answer.unreached { Output.line("\(name) learns of it when it answers again.") }
             guard answer.losses.count == Set(chosen).count else {

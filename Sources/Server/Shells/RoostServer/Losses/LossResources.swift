@@ -46,6 +46,7 @@ struct LossResources: Sendable {
     }
 
     let exchange: LossExchange
+    let accounts: LostAccounts
 
     func add(to router: Router<ResourceContext>) {
         router.get("/admin/v1/losses") { _, _ in AdminResources.json(await list()) }
@@ -81,13 +82,14 @@ struct LossResources: Sendable {
     }
 
     private func accept(_ ids: [String]) async throws -> AcceptedLossesAnswer {
-        let open: [String] = await list().losses.map(\.id)
-        if let unknown = ids.first(where: { !open.contains($0) }) {
+        let open: [Loss] = await list().losses
+        if let unknown = ids.first(where: { !open.map(\.id).contains($0) }) {
             throw AdminRefusal(
                 .notFound, "NO_SUCH_LOSS",
                 "no open loss has the id \(unknown.excerpt(bytesMax: 40)), so nothing was accepted. A loss gets a new "
                     + "id when it grows: see roost losses")
         }
+        try await accounts.end(of: open.filter { ids.contains($0.id) })
         let accepted: [Loss] = exchange.ledger.edit { $0.accept(ids, at: Clock.wallTime) }
         guard await exchange.ledger.save() else {
             throw AdminRefusal(

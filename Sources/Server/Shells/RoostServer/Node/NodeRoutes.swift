@@ -65,7 +65,8 @@ struct NodeRoutes {
             control: control, shards: registers.shards
         ).add(to: admin)
         GroupAdminResources(registers: registers).add(to: admin)
-        LossResources(exchange: losses).add(to: admin)
+        let lostAccounts = LostAccounts(admission: admission, mailboxes: mailboxes, control: control)
+        LossResources(exchange: losses, accounts: lostAccounts).add(to: admin)
         SettingsResources(settings: settings).add(to: admin)
         AdmissionAdminResources(
             admission: admission, members: KnownReleases(control: control), directory: accounts,

@@ -4,9 +4,6 @@ import RoostCore
 
 /// The operators' decisions that every member must obey: the sign-up mode, and giving a name out again.
 public struct AdmissionAdminResources: Sendable {
-    /// Includes the time that the members take to answer.
-    private static let clockSpreadSecondsMax: UInt64 = 5
-
     private let admission: Admission
     private let members: any MemberReleases
     private let directory: AccountDirectory
@@ -56,7 +53,7 @@ public struct AdmissionAdminResources: Sendable {
         }
         // A member that is down does not stand in the way: closing may be urgent.
         if let mode, mode.isStricter(than: try await admission.policy().mode) {
-            try await refuseOlderMembers(which: "would still let everybody sign up")
+            try await members.refuseOlderMembers(which: "would still let everybody sign up")
         }
         try await admission.registers.update(SignUpPolicy.self) { policy in
             let usersInvite: Bool = body.usersInvite ?? policy?.usersInvite ?? false
@@ -69,24 +66,8 @@ public struct AdmissionAdminResources: Sendable {
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
         let release = NameRelease(name: name, access: admission.access)
         try await release.check()
-        let (silent, spread) = await members.rollCall()
-        guard spread <= AdmissionAdminResources.clockSpreadSecondsMax else {
-            throw ResourceError(
-                .conflict, .clocksDiffer, "the nodes' clocks differ by \(spread) s: set them right, then retry")
-        }
-        if let silent = silent.first {
-            throw ResourceError(
-                .serviceUnavailable, .unavailable,
-                "\(silent) does not answer, and may still have messages for \(name): start it or forget it first")
-        }
-        try await refuseOlderMembers(which: "could give old messages to the next holder of the name")
+        try await members.allowRelease(of: name)
         let count: Int = try await forgetAbroad(name) + release.run(among: try await directory.names())
         return try .uncached(Released(user: name.text, formerContacts: count), request, context)
-    }
-
-    private func refuseOlderMembers(which harm: String) async throws(ResourceError) {
-        let older: String = await members.withoutAdmission().older.joined(separator: ", ")
-        guard !older.isEmpty else { return }
-        throw ResourceError(.conflict, .olderRelease, "the older release on \(older) \(harm): upgrade first")
     }
 }

@@ -33,7 +33,8 @@ public struct GroupDeparture: AccountDeparture {
         }
     }
 
-    private func leave(_ address: Address, _ user: UserName) async throws(ResourceError) {
+    /// Removes the user from one group.
+    func leave(_ address: Address, _ user: UserName) async throws(ResourceError) {
         for _ in 0..<GroupDeparture.triesMax {
             guard let group = try await access.group(address), group.contains(Address(user)) else { return }
             do throws(ResourceError) {

@@ -1,5 +1,6 @@
 import HTTPTypes
 import RoostCore
+import RoostMedia
 import RoostPush
 import RoostRegisters
 import RoostServerCore
@@ -30,7 +31,7 @@ struct NameRelease: Sendable {
         for page in 0..<min(pages + 1, Limits.chainEntriesMax / ChainPage.entryCount) {
             try await write([], to: user.chainPage(page))
         }
-        let parts: [String] = [PublishedKeys.part, JoinedGroups.part, People.part, Quotas.part]
+        let parts: [String] = [PublishedKeys.part, JoinedGroups.part, People.part, Quotas.part, ChatBackups.part]
         for part in parts { try await write([], to: user.part(part)) }
         try await write([], to: SubscriptionList.address(of: user))
         try await write([], to: user)

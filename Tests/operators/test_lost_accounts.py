@@ -1,0 +1,216 @@
+"""What the next holder of a lost name inherits, and what a holder who gets the name back keeps."""
+
+import json
+import shutil
+
+import pytest
+
+from harness import build, nodes
+from harness.http_client import request
+from harness.operating import run
+from harness.regions import peer_address, wait_until_linked
+from operators.damage import segments
+from operators.restoring.case import OPTIONS
+from operators.test_losses import losses, open_loss, operate, sign_up, start
+from push.device import Device, frame
+
+LOST = "bobby"
+
+
+def join(node, name):
+    nodes.register(node, name)
+    return Device(node, name)
+
+
+def create(admin, *members):
+    return admin.request("POST", "/v1/groups", {"name": "club", "members": members})["group"]
+
+
+def members(device, group):
+    """Whether each member is an admin."""
+    return {each["user"]: each["admin"] for each in device.request("GET", f"/v1/groups/{group}")["members"]}
+
+
+def groups(device):
+    return {each["group"] for each in device.request("GET", "/v1/groups")["groups"]}
+
+
+def waiting(device):
+    """The messages that a new session gets."""
+    found = []
+    with device.session() as socket:
+        while "drained" not in (received := json.loads(socket.recv(60))):
+            found += [received["message"]] if "message" in received else []
+    return found
+
+
+def give_back(node, name):
+    run(build.ROOST, "user", "add", name, "--data", node.folder / "data", input="correct horse\n")
+    return Device(node, name)
+
+
+def lose(node, *names):
+    """Damages each record of these accounts, but not their parts. After a crash, no index says whose they were."""
+    node.kill()
+    for path in segments.paths(node.folder / "data"):
+        content = bytearray(path.read_bytes())
+        for block in segments.blocks(bytes(content)):
+            if any(record.kind == segments.REGISTER and record.address in names for record in block.records):
+                content[block.end - 1] ^= 1
+        path.write_bytes(content)
+    start(node)
+    lost = open_loss(node)["lost"]
+    assert lost["unknownSlots"] and not lost["accounts"]
+
+
+def restore_without(cluster, name):
+    """Restores a backup in which one entry is damaged: that of this account, with all its parts."""
+    first = cluster.nodes[0]
+    target = first.folder / "backups"
+    operate(first, "backup", target, "--pace", 100)
+    [pack] = target.glob("*.pack")
+    content = bytearray(pack.read_bytes())
+    content[content.index(f"{name}/created".encode())] ^= 1
+    pack.write_bytes(content)
+    for node in cluster.nodes:
+        node.kill()
+        shutil.rmtree(node.folder / "data")
+    for node in cluster.nodes:
+        node.start()
+    for node in cluster.nodes:
+        node.wait_until_ready("/livez")
+    operate(first, "restore", target, "--expect", len(cluster.nodes), "--partial")
+    for node in cluster.nodes:
+        node.wait_until_ready()
+    assert open_loss(first)["lost"]["accounts"] == [name]
+
+
+@pytest.fixture
+def cluster(start_cluster):
+    return start_cluster(1, OPTIONS, 8)
+
+
+def test_a_stranger_inherits_nothing_of_accounts_in_unknown_slots(cluster):
+    [node] = cluster.nodes
+    alice = join(node, "alice")
+    operate(node, "sign-up", "--users-invite")
+    names = LOST, "second", "contact", "inviter", "reader"
+    devices = {name: join(node, name) for name in names}
+    bobby = devices[LOST]
+    hers, his, alone = create(alice, LOST), create(bobby, "second", "alice"), create(bobby)
+    assert alice.request("PUT", "/v1/contacts/contact") is None
+    assert bobby.request("PUT", "/v1/contacts/alice") is None
+    code = devices["inviter"].request("POST", "/v1/invitations", {})["code"]
+    alice.send(LOST, "reader", hers)
+    lose(node, *names)
+
+    operate(node, "losses", "accept", "--all")
+    assert [members(alice, group) for group in (hers, his)] == [{"alice": True}] * 2
+    assert alice.request("GET", "/v1/contacts") == {"contacts": []}
+    strangers = [join(node, name) for name in names]
+    alice.send(hers)
+    for _ in "before", "and after a restart":
+        for stranger in strangers:
+            assert (groups(stranger), waiting(stranger)) == (set(), [])
+            assert stranger.request("GET", "/v1/contacts") == {"contacts": []}
+        assert strangers[0].request("GET", f"/v1/groups/{alone}") == "UNKNOWN_GROUP"
+        node.kill()
+        start(node)
+    body = {"name": "guest", "password": "correct horse", "invitation": code}
+    assert request("POST", node.url + "/v1/users", body).json()["error"]["code"] == "BAD_INVITATION"
+
+    assert create(alice, LOST) in groups(strangers[0])
+    with strangers[0].session() as socket:
+        alice.send(LOST)
+        while frame(socket, "message")["from"] != "alice":
+            pass
+
+
+def test_who_gets_the_name_back_keeps_the_groups_until_the_account_is_deleted(cluster):
+    [node] = cluster.nodes
+    alice, _ = join(node, "alice"), join(node, LOST)
+    group = create(alice, LOST)
+    alice.request("PUT", f"/v1/contacts/{LOST}")
+    restore_without(cluster, LOST)
+    bobby = give_back(node, LOST)
+    operate(node, "losses", "accept", "--all")
+    assert groups(bobby) == {group}
+    assert alice.request("GET", "/v1/contacts") == {"contacts": [LOST]}
+    operate(node, "user", "delete", LOST, "--yes")
+    assert members(alice, group) == {"alice": True}
+
+
+def test_an_account_that_was_given_back_and_deleted_leaves_and_keeps_its_name(cluster):
+    [node] = cluster.nodes
+    alice, _ = join(node, "alice"), join(node, LOST)
+    group = create(alice, LOST)
+    restore_without(cluster, LOST)
+    give_back(node, LOST)
+    operate(node, "user", "delete", LOST, "--yes")
+    operate(node, "losses", "accept", "--all")
+    assert members(alice, group) == {"alice": True}
+    assert sign_up(node, LOST) == "NAME_TAKEN"
+
+
+def test_a_loss_stays_open_until_all_nodes_answer(start_cluster):
+    cluster = start_cluster(3, OPTIONS, 8)
+    first, *others = cluster.nodes
+    alice, _ = join(first, "alice"), join(first, LOST)
+    group = create(alice, LOST)
+    restore_without(cluster, LOST)
+    for node, reason in zip(others, ("n1 does not answer", "too few owners of slot")):
+        node.kill()
+        said = operate(first, "losses", "accept", "--all", code=1)
+        assert "nothing was accepted" in said and reason in said
+        assert len(losses(first)["losses"]) == 1
+    for node in others:
+        node.start()
+    for node in cluster.nodes:
+        node.wait_until_ready()
+    open_loss(first)
+    assert sign_up(first, LOST) == "SIGN_UP_CLOSED"
+    operate(first, "losses", "accept", "--all")
+    assert members(alice, group) == {"alice": True}
+    assert sign_up(first, LOST) is None
+
+
+def test_an_encrypted_group_goes_on_without_its_lost_admin(cluster, person):
+    [node] = cluster.nodes
+    chats = []
+    for name in LOST, "alice", "carol", "dave":
+        chats.append(person(name, node))
+        chats[-1].enter("/groups")
+        chats[-1].prints("no group")
+    bobby, alice, carol, dave = chats
+    with bobby:
+        bobby.enter("/group club alice carol", "welcome")
+        for each in alice, carol:
+            each.prints("welcome")
+    lose(node, LOST)
+    operate(node, "losses", "accept", "--all")
+    alice.prints(f"{LOST} left")
+    alice.enter("/to club", "/add dave")
+    carol.prints("added dave")
+    carol.enter("/to club", "we go on")
+    for each in alice, dave:
+        each.prints("we go on")
+
+
+def test_a_lost_name_leaves_the_groups_and_contacts_of_other_regions(start_cluster):
+    europe, asia = (start_cluster(1, OPTIONS, slots).nodes[0] for slots in (8, 16))
+    operate(europe, "region", "link", peer_address(asia), "--name", "asia", "--own-name", "europe", "--yes")
+    wait_until_linked([europe, asia])
+    priya = join(asia, "priya")
+    join(europe, LOST)
+    group = create(priya, LOST)
+    priya.request("PUT", f"/v1/contacts/{LOST}")
+    asia.kill()
+    lose(europe, LOST)
+    assert "region asia" in operate(europe, "losses", "accept", "--all", code=1)
+    start(asia)
+    wait_until_linked([europe, asia])
+    operate(europe, "losses", "accept", "--all")
+    assert members(priya, group) == {"priya": True}
+    assert priya.request("GET", "/v1/contacts") == {"contacts": []}
+    stranger = join(asia, LOST)
+    assert (groups(stranger), waiting(stranger)) == (set(), [])
