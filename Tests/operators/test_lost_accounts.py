@@ -1,5 +1,6 @@
 """What the next holder of a lost name inherits, and what a holder who gets the name back keeps."""
 
+import concurrent.futures
 import json
 import shutil
 
@@ -15,6 +16,8 @@ from operators.test_losses import losses, open_loss, operate, sign_up, start
 from push.device import Device, frame
 
 LOST = "bobby"
+# Limits.groupChangesPendingMax
+CHANGES_MAX = 32
 
 
 def join(node, name):
@@ -126,6 +129,20 @@ def test_a_stranger_inherits_nothing_of_accounts_in_unknown_slots(cluster):
             pass
 
 
+def test_groups_that_have_lost_their_sequence_do_not_prevent_the_acceptance(start_cluster):
+    [node] = start_cluster(1, OPTIONS, 4096).nodes
+    alice, _, _ = (join(node, name) for name in ("alice", LOST, "stuck"))
+    group, full = create(alice, LOST), create(alice, "stuck")
+    alice.send(group, full)
+    lose(node, LOST, "stuck", f"{group}/order", f"{full}/order")
+    with concurrent.futures.ThreadPoolExecutor(CHANGES_MAX) as pool:
+        list(pool.map(lambda n: alice.request("PATCH", f"/v1/groups/{full}", {"name": f"{n}"}), range(CHANGES_MAX)))
+    operate(node, "losses", "accept", "--all")
+    assert members(alice, group) == {"alice": True}
+    assert waiting(join(node, LOST)) == []
+    assert ("stuck" in members(alice, full), sign_up(node, "stuck")) == (True, "NAME_TAKEN")
+
+
 def test_who_gets_the_name_back_keeps_the_groups_until_the_account_is_deleted(cluster):
     [node] = cluster.nodes
     alice, _ = join(node, "alice"), join(node, LOST)
@@ -158,7 +175,7 @@ def test_a_loss_stays_open_until_all_nodes_answer(start_cluster):
     alice, _ = join(first, "alice"), join(first, LOST)
     group = create(alice, LOST)
     restore_without(cluster, LOST)
-    for node, reason in zip(others, ("n1 does not answer", "too few owners of slot")):
+    for node, reason in zip(others, ("n1 does not answer", "too few owners of slot"), strict=True):
         node.kill()
         said = operate(first, "losses", "accept", "--all", code=1)
         assert "nothing was accepted" in said and reason in said

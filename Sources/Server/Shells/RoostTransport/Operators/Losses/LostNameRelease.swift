@@ -55,12 +55,11 @@ public struct LostNameRelease: Sendable {
         for (remains, fate) in fates where fate != .stays {
             for group in remains.groups { leaving[group, default: []].append((remains.name, fate)) }
         }
-        _ = try await Array(leaving).mapSideBySide { group, names in
-            // One after the other: an admin may hand the group over to a member who is lost too.
-            for (name, _) in names { try await departure.leave(group, name) }
-            for (name, fate) in names where fate == .isReleased { try await awaitDeliveries(of: group, to: name) }
+        let stuck = Set(try await Array(leaving).mapSideBySide { try await remove($0.value, from: $0.key) }.joined())
+        _ = try await fates.filter { $0.fate == .isReleased }.map(\.remains).mapSideBySide { remains in
+            try await deleteStandIn(of: remains.name)
+            if !stuck.contains(remains.name) { try await release(remains) }
         }
-        _ = try await fates.filter { $0.fate == .isReleased }.mapSideBySide { try await release($0.remains) }
     }
 
     private func isLost(_ name: UserName) async throws -> Bool {
@@ -90,6 +89,26 @@ public struct LostNameRelease: Sendable {
         return .stays
     }
 
+    /// Returns the names that can never leave. They stay taken, so that the loss can be accepted.
+    private func remove(_ names: [(name: UserName, fate: Fate)], from group: Address) async throws -> [UserName] {
+        // A group that has lost the end of its sequence delivers nothing more, and takes only a few more changes.
+        let published: GroupVersion = try await groups.group(group)?.publishedVersion ?? 0
+        guard let order = await registers.order(of: group) else { throw ResourceError.unavailable }
+        let hasStopped: Bool = order.version < published
+        var stuck: [UserName] = []
+        // One after the other: an admin may hand the group over to a member who is lost too.
+        for (name, fate) in names {
+            do throws(ResourceError) {
+                try await departure.leave(group, name)
+            } catch {
+                guard hasStopped else { throw error }
+                stuck.append(name)
+            }
+            if fate == .isReleased, !hasStopped { try await awaitDeliveries(of: group, to: name) }
+        }
+        return stuck
+    }
+
     /// A group lists a former member until that member's mailbox has all that was sent before.
     private func awaitDeliveries(of group: Address, to name: UserName) async throws {
         for pause in Self.deliveryPauses {
@@ -104,8 +123,7 @@ public struct LostNameRelease: Sendable {
                 + "closed")
     }
 
-    private func release(_ remains: Remains) async throws {
-        let name: UserName = remains.name
+    private func deleteStandIn(of name: UserName) async throws {
         var standIn = Account(name: name, password: Self.mark)
         standIn.close()
         let closed: [UInt8] = standIn.encode()
@@ -113,6 +131,10 @@ public struct LostNameRelease: Sendable {
         standIn.password = Self.mark
         let deletion: RegisterRequest = .change(Address(name), .replace(closed, with: standIn.encode()))
         _ = try await registers.carryOut(deletion).value { _ in .changedMeanwhile }
+    }
+
+    private func release(_ remains: Remains) async throws {
+        let name: UserName = remains.name
         // The people may be in any region, but each region has its own invitations.
         for region in registers.abroad { _ = try await region.forget(name, among: []) }
         _ = try await NameRelease(name: name, access: access).run(among: remains.holders.compactMap(\.user))

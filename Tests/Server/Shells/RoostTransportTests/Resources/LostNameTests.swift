@@ -1,0 +1,65 @@
+import Foundation
+import RoostCore
+import RoostRegisters
+import RoostServerCore
+import RoostTransport
+import Testing
+
+/// The account of bob is lost. He is a contact of alice, and his own contacts have survived.
+struct LostNameTests {
+    private struct Members: MemberReleases {
+        func withoutAdmission() async -> (older: [String], unknown: [String]) { ([], []) }
+        func rollCall() async -> (silent: [String], clockSpreadSeconds: UInt64) { ([], 0) }
+    }
+
+    private let registers = MemoryRegisters()
+    private let alice: UserName
+    private let bob: UserName
+
+    init() async throws {
+        (alice, bob) = (try #require(UserName("alice")), try #require(UserName("bob")))
+        for (user, contact) in [(alice, bob), (bob, alice)] {
+            var people = People()
+            let isAccepted = people.accept(contact, at: 1)
+            #expect(isAccepted)
+            _ = await registers.perform(.change(Address(user).part(People.part), .replace([], with: people.encode())))
+        }
+    }
+
+    private func release() async throws {
+        let json = Data(#"[{"name": "bob", "holder": "alice"}]"#.utf8)
+        let admission = Admission(
+            registers: registers, passwords: QuickPasswords(), limits: RequestLimits(RequestRates()))
+        try await LostNameRelease(admission: admission, members: Members()).run(
+            LostNameSearch.Scope(names: [], slots: nil, of: .standard),
+            mentions: try JSONDecoder().decode([LostNameSearch.Mention].self, from: json))
+    }
+
+    private func knowsSomebody(_ user: UserName) async throws -> Bool {
+        guard case .value(let value) = await registers.perform(.read(Address(user).part(People.part))) else {
+            throw CancellationError()
+        }
+        return try !People(decoding: value).accepted.isEmpty
+    }
+
+    @Test(arguments: ["bob/released", "alice/people", "bob/people", "bob/backup"])
+    func `a release that has failed keeps the name taken, and the next one finishes it`(address: String) async throws {
+        let access = AccountAccess(registers: registers)
+        registers.fail(with: .unavailable, at: Address(address))
+        await #expect(throws: ResourceError.self) { try await release() }
+        registers.fail(with: nil)
+        #expect(try await access.account(named: bob)?.state == .deleted)
+
+        try await release()
+        #expect(try await access.account(named: bob) == nil)
+        #expect(try await [knowsSomebody(alice), knowsSomebody(bob)] == [false, false])
+    }
+
+    @Test func `an account that is given back at the last moment stays as it is`() async throws {
+        let account = Account(name: bob, password: .none)
+        registers.overtake(Address(bob), with: account.encode())
+        try await release()
+        #expect(try await AccountAccess(registers: registers).account(named: bob) == account)
+        #expect(try await [knowsSomebody(alice), knowsSomebody(bob)] == [true, true])
+    }
+}
