@@ -119,8 +119,8 @@ public struct LostNameRelease: Sendable {
         }
         throw ResourceError(
             .serviceUnavailable, .unavailable,
-            "the group \(group) still has messages for \(name). If that lasts, roost user delete \(name) keeps the name "
-                + "closed")
+            "the group \(group) still has messages for \(name). If that lasts, roost user delete \(name) keeps the "
+                + "name closed")
     }
 
     private func deleteStandIn(of name: UserName) async throws {
