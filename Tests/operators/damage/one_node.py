@@ -212,9 +212,11 @@ class OneNode(Trial):
         self.expect_closed_names()
 
     def can_be_reported(self, fact, missing):
-        """Without its head, only a later message shows a lost one. A group's has its author's number in the body."""
-        if not isinstance(fact, Message) or fact.to == self.story.group or Fact(fact.owner, "the account") in missing:
+        """Without its head, only a later message shows a lost one. A group's author is named only in the head."""
+        if not isinstance(fact, Message) or Fact(fact.owner, "the account") in missing:
             return False
+        if fact.to == self.story.group:
+            return self.has_heads
         later = [each for each in self.story.messages if each.to == fact.to and each.number > fact.number]
         return self.has_heads or not set(later).issubset(missing)
 

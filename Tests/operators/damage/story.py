@@ -238,8 +238,11 @@ class Story:
         def is_told():
             with Device(node, self.tokens[SENDER]) as device:
                 receipts = device.received("receipt")
+            # A receipt whose device is the group has the group's numbers, of which the first is its creation.
+            shifts = {str(int(self.group[1:], 16)): 1}
             told = {
-                (receipt["reader"], number) for receipt in receipts for run in receipt.get("expired", [])
+                (receipt["reader"], number - shifts.get(receipt["device"], 0))
+                for receipt in receipts for run in receipt.get("expired", [])
                 for number in range(int(run["from"]), int(run["upTo"]) + 1)}
             untold = [message for message in lost if (message.owner, message.number) not in told]
             assert not untold, f"the sender is not told of {untold}: {receipts}"

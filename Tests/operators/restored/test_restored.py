@@ -1,4 +1,4 @@
-"""Devices go on after a restore, although they are ahead of its backup.
+"""Devices go on after a restore, or after a single node has lost the end of its log, although they are ahead of it.
 
 Alice and Dave use terminals, Mira a browser, and the bot `roost send` and `roost listen`. Eve only asks the resources.
 The variable TESTED_CLIENT can name an earlier release for the terminals and the bot.
@@ -8,6 +8,8 @@ import hashlib
 import json
 import os
 import re
+import shutil
+import signal
 import subprocess
 
 import pytest
@@ -26,6 +28,8 @@ TROUBLE = re.compile("new identity|logged out|different (devices|members)|server
 
 
 class Story:
+    size = 3
+
     def __init__(self, service, backlog):
         self.backlog = [f"Egg {number}." for number in range(backlog)]
         self.service = service
@@ -92,10 +96,10 @@ class Story:
             self.mira.write(readers_chat, f"Mira {words}")
             self.alice.has(chat, f"Mira {words}")
 
-    def people_talk_on_three_nodes(self):
+    def people_talk(self):
         service = self.service
-        service.start(3)
-        service.operate("init", "--expect", 3, "--slots", 16)
+        service.start(self.size)
+        service.operate("init", "--expect", self.size, "--slots", 16)
         service.wait_until_ready()
         self.eve = nodes.register(service.nodes[0], "eve")
         self.alice, self.dave = self.register("alice"), self.register("dave")
@@ -121,9 +125,16 @@ class Story:
         self.alice.has("bot", "Waits for the bot", "✓")
         self.safety = self.alice.safety("mira")
 
+    def save(self):
+        self.service.operate("backup", self.service.folder / "backup", "--pace", 100)
+
+    def go_back(self):
+        self.service.start(5)
+        self.service.operate("restore", self.service.folder / "backup", "--expect", 5, "--slots", 32)
+
     def they_go_on_after_the_backup(self):
         alice = self.alice
-        self.service.operate("backup", self.service.folder / "backup", "--pace", 100)
+        self.save()
         self.talk("in lost time")
         alice.write("bot", "Never reaches the bot")
         alice.has("bot", "Never reaches the bot", "✓")
@@ -148,16 +159,15 @@ class Story:
         self.alice.has(self.geese, f"Mira {words}")
         self.mira.has(self.ducks, f"Alice {words}")
 
-    def five_new_nodes_are_restored(self):
+    def the_nodes_go_back(self):
         """Mira and Dave stay, and connect by themselves."""
         for terminal in self.alice, self.laptop:
             terminal.leave()
-        self.service.start(5)
-        self.service.operate("restore", self.service.folder / "backup", "--expect", 5, "--slots", 32)
+        self.go_back()
         self.service.wait_until_ready()
         self.restores += 1
         self.words = f"after restore {self.restores}"
-        assert self.service.get(self.young, "/v1/me") == 401
+        wait_for("the later account is gone", lambda: self.service.get(self.young, "/v1/me") == 401)
 
     def a_shorter_chain_stops_nobody(self):
         self.mira.write("alice", f"Mira first {self.words}")
@@ -230,15 +240,33 @@ class Story:
         wait_for("nothing is unread", lambda: self.get("/v1/unread")["total"] == 0)
 
 
+class LostEnd(Story):
+    size = 1
+
+    def save(self):
+        [node] = self.service.nodes
+        node.freeze()
+        shutil.copytree(node.folder / "data" / "log", self.service.folder / "log")
+        node.process.send_signal(signal.SIGCONT)
+
+    def go_back(self):
+        [node] = self.service.nodes
+        node.kill()
+        shutil.rmtree(node.folder / "data" / "log")
+        shutil.copytree(self.service.folder / "log", node.folder / "data" / "log")
+        node.start()
+
+
 @pytest.mark.needs("chromium")
-def test_devices_go_on_after_a_restore(own_network, roost, port):
+@pytest.mark.parametrize("kind", [Story, LostEnd], ids=["restore", "lost-end"])
+def test_devices_go_on_after_a_restore(own_network, roost, port, kind):
     with Service(roost, os.environ.get("TESTED_CLIENT", roost), port) as service:
-        story = Story(service, backlog=300 if build.IS_LONG else 3)
+        story = kind(service, backlog=300 if build.IS_LONG else 3)
         restore = [
-            story.five_new_nodes_are_restored, story.a_shorter_chain_stops_nobody,
+            story.the_nodes_go_back, story.a_shorter_chain_stops_nobody,
             story.the_stolen_device_is_removed_again, story.everybody_talks_and_no_tick_is_false,
             story.returned_members_are_removed_again, story.people_are_told_once]
         rounds = 2 if build.IS_LONG else 1
-        for step in story.people_talk_on_three_nodes, story.they_go_on_after_the_backup, *restore * rounds:
+        for step in story.people_talk, story.they_go_on_after_the_backup, *restore * rounds:
             step()
             print("ok:", step.__name__.replace("_", " "), flush=True)

@@ -41,7 +41,7 @@ class Browser(world.Tab):
         self.errors: list[str] = []
         context.on("weberror", lambda error: self.errors.append(str(error.error)))
         context.add_init_script(f"{stage.clock.script()}\n{OFFLINE}\n{STORAGE.read_text()}")
-        self.user, self.home, self.file = user, stage.nodes[1].url, stage.folder / "browser.json"
+        self.user, self.home, self.file = user, stage.nodes[:2][-1].url, stage.folder / "browser.json"
         super().__init__(context, user, f"{self.home}/livez")
 
     def open(self, is_online: bool = True) -> None:

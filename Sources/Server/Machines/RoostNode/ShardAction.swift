@@ -27,6 +27,9 @@ public enum ShardAction: Equatable, Sendable {
     /// No owner has a whole copy of this data. Record that on disk before the later appends, which make the shard
     /// forget it.
     indirect case lost(DataLoss)
+    /// This single node has lost unknown records: give the ring the restoration of
+    /// `EpochRecord.rewound(since:now:)`. Do that once for each start, however many shards ask.
+    case rewind
     /// Read the whole log from the disk, report its damage with `slotsDamaged`, and then answer with `logChecked`.
     case checkLog
     /// The answer to a register request.

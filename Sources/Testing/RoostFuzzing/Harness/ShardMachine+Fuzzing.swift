@@ -31,7 +31,7 @@ extension ShardMachine: FuzzedMachine {
             read(token, bodies: locations.map { shell.body(at: $0) }, now: now, into: &actions)
         case .frame(_, let frame): checkReadable(frame, in: &shell)
         case .close(let session, _): clientClosed(session: session, now: now, into: &actions)
-        case .freed, .cleaned, .merged, .restored, .lost, .checkLog, .registerAnswer, .mailboxAnswer: break
+        case .freed, .cleaned, .merged, .restored, .lost, .rewind, .checkLog, .registerAnswer, .mailboxAnswer: break
         }
     }
 

@@ -42,7 +42,8 @@ struct FenceCheck: Sendable {
             case .send(_, .reply(let reply)):
                 if case .stale = reply.kind { continue }
                 return "\(replica) serves a request of \(request.version)"
-            case .send, .frame, .close, .read, .freed, .cleaned, .merged, .restored, .lost, .checkLog, .registerAnswer,
+            case .send, .frame, .close, .read, .freed, .cleaned, .merged, .restored, .lost, .rewind, .checkLog,
+                .registerAnswer,
                 .mailboxAnswer:
                 continue
             }

@@ -102,6 +102,12 @@ extension Simulation {
         eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
     }
 
+    /// A single node tells its ring of lost records. Nobody else votes, so the change is made unless the node dies.
+    mutating func rewind(_ index: Int) {
+        guard let ring = nodes[index].control.record else { return }
+        ask(.restore(from: ring.restoration, to: ring.rewound(since: 0, now: wallClock(index))), at: index)
+    }
+
     mutating func lost(_ loss: DataLoss, on index: Int) {
         trace.note(
             now, .lost, UInt64(index), UInt64(loss.messages.count), UInt64(loss.unknownSlots.count),

@@ -115,6 +115,39 @@ struct DamagedRecordTests {
         #expect(world.cluster.losses.count == 1)
     }
 
+    @Test func `a blind owner waits for the one that can name their common loss`() throws {
+        var world = try world(nodes: 2)
+        damage(3, on: 0, in: &world, hasLostHeads: true)
+        damage(3, on: 1, in: &world)
+        world.cluster.act(at: 0) { $0.timerFired(now: $1 + .milliseconds(100), wallTime: 0, into: &$2) }
+        #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [1, 1])
+        world.cluster.wait(milliseconds: 3000)
+        #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [0, 0])
+        #expect(world.cluster.losses.first?.messages.count == 1)
+    }
+
+    @Test func `a loss is recorded before the end of its repair is on disk`() throws {
+        var world = try world(nodes: 2)
+        for node in 0..<2 { damage(3, on: node, in: &world) }
+        world.cluster.setLogs(.hanging)
+        world.cluster.act(at: 0) { $0.timerFired(now: $1 + .milliseconds(100), wallTime: 0, into: &$2) }
+        #expect(world.cluster.losses.count == 1)
+    }
+
+    @Test func `the author of a lost group message is told under the group's number`() throws {
+        var world = try World(nodes: 1, evicts: false)
+        let group = try world.cluster.createGroup(7, of: [world.ann, world.bob])
+        world.send(2, to: group.text)
+        world.cluster.wait(milliseconds: 3000)
+        let slots = [world.ann, world.bob].map { world.cluster.ring.slot(of: Address($0)) }
+        world.cluster.damage(slots, on: 0) { if case .fanOut(let head) = $0 { head.number == 2 } else { false } }
+        world.cluster.wait(milliseconds: 1000)
+        let ann = world.cluster.connect(world.ann, 1)
+        let receipts = world.cluster.receipts(ann)
+        #expect(receipts.map(\.reader) == [Address(world.bob)] && receipts.map(\.key.device) == [7])
+        #expect(receipts.first?.expired.runs.map { [$0.from, $0.upTo] } == [[2, 2]])
+    }
+
     @Test func `a single owner names the account of a damaged bundle`() throws {
         var world = try world(nodes: 1, isIdle: true)
         world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }

@@ -23,13 +23,11 @@ struct RestoredAccount: Sendable {
         }
     }
 
-    /// All owners get the same ballot, which decides the value. A promise without a value is left out.
+    /// A promise without a value is left out.
     private static func outbidding(_ item: CopyItem) -> CopyItem? {
         guard case .register(let key, let state) = item else { return item }
         guard state.accepted != .zero || !state.value.isEmpty else { return nil }
-        let ballot = Ballot(
-            round: min(state.promised.round + rounds, Ballot.roundMax), proposer: state.accepted.proposer)
-        return .register(key, RegisterState(promised: ballot, accepted: ballot, value: state.value))
+        return .register(key, state.decided(above: state.promised, by: rounds))
     }
 
     /// The account as one record, which an owner logs unread. `nil` if it is too large, or has many messages that it

@@ -7,21 +7,33 @@ struct MissingData: Sendable {
         let user: Address
         let key: StreamKey
         let sender: Address
+        let author: Address?
         let number: StreamNumber
     }
 
+    /// The idle accounts that a repair must have in memory.
+    enum IdleAccounts: Sendable {
+        /// Those that may refer to unreadable messages.
+        case readers
+        case all
+    }
+
     struct OfSlot: Sendable {
+        /// The unreadable parts. The slot is quarantined while it has any.
+        var parts: [DamagedBytes] = []
         var messages: [Message] = []
         /// Those whose bundles are unreadable.
         var accounts: [Address] = []
         /// Whether records are gone of which nothing is known.
         var hasLostHeads: Bool = false
-        /// Whether another owner's copy is damaged at the same time, and whether both have lost heads.
+        /// Whether another owner's copy is damaged at the same time, and whether that owner is blind.
         fileprivate(set) var isDamagedElsewhere: Bool = false
-        fileprivate(set) var sharesLostHeads: Bool = false
-        /// Whether idle accounts may refer to unreadable messages.
-        var hasIdleReaders: Bool = false
+        fileprivate(set) var isBlindElsewhere: Bool = false
+        var wanted: IdleAccounts?
         fileprivate var users: Set<Address> = []
+
+        /// Whether the replica cannot name each message that it has lost.
+        var isBlind: Bool { hasLostHeads || !accounts.isEmpty }
     }
 
     private var slots: [Slot: OfSlot] = [:]
@@ -33,6 +45,10 @@ struct MissingData: Sendable {
         set { slots[slot] = newValue }
     }
 
+    func isQuarantined(_ slot: Slot) -> Bool { !slots.isEmpty && slots[slot]?.parts.isEmpty == false }
+
+    var quarantinedCount: Int { slots.values.count { !$0.parts.isEmpty } }
+
     mutating func add(_ message: Message, to slot: Slot) {
         slots[slot, default: OfSlot()].messages.append(message)
         slots[slot]?.users.insert(message.user.whole)
@@ -40,14 +56,14 @@ struct MissingData: Sendable {
 
     /// Whether an account must stay in memory, where the repair looks for its messages.
     func needs(_ whole: Whole) -> Bool {
-        slots[whole.slot].map { $0.hasIdleReaders || $0.users.contains(whole.address) } ?? false
+        slots[whole.slot].map { $0.wanted != nil || $0.users.contains(whole.address) } ?? false
     }
 
     mutating func forget(_ slot: Slot) { slots[slot] = nil }
 
-    mutating func noteDamagedOwner(of slot: Slot, hasLostHeads: Bool) {
-        slots[slot, default: OfSlot()].isDamagedElsewhere = true
-        if hasLostHeads, slots[slot]?.hasLostHeads == true { slots[slot]?.sharesLostHeads = true }
+    mutating func noteDamagedOwner(of slot: Slot, isBlind: Bool) {
+        self[slot].isDamagedElsewhere = true
+        if isBlind { self[slot].isBlindElsewhere = true }
     }
 
     // MARK: Rewriting

@@ -8,7 +8,8 @@ import RoostServerCore
 /// about the slot, and so before everything reported about it.
 extension ReplicaMachine {
     /// Closes the gaps in a slot's streams. Only its single owner may do that: nobody else can supply the messages.
-    mutating func closeGaps(of slot: Slot, adding loss: inout DataLoss, into actions: inout [ShardAction]) {
+    mutating func closeGaps(of slot: Slot, into actions: inout [ShardAction]) {
+        var loss = DataLoss(cause: isQuarantined(slot) ? .damagedLog : .lostOwners)
         var records: [ReplicaRecord] = []
         for user in users(of: slot) {
             guard let index = entries.index(forKey: user) else { continue }
@@ -17,18 +18,18 @@ extension ReplicaMachine {
                 loss.messages.append(.init(sender: sender, recipient: user, count: count))
             }
         }
-        log(losses: records, of: slot, into: &actions)
+        record(loss, with: records, of: slot, into: &actions)
     }
 
-    /// Gives up what a repair has not brought back.
+    /// Gives up what a repair has not brought back. It must come before the record that ends the repair.
     ///
     /// If all other owners were read and whole, what they lack was never confirmed to anybody. Its sender may still be
     /// sending it, so it must not count as lost.
-    mutating func giveUpMissing(
-        of slot: Slot, hasReadOthers: Bool, adding loss: inout DataLoss, into actions: inout [ShardAction]
-    ) {
+    mutating func giveUpMissing(of slot: Slot, hasReadAll: Bool, into actions: inout [ShardAction]) {
         let data: MissingData.OfSlot = missing[slot]
-        guard !hasReadOthers || data.isDamagedElsewhere else { return }
+        let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
+        guard isSingle || !hasReadAll || data.isDamagedElsewhere else { return }
+        var loss = DataLoss(cause: .damagedLog)
         var records: [ReplicaRecord] = []
         for message in data.messages where lacks(message) {
             let number = LostNumbers(from: message.number, upTo: message.number)
@@ -38,13 +39,17 @@ extension ReplicaMachine {
             else { continue }
             records.append(noteLost(run, message.key, from: message.sender, to: message.user))
             loss.messages.append(.init(sender: message.sender, recipient: message.user, count: 1))
+            if let author = message.author, author != message.sender {
+                tellAuthor(author, ofNumber: message.number, in: message.sender, lostFor: message.user)
+            }
         }
-        log(losses: records, of: slot, into: &actions)
         // Records after a bundle leave a part of its account, which only another owner can complete.
-        let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
-        loss.accounts += data.accounts.filter { bundles[$0, in: slot] == nil && (isSingle || registers[$0] == nil) }
-        if data.hasLostHeads, !hasReadOthers || data.sharesLostHeads { loss.unknownSlots.append(slot) }
-        loss.segments.formUnion((damage[slot] ?? []).map(\.segment))
+        loss.accounts = data.accounts.filter { bundles[$0, in: slot] == nil && (isSingle || registers[$0] == nil) }
+        if isSingle ? data.hasLostHeads : data.isBlind && (data.isBlindElsewhere || !hasReadAll) {
+            loss.unknownSlots = [slot]
+        }
+        record(loss, with: records, of: slot, into: &actions)
+        if isSingle { closeGaps(of: slot, into: &actions) }
     }
 
     /// Has the sender told, and returns the record to log.
@@ -56,8 +61,13 @@ extension ReplicaMachine {
         return .lost(of: user, key, from: sender, run)
     }
 
-    private mutating func log(losses: [ReplicaRecord], of slot: Slot, into actions: inout [ShardAction]) {
-        var rest = losses[...]
+    private mutating func record(
+        _ loss: DataLoss, with marks: [ReplicaRecord], of slot: Slot, into actions: inout [ShardAction]
+    ) {
+        var loss: DataLoss = loss
+        loss.segments = Set(missing[slot].parts.map(\.segment))
+        if !loss.isEmpty { actions.append(.lost(loss)) }
+        var rest = marks[...]
         while !rest.isEmpty {
             logMarks(rest.prefix(ReplicaMachine.marksAtOnce).map { ($0, slot) }, into: &actions)
             rest = rest.dropFirst(ReplicaMachine.marksAtOnce)
@@ -70,5 +80,30 @@ extension ReplicaRecord {
     /// The record for a run of lost numbers.
     static func lost(of user: Address, _ key: StreamKey, from sender: Address, _ run: LostNumbers) -> ReplicaRecord {
         .lost(Loss(user: user, sender: sender, key: key, from: run.from, upTo: run.upTo))
+    }
+}
+
+extension [ShardAction] {
+    /// Joins the losses from an index on to one for each cause, because the log waits while each is recorded.
+    mutating func joinLosses(from start: Int) {
+        var joined: OrderedDictionary<DataLoss.Cause, DataLoss> = [:]
+        var others: [ShardAction] = []
+        for action in self[start...] {
+            guard case .lost(let loss) = action else {
+                others.append(action)
+                continue
+            }
+            joined[loss.cause, default: DataLoss(cause: loss.cause)].add(loss)
+        }
+        if !joined.isEmpty { replaceSubrange(start..., with: joined.values.map { .lost($0) } + others) }
+    }
+}
+
+extension DataLoss {
+    fileprivate mutating func add(_ other: DataLoss) {
+        segments.formUnion(other.segments)
+        accounts += other.accounts
+        messages += other.messages
+        unknownSlots += other.unknownSlots
     }
 }

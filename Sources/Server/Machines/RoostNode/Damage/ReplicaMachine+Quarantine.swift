@@ -14,7 +14,7 @@ extension ReplicaMachine {
         flushFreed(into: &actions)
     }
 
-    func isQuarantined(_ slot: Slot) -> Bool { quarantined.contains(slot) }
+    func isQuarantined(_ slot: Slot) -> Bool { missing.isQuarantined(slot) }
 
     /// Quarantines a slot with unreadable parts, and returns whether it did. Parts that were repaired earlier do not
     /// count, although their segment still exists. Nor do slots of other nodes.
@@ -44,8 +44,7 @@ extension ReplicaMachine {
             actions.append(.restored(slot))
             return false
         }
-        damage[slot, default: []].append(contentsOf: parts)
-        quarantined.insert(slot)
+        missing[slot].parts += parts
         return true
     }
 
@@ -54,13 +53,16 @@ extension ReplicaMachine {
     mutating func answersFromPast(_ request: ReplicaRequest, by peer: NodeID, into actions: inout [ShardAction]) -> Bool
     {
         let slot: Slot = request.slot
-        guard quarantined.contains(slot) else { return true }
+        guard isQuarantined(slot) else { return true }
         guard let token = request.kind.token, token.part == .restorer else { return false }
-        missing.noteDamagedOwner(of: slot, hasLostHeads: token.tellsOfLostHeads)
+        missing.noteDamagedOwner(of: slot, isBlind: token.isOfBlindOwner)
+        // Only the owner that can name a message can record that both have lost it, so it must end first. After a
+        // restart it would otherwise find the other one whole, and take the message for one that was never `sent`.
+        guard isBlind(slot) || !token.isOfBlindOwner else { return false }
         switch request.kind {
         case .pull, .pullChanges, .fetch:
             // The asker learns of this damage before it gets the answer, so whoever ends first knows of both.
-            let notice: GatewayToken = GatewayToken.shard(0).restoring(hasLostHeads: missing[slot].hasLostHeads)
+            let notice: GatewayToken = GatewayToken.shard(0).restoring(isBlind: isBlind(slot))
             actions.append(
                 .send(peer, .request(.init(slot: slot, version: request.version, kind: .confirm(token: notice)))))
             return true
@@ -71,9 +73,8 @@ extension ReplicaMachine {
 
     /// Forgets a slot's damage.
     mutating func liftQuarantine(of slot: Slot, into actions: inout [ShardAction]) {
-        damage[slot] = nil
+        if isQuarantined(slot) { actions.append(.restored(slot)) }
         missing.forget(slot)
-        if quarantined.remove(slot) != nil { actions.append(.restored(slot)) }
     }
 
     /// Copying competes with messages for the disk, so it stops when the disk is full.

@@ -35,7 +35,7 @@ extension ReplicaMachine {
             }
         }
         if damage.hasLostHeads { missing[slot].hasLostHeads = true }
-        if hasShares, !idleReaders(of: slot).isEmpty { missing[slot].hasIdleReaders = true }
+        if hasShares { _ = wantIdleAccounts(.readers, of: slot) }
         guard !records.isEmpty else { return }
         missing.beginRewrite(of: slot)
         let rewrite = Relocation(
@@ -50,33 +50,41 @@ extension ReplicaMachine {
             for held in entries.values[index].mailbox.held where held.message.location.map(isUnreadable) == true {
                 let number: StreamNumber = held.message.number
                 entries.values[index].mailbox.forgetUnreadable(held.key, number: number, freed: &freed)
-                missing.add(
-                    .init(user: entries.keys[index], key: held.key, sender: held.sender, number: number), to: whole.slot
-                )
+                let message = MissingData.Message(
+                    user: entries.keys[index], key: held.key, sender: held.sender, author: held.author, number: number)
+                missing.add(message, to: whole.slot)
             }
         }
     }
 
-    /// Loads the idle accounts that may refer to unreadable messages. Call it until ``hasExamined(_:)``.
-    mutating func loadIdleReaders(of slot: Slot, into actions: inout [ShardAction]) {
-        guard missing[slot].hasIdleReaders else { return }
-        let readers: [Whole] = idleReaders(of: slot)
-        if readers.isEmpty { missing[slot].hasIdleReaders = false }
-        for whole in readers where !loads.isLoading(whole) {
+    /// Has idle accounts loaded and kept in memory. Returns whether there are any.
+    mutating func wantIdleAccounts(_ kind: MissingData.IdleAccounts, of slot: Slot) -> Bool {
+        guard !idleAccounts(kind, of: slot).isEmpty else { return false }
+        missing[slot].wanted = kind
+        return true
+    }
+
+    /// Call it until ``hasExamined(_:)``.
+    mutating func loadWantedAccounts(of slot: Slot, into actions: inout [ShardAction]) {
+        guard let kind = missing[slot].wanted else { return }
+        let idle: [Whole] = idleAccounts(kind, of: slot)
+        if idle.isEmpty { missing[slot].wanted = nil }
+        for whole in idle where !loads.isLoading(whole) {
             _ = admit(.inspect(whole.address), about: [whole], into: &actions)
         }
     }
 
     func hasLostHeads(_ slot: Slot) -> Bool { missing[slot].hasLostHeads }
 
+    func isBlind(_ slot: Slot) -> Bool { missing[slot].isBlind }
+
     /// Whether all that is missing is known, and all else is on disk again.
-    func hasExamined(_ slot: Slot) -> Bool { !missing[slot].hasIdleReaders && !missing.isRewriting(slot) }
+    func hasExamined(_ slot: Slot) -> Bool { missing[slot].wanted == nil && !missing.isRewriting(slot) }
 
     /// Whether the damage has taken nothing that is still needed, or all of that is back on disk.
     func isWholeAgain(_ slot: Slot) -> Bool {
-        let data: MissingData.OfSlot = missing[slot]
-        return !data.hasLostHeads && data.accounts.isEmpty && hasExamined(slot) && !isLoggingCopies(of: slot)
-            && !data.messages.reversed().contains(where: lacks)
+        !isBlind(slot) && hasExamined(slot) && !isLoggingCopies(of: slot)
+            && !missing[slot].messages.reversed().contains(where: lacks)
     }
 
     /// Whether a device still waits for a message of which this replica has no durable copy.
@@ -86,8 +94,9 @@ extension ReplicaMachine {
             && stream.entry(message.number)?.location == nil
     }
 
-    private func idleReaders(of slot: Slot) -> [Whole] {
-        bundles.rows(of: slot).filter { $0.isIdle && $0.hasReferences }.map { Whole(of: $0.whole, in: slot) }
+    private func idleAccounts(_ kind: MissingData.IdleAccounts, of slot: Slot) -> [Whole] {
+        bundles.rows(of: slot).filter { $0.isIdle && (kind == .all || $0.hasReferences) }
+            .map { Whole(of: $0.whole, in: slot) }
     }
 
     /// Forgets unreadable bundles. Returns where they were, for the accounts that are in memory.

@@ -12,7 +12,7 @@ extension ReplicaMachine {
     var hasUncheckedUsers: Bool { !uncheckedUsers.isEmpty }
 
     /// The slots of these users. A damaged slot is left out: the lost part may contain a newer device list.
-    var slotsToCheck: [Slot] { uncheckedUsers.keys.filter { !quarantined.contains($0) } }
+    var slotsToCheck: [Slot] { uncheckedUsers.keys.filter { !isQuarantined($0) } }
 
     /// Queues a user for a deletion check.
     mutating func noteFullyAcked(at index: Int) {

@@ -15,6 +15,15 @@ struct SlotCopier: Sendable {
     /// How long to wait after a source had another version of the slot. One of the two will learn the newer one soon.
     private static let stalePause = TimeSpan.milliseconds(100)
 
+    /// A source that did not answer in time.
+    private struct Silence: Sendable {
+        var avoidedUntil: Instant = .zero
+        /// `nil` once it is heard again.
+        var since: Instant?
+        /// Whether it has been silent beyond the patience.
+        var isGone: Bool = false
+    }
+
     private let node: NodeID
     private var lastToken: GatewayToken
     /// Pending and active merges, in the order of their turns.
@@ -22,11 +31,7 @@ struct SlotCopier: Sendable {
     /// How many bytes may still be requested. Each merge can overdraw it by at most one answer.
     private var allowance = 0
     private var allowanceAt = Instant.zero
-    /// Sources that did not answer in time, and until when they are avoided.
-    private var silentUntil: [NodeID: Instant] = [:]
-    private var silentSince: [NodeID: Instant] = [:]
-    /// Those that have been silent beyond the patience.
-    private var gone: Set<NodeID> = []
+    private var silences: [NodeID: Silence] = [:]
     private var brokenLinks: Set<NodeID> = []
     /// Bytes received in slot copies since the start.
     private(set) var bytesCopied = 0
@@ -73,8 +78,7 @@ struct SlotCopier: Sendable {
     }
 
     private mutating func heard(from peer: NodeID) {
-        silentSince[peer] = nil
-        gone.remove(peer)
+        silences[peer] = silences[peer].map { Silence(avoidedUntil: $0.avoidedUntil) }
     }
 
     /// Ends the repairs from a node whose link has broken. The copies are compared again when it returns.
@@ -170,9 +174,11 @@ struct SlotCopier: Sendable {
 
     private mutating func noteSilence(of source: NodeID, now: Instant) {
         // Silence counts only while the source is asked again and again.
-        let since: Instant = now < silentUntil[source] ?? .zero ? silentSince[source] ?? now : now
-        (silentSince[source], silentUntil[source]) = (since, now + SlotCopier.silence)
-        if now.since(since) >= SlotCopier.patience { gone.insert(source) }
+        let old: Silence = silences[source] ?? Silence()
+        let since: Instant = now < old.avoidedUntil ? old.since ?? now : now
+        silences[source] = Silence(
+            avoidedUntil: now + SlotCopier.silence, since: since,
+            isGone: old.isGone || now.since(since) >= SlotCopier.patience)
     }
 
     /// Sends a merge's next request, unless it still waits for an answer.
@@ -186,23 +192,25 @@ struct SlotCopier: Sendable {
         case .logging: break
         case .asking, .ending: return
         }
-        merge.skip(gone)
+        merge.skip { silences[$0]?.isGone == true }
         guard merge.needed > 0 else {
-            merge.step = replica.isLoggingCopies(of: merge.slot) ? .logging : .ending
-            if merge.step == .ending { replica.endMerge(of: merge.slot, version: merge.version, into: &actions) }
-            return
+            guard !replica.isLoggingCopies(of: merge.slot) else { return merge.step = .logging }
+            merge.step = .ending
+            if merge.purpose == .restore {
+                replica.giveUpMissing(of: merge.slot, hasReadAll: !merge.hasSkippedSource, into: &actions)
+            }
+            return replica.endMerge(of: merge.slot, version: merge.version, into: &actions)
         }
         guard !replica.isAheadOfLog(merge.slot) else { return merge.step = .logging }
         guard allowance > 0, replica.acceptsCopies else { return }
         for source in merge.sources.dropLast() {
-            guard brokenLinks.contains(source) || now < silentUntil[source] ?? .zero else { break }
+            guard brokenLinks.contains(source) || now < silences[source]?.avoidedUntil ?? .zero else { break }
             merge.turnToNextSource(at: now)
         }
         guard let source = merge.sources.first else { return }
         lastToken = lastToken.next
         let token: GatewayToken =
-            merge.purpose == .restore
-            ? lastToken.restoring(hasLostHeads: replica.hasLostHeads(merge.slot)) : lastToken
+            merge.purpose == .restore ? lastToken.restoring(isBlind: replica.isBlind(merge.slot)) : lastToken
         merge.step = .asking(token, until: now + SlotCopier.timeout)
         actions.append(.send(source, .request(merge.request(to: source, token: token, replica: &replica))))
     }

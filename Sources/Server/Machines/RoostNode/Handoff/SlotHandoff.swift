@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostCore
 import RoostRing
 import RoostServerCore
@@ -8,8 +7,6 @@ import RoostServerCore
 struct SlotHandoff: Sendable {
     /// How often pending work is checked.
     private static let tickInterval = TimeSpan.milliseconds(50)
-    /// How many damaged slots load their idle accounts at a time.
-    private static let loadingMax: Int = 8
 
     private let node: NodeID
     private let shard: Int
@@ -19,8 +16,7 @@ struct SlotHandoff: Sendable {
     private var comparer: SlotComparer
     private var obsolete: ObsoleteCopies
     private var reports = MergeReports()
-    /// Damaged slots whose repair waits for the log: see ``ReplicaMachine/hasExamined(_:)``.
-    private var examining: OrderedSet<Slot> = []
+    private var repairs: SlotRepairs
     private var nextTick = Instant.distantFuture
 
     /// Makes a handoff whose tokens belong to the same shard and the same start as `token`.
@@ -29,6 +25,7 @@ struct SlotHandoff: Sendable {
         copier = SlotCopier(node: node, token: token.first(of: .copier))
         comparer = SlotComparer(node: node, shard: shard, shardCount: shardCount, token: token.first(of: .comparer))
         obsolete = ObsoleteCopies(token: token.first(of: .obsoleteCopies))
+        repairs = SlotRepairs(node: node)
     }
 
     /// When to call ``timerFired(replica:now:into:)`` next.
@@ -48,8 +45,11 @@ struct SlotHandoff: Sendable {
         _ ring: RingTable, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         let old = exchange(&self.ring, with: ring)
-        if old == nil { comparer.begin(now: now) }
-        var losses = Losses(before: actions)
+        if old == nil {
+            comparer.begin(now: now)
+            repairs.begin(with: ring)
+        }
+        let first: Int = actions.count
         for slot in ring.slots(ofShard: shard, of: shardCount) where old?.version(of: slot) != ring.version(of: slot) {
             copier.cancel(slot)
             obsolete.cancel(slot)
@@ -62,15 +62,16 @@ struct SlotHandoff: Sendable {
             if owners.currentCount == 1, owners.isCurrent(node),
                 ring.lossVersion(of: slot) != old?.lossVersion(of: slot) ?? 0
             {
+                var accepted = DataLoss(cause: .lostOwners)
+                accepted.unknownSlots = [slot]
                 // A start repeats this. New gaps then come from damage, which nobody has accepted.
-                if old != nil { losses.ofOwners.unknownSlots.append(slot) }
-                let cause: WritableKeyPath<Losses, DataLoss> = replica.isQuarantined(slot) ? \.ofDamage : \.ofOwners
-                replica.closeGaps(of: slot, adding: &losses[keyPath: cause], into: &actions)
+                if old != nil { actions.append(.lost(accepted)) }
+                replica.closeGaps(of: slot, into: &actions)
             }
             if owners.isNext(node) { reports.prepare(for: ring, now: now, into: &actions) }
-            start(slot, in: ring, &losses, replica: &replica, into: &actions)
+            start(slot, in: ring, replica: &replica, into: &actions)
         }
-        losses.report(into: &actions)
+        actions.joinLosses(from: first)
         schedule(now: now)
     }
 
@@ -78,16 +79,16 @@ struct SlotHandoff: Sendable {
     mutating func damaged(
         _ slots: [SlotDamage], replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
-        var losses = Losses(before: actions)
+        let first: Int = actions.count
         let hasShares: Bool = replica.closeShares(in: Array(Set(slots.flatMap(\.parts))))
         for damage in slots where damage.slot.shard(of: shardCount) == shard {
             guard replica.quarantine(damage, hasShares: hasShares, on: node, into: &actions), let ring else { continue }
             // A future owner may already have reported that it holds everything, and may become an owner at any moment.
             // It merges again.
             copier.cancel(damage.slot)
-            start(damage.slot, in: ring, &losses, replica: &replica, into: &actions)
+            start(damage.slot, in: ring, replica: &replica, into: &actions)
         }
-        losses.report(into: &actions)
+        actions.joinLosses(from: first)
         if ring != nil { replica.flushFreed(into: &actions) }
         schedule(now: now)
     }
@@ -95,19 +96,13 @@ struct SlotHandoff: Sendable {
     /// Handles the log's answers to merges. Call it after each answer of the log.
     mutating func logAnswered(replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]) {
         guard let results = replica.takeMergeResults(), let ring else { return }
-        var losses = Losses(before: actions)
         for result in results {
             guard let merge = copier.logAnswered(result, in: ring, replica: &replica, now: now, into: &actions) else {
                 continue
             }
-            if merge.purpose == .restore {
-                endRepair(
-                    of: merge.slot, in: ring, hasReadAll: !merge.hasSkippedSource, &losses, replica: &replica,
-                    into: &actions)
-            }
+            if merge.purpose == .restore { replica.liftQuarantine(of: merge.slot, into: &actions) }
             if ring.owners(of: merge.slot).isMoving { reports.report(merge.slot, in: ring, into: &actions) }
         }
-        losses.report(into: &actions)
         schedule(now: now)
     }
 
@@ -117,38 +112,19 @@ struct SlotHandoff: Sendable {
             in: ring, isMerged: { replica.isMerged($0, at: ring.version(of: $0)) }, now: now, into: &actions)
     }
 
-    /// The data that one step gives up.
-    private struct Losses {
-        var ofDamage = DataLoss(cause: .damagedLog)
-        var ofOwners = DataLoss(cause: .lostOwners)
-        private let place: Int
-
-        init(before actions: [ShardAction]) { place = actions.count }
-
-        /// Puts the reports before the step's appends, and before the release of the damaged segments.
-        func report(into actions: inout [ShardAction]) {
-            for loss in [ofDamage, ofOwners] where !loss.isEmpty { actions.insert(.lost(loss), at: place) }
-        }
-    }
-
     /// Starts the work on a slot that this node owns or will own: repairing lost log data, or copying the owners' data.
     private mutating func start(
-        _ slot: Slot, in ring: RingTable, _ losses: inout Losses, replica: inout ReplicaMachine,
+        _ slot: Slot, from stage: SlotRepairs.Stage = .examining, in ring: RingTable, replica: inout ReplicaMachine,
         into actions: inout [ShardAction]
     ) {
         let owners = ring.owners(of: slot)
         if replica.isQuarantined(slot) {
-            if !replica.hasExamined(slot) {
-                examining.append(slot)
-                return
-            } else if replica.isWholeAgain(slot) {
-                replica.liftQuarantine(of: slot, into: &actions)
-                // It has ignored the comparisons of other owners meanwhile.
-                if owners.isCurrent(node) { comparer.add(slot, in: ring) { _ in true } }
-            } else if owners.count == 1 {
-                endRepair(of: slot, in: ring, hasReadAll: true, &losses, replica: &replica, into: &actions)
-            } else if owners.isCurrent(node) {
-                return copier.start(slot, .restore, in: ring, replica: &replica)
+            switch repairs.advance(slot, from: stage, in: ring, replica: &replica, into: &actions) {
+            case .waits: return
+            case .needsCopies: return copier.start(slot, .restore, in: ring, replica: &replica)
+            // It has ignored the comparisons of other owners meanwhile.
+            case .isWhole: if owners.isCurrent(node) { comparer.add(slot, in: ring) { _ in true } }
+            case .goesOn: break
             }
         }
         guard owners.isNext(node) else { return }
@@ -159,31 +135,20 @@ struct SlotHandoff: Sendable {
         }
     }
 
-    /// Lets a damaged slot go on with what it has: nobody is left to copy from.
-    private func endRepair(
-        of slot: Slot, in ring: RingTable, hasReadAll: Bool, _ losses: inout Losses, replica: inout ReplicaMachine,
-        into actions: inout [ShardAction]
-    ) {
-        let isSingle: Bool = ring.owners(of: slot).currentCount == 1
-        replica.giveUpMissing(
-            of: slot, hasReadOthers: hasReadAll && !isSingle, adding: &losses.ofDamage, into: &actions)
-        if isSingle { replica.closeGaps(of: slot, adding: &losses.ofDamage, into: &actions) }
-        replica.liftQuarantine(of: slot, into: &actions)
-    }
-
     /// Goes on with repairs that have waited for the log. A repair that has all its messages back needs no further
     /// source, so it also ends while an owner is away.
     private mutating func continueRepairs(
         in ring: RingTable, replica: inout ReplicaMachine, into actions: inout [ShardAction]
     ) {
-        var losses = Losses(before: actions)
-        for slot in examining.prefix(SlotHandoff.loadingMax) { replica.loadIdleReaders(of: slot, into: &actions) }
-        let waiting: [Slot] = exchange(&examining, with: []).filter { !copier.isCopying($0) }
-        for slot in waiting + copier.restoring.filter(replica.isWholeAgain) where replica.isQuarantined(slot) {
+        let first: Int = actions.count
+        var slots: [(Slot, SlotRepairs.Stage)] = repairs.takeWaiting(replica: &replica, into: &actions)
+        slots.removeAll { copier.isCopying($0.0) }
+        slots += copier.restoring.filter(replica.isWholeAgain).map { ($0, .examining) }
+        for (slot, stage) in slots where replica.isQuarantined(slot) {
             copier.cancel(slot)
-            start(slot, in: ring, &losses, replica: &replica, into: &actions)
+            start(slot, from: stage, in: ring, replica: &replica, into: &actions)
         }
-        losses.report(into: &actions)
+        actions.joinLosses(from: first)
     }
 
     // MARK: Time
@@ -206,7 +171,7 @@ struct SlotHandoff: Sendable {
     }
 
     private mutating func schedule(now: Instant) {
-        guard nextTick == .distantFuture, copier.isBusy || comparer.isBusy || obsolete.count > 0 || !examining.isEmpty
+        guard nextTick == .distantFuture, copier.isBusy || comparer.isBusy || obsolete.count > 0 || repairs.isBusy
         else { return }
         nextTick = now + SlotHandoff.tickInterval
     }
@@ -277,7 +242,7 @@ struct SlotHandoff: Sendable {
         let owners = ring.owners(of: slot)
         guard owners.isCurrent(node), owners.isCurrent(peer), peer != node else { return }
         // The end of a damaged slot's repair compares it again.
-        guard !examining.contains(slot) else { return }
+        guard !repairs.isWaiting(slot) else { return }
         if copier.isCopying(slot) {
             comparer.add(slot, in: ring) { $0 == peer }
         } else {

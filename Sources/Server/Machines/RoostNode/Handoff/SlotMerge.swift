@@ -93,9 +93,9 @@ struct SlotMerge: Sendable {
         needed -= 1
     }
 
-    /// Goes on without those of these nodes that are leaving.
-    mutating func skip(_ gone: Set<NodeID>) {
-        for source in leaving where gone.contains(source) {
+    /// Goes on without the leaving nodes that are gone.
+    mutating func skip(_ isGone: (NodeID) -> Bool) {
+        for source in leaving where isGone(source) {
             guard let place = sources.firstIndex(of: source) else { continue }
             sources.remove(at: place)
             if place == 0 { runs = [] }

@@ -83,7 +83,7 @@ extension ReplicaMachine {
 
     private mutating func load(_ bundle: AccountBundle, of whole: Whole, into actions: inout [ShardAction]) {
         unpack(bundle, of: whole)
-        if let parts = damage[whole.slot] { forgetMessages(of: whole, where: parts.cover) }
+        if isQuarantined(whole.slot) { forgetMessages(of: whole, where: missing[whole.slot].parts.cover) }
         // Senders were told of losses before the eviction. Telling them again would load their accounts too.
         let (reports, losses): ([LossReport], [ExpiredMessages]) = (lossReports, expired)
         applyRegisters(of: whole.address, into: &actions)

@@ -27,16 +27,32 @@ extension ReplicaMachine {
     mutating func readForAuthors(_ expiring: [ExpiringInGroup], bodies: [[UInt8]?]) {
         for (message, body) in zip(expiring, bodies) {
             guard let body, let origin = MessageContent(bytes: body).header.origin else { continue }
-            for member in message.members where member != origin.author {
-                if mayNotice(origin.to, of: member) {
-                    tellAuthor(origin, lostFor: member)
-                } else if let mailbox = member.withheld {
-                    let (own, inGroup) = (NumberRuns(only: origin.number), NumberRuns(only: message.number))
-                    let twin = origin.key.twin(in: origin.to)
-                    add(LossReport(mailbox: mailbox, key: twin, reader: origin.author, numbers: inGroup))
-                    add(LossReport(mailbox: mailbox, key: origin.key, reader: origin.to, numbers: own))
-                }
-            }
+            for member in message.members { tellOrWithhold(origin, number: message.number, lostFor: member) }
+        }
+    }
+
+    /// Tells the author of a group message whose body is gone. The receipt has the group's number, on a stream of the
+    /// group that is the author's alone.
+    mutating func tellAuthor(
+        _ author: Address, ofNumber number: StreamNumber, in group: Address, lostFor member: Address
+    ) {
+        guard let id = group.group else { return }
+        let stream = StreamID(SHA256.hash64(Array(author.text.utf8)) >> 2 | 1 << 62)
+        let key = StreamKey(device: id.asDevice, stream: stream)
+        tellOrWithhold(
+            MessageOrigin(author: author, to: group, key: key, number: number), number: number, lostFor: member)
+    }
+
+    /// `number` is the group's.
+    private mutating func tellOrWithhold(_ origin: MessageOrigin, number: StreamNumber, lostFor member: Address) {
+        guard member != origin.author else { return }
+        if mayNotice(origin.to, of: member) {
+            tellAuthor(origin, lostFor: member)
+        } else if let mailbox = member.withheld {
+            let (own, inGroup) = (NumberRuns(only: origin.number), NumberRuns(only: number))
+            let twin = origin.key.twin(in: origin.to)
+            add(LossReport(mailbox: mailbox, key: twin, reader: origin.author, numbers: inGroup))
+            add(LossReport(mailbox: mailbox, key: origin.key, reader: origin.to, numbers: own))
         }
     }
 

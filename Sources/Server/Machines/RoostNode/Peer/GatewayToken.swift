@@ -19,7 +19,7 @@ public struct GatewayToken: OpaqueID {
     private static let roundBit: UInt64 = 1 << 55
     private static let inRound: UInt64 = 0xFFFF
     private static let partShift: UInt64 = 52
-    private static let lostHeadsBit: UInt64 = 1 << 51
+    private static let blindBit: UInt64 = 1 << 51
 
     /// The part of a shard that gets the answers to a token.
     enum Part: UInt64 {
@@ -47,12 +47,12 @@ public struct GatewayToken: OpaqueID {
     func first(of part: Part) -> GatewayToken { GatewayToken(rawValue | part.rawValue << GatewayToken.partShift) }
 
     /// A token of the copier, marked as that of a damaged owner.
-    func restoring(hasLostHeads: Bool) -> GatewayToken {
-        GatewayToken(first(of: .restorer).rawValue | (hasLostHeads ? GatewayToken.lostHeadsBit : 0))
+    func restoring(isBlind: Bool) -> GatewayToken {
+        GatewayToken(first(of: .restorer).rawValue | (isBlind ? GatewayToken.blindBit : 0))
     }
 
-    /// Whether the damaged owner does not know what it has lost.
-    var tellsOfLostHeads: Bool { rawValue & GatewayToken.lostHeadsBit != 0 }
+    /// Whether the damaged owner cannot name all that it has lost.
+    var isOfBlindOwner: Bool { rawValue & GatewayToken.blindBit != 0 }
 
     /// The first token of this token's round.
     var round: GatewayToken { GatewayToken(rawValue & ~GatewayToken.inRound) }

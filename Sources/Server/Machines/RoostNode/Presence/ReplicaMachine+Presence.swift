@@ -98,7 +98,7 @@ extension ReplicaMachine {
                 presence.changed.remove(user)
                 continue
             }
-            guard !quarantined.contains(watched.slot), isDue(watched, of: user, now: now),
+            guard !isQuarantined(watched.slot), isDue(watched, of: user, now: now),
                 let (state, rule) = watchedState(of: user, now: now)
             else {
                 presence.changed.insert(user)

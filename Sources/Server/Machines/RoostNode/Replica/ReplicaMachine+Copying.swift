@@ -238,8 +238,8 @@ extension ReplicaMachine {
         let marks = takeStalledMarks(of: slot)
         var records = marks.map(\.record)
         var copies = marks.map(\.logRecord)
-        if let parts = damage[slot], quarantined.contains(slot) {
-            let restored = ReplicaRecord.restored(slot, repairedParts(of: slot) + parts)
+        if isQuarantined(slot) {
+            let restored = ReplicaRecord.restored(slot, repairedParts(of: slot) + missing[slot].parts)
             records.append(restored)
             copies.append(restored.logRecord(slot: slot))
         }

@@ -52,7 +52,7 @@ extension ReplicaMachine {
         counts.idleAccounts = bundles.idle.accounts
         counts.accounts = counts.idleAccounts + counts.cachedAccounts
         (counts.loads, counts.evictions) = (cache.loads, cache.evictions)
-        counts.slotsQuarantined = quarantined.count
+        counts.slotsQuarantined = missing.quarantinedCount
     }
 
     /// When to call ``timerFired(now:wallTime:into:)`` next.

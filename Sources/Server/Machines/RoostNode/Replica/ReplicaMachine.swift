@@ -65,10 +65,6 @@ struct ReplicaMachine: Sendable {
     var work = 0
     /// The ring in use. Operations from an older version of a slot are not answered.
     var ring: RingTable?
-    /// Slots with lost log data. They report nothing until they are merged with other owners' copies.
-    var quarantined: Set<Slot> = []
-    /// Where the lost data of the quarantined slots was.
-    var damage: [Slot: [DamagedBytes]] = [:]
     var missing = MissingData()
     /// Unreadable parts whose data was copied from other owners, now or, according to the log, before a restart.
     var repairs: [Slot: RepairedParts] = [:]

@@ -4,7 +4,7 @@ import RoostRegisters
 import RoostRing
 import RoostServerCore
 
-/// Prepares an account from a backup for devices that are ahead of it. The page on restoring has the reasons.
+/// Prepares an account that has gone back in time for devices that are ahead of it. The page on restoring has the reasons.
 public enum Resumption {
     /// Changes the items of one user or group, which are in copying order. Equal arguments give an equal result.
     public static func adjust(_ items: inout [CopyItem], of whole: Address, restoration: Restoration) {
@@ -70,5 +70,13 @@ public enum Resumption {
             if case .register(key, let state) = item { return (index, state) }
         }
         return nil
+    }
+}
+
+extension RegisterState {
+    /// The same value under a higher ballot. That decides it once all owners have it.
+    func decided(above ballot: Ballot, by rounds: UInt64) -> RegisterState {
+        let higher = Ballot(round: min(ballot.round + rounds, Ballot.roundMax), proposer: accepted.proposer)
+        return RegisterState(promised: higher, accepted: higher, value: value)
     }
 }

@@ -1,6 +1,7 @@
 import RoostCore
 
-/// The backup from which a cluster was filled, or is being filled.
+/// The backup from which a cluster was filled, or is being filled. A single node also has one after a *rewind*: it has
+/// lost unknown records of its log.
 public struct Restoration: Equatable, Sendable {
     /// The steps of a restore, in their order.
     public enum Stage: UInt8, Sendable {
@@ -74,6 +75,15 @@ extension EpochRecord {
     /// The id by which clients know the cluster. Between nodes only ``clusterID`` counts, so that a survivor of the
     /// former cluster cannot take part.
     public var origin: ClusterID { restoration?.origin ?? clusterID }
+
+    /// The restoration of a single node that has lost unknown records, written at `since` or later. Groups take their
+    /// numbers from its time, so that time passes all known ones, whatever the clock says.
+    public func rewound(since: WallTime, now: WallTime) -> Restoration {
+        let known: WallTime = max(since, restoration?.restoredAt ?? 0)
+        return Restoration(
+            origin: origin, generation: restoration?.generation ?? 1, backupAt: since,
+            restoredAt: max(now, known + .seconds(1)), isUnderWay: false)
+    }
 
     func checkRestoration() throws(RingError) {
         guard let restoration else { return }

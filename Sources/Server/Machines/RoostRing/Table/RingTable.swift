@@ -12,7 +12,7 @@ public struct RingTable: Equatable, Sendable {
     public let slotCount: SlotCount
     /// The version of the formats that the cluster writes.
     public let clusterVersion: ClusterVersion
-    /// The backup that the cluster comes from; `nil` if it began empty.
+    /// The latest time that the cluster has lost; `nil` if there is none.
     public let restoration: Restoration?
     /// The cluster, which is also its region.
     public let clusterID: ClusterID
@@ -37,6 +37,9 @@ public struct RingTable: Equatable, Sendable {
         versions = record.slots.map(\.version)
         lossVersions = record.slots.map(\.lossVersion)
     }
+
+    /// Whether the cluster is a single node whose ring can tell of lost time.
+    public var canRewind: Bool { members.count == 1 && clusterVersion >= EpochRecord.restorationVersion }
 
     /// This table, followed by the slots of the other regions. ``nobody`` owns those of a region without a ring.
     public func extended(by rings: [ClusterID: RingTable]) -> RingTable {

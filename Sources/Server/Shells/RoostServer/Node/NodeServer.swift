@@ -201,9 +201,10 @@ public struct NodeServer: Sendable {
         let lossExchange = LossExchange(ledger: losses, control: control)
         let registers = ShardRegisters(shards: shards, control: control)
         let push = PushShell(pushServices, delay: settings.push.delay, registers: registers, logger: logger)
+        let rewinder = Rewinder(control: control, since: log.report.lostSince, logger: logger)
         for (shard, peers) in zip(shards, peers) {
             try await shard.loop.submit { [control] in
-                shard.join(shards, repairs: repairs, push: push) { [weak control] slot, version in
+                shard.join(shards, repairs: repairs, rewinder: rewinder, push: push) { [weak control] slot, version in
                     control?.slotMerged(slot: slot, version: version)
                 }
                 peers.join(shards, control: control)

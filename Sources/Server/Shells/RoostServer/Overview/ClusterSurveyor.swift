@@ -4,6 +4,7 @@ import RoostCore
 import RoostMembership
 import RoostOverview
 import RoostRing
+import RoostServerCore
 import RoostStorage
 import RoostTransport
 
@@ -97,8 +98,10 @@ actor ClusterSurveyor {
         (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
         if RingFile.isLost(record, beside: control.log) { view.hasLostRing = true }
         view.region = record?.region?.name
-        // A backup is noted after its end, so it does not contain its own note.
-        view.backup = record?.restoration.map { LastBackup(atMs: $0.backupAt) }
+        // A backup is noted after its end, so it does not contain its own note. A rewind comes from no backup.
+        if !losses.ledger.book.losses.contains(where: { $0.cause == DataLoss.Cause.damagedLog.rawValue }) {
+            view.backup = record?.restoration.map { LastBackup(atMs: $0.backupAt) }
+        }
         view.backupKnown = await notes.isBackupKnown
         if let restoration = record?.restoration, restoration.isUnderWay {
             view.restoringSinceMs = restoration.restoredAt

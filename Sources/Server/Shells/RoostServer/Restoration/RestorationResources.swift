@@ -81,7 +81,13 @@ struct RestorationResources: Sendable {
             guard record.clusterVersion >= EpochRecord.restorationVersion else { throw AdminRefusal.notFinalized }
             return
         }
-        if current.stage == .finished { throw AdminRefusal.restored(fromSameBackup: current.hasBackup(of: wanted)) }
+        if current.stage == .finished {
+            // A single node that has lost all its accounts has a restoration too.
+            let isSame: Bool = current.hasBackup(of: wanted)
+            guard !isSame, record.regions.isEmpty, try await isEmpty() else {
+                throw AdminRefusal.restored(fromSameBackup: isSame)
+            }
+        }
         if current.stage == .filling, !current.hasBackup(of: wanted) { throw AdminRefusal.otherBackup }
     }
 
@@ -94,16 +100,18 @@ struct RestorationResources: Sendable {
             return
         }
         guard record?.restoration?.stage != .filling else { return }
-        let closing: Restoration = record?.restoration ?? wanted.at(.closing)
-        if record?.restoration == nil {
+        let begun: Restoration? = record?.restoration?.stage == .closing ? record?.restoration : nil
+        let before: Restoration? = begun == nil ? record?.restoration : nil
+        let closing: Restoration = begun ?? wanted.at(.closing)
+        if begun == nil {
             try await awaitMembers { try await answering { $0 != .silent } }
             // The backup's list replaces theirs, so they would stay valid unseen.
             try await registers.revokeOperatorsInvitations()
-            _ = try await admin.change(.restore(from: nil, to: closing))
+            _ = try await admin.change(.restore(from: before, to: closing))
         }
         try await awaitMembers { try await answering { $0 == .answered([1]) } }
         let isStillEmpty: Bool = try await isEmpty()
-        _ = try await admin.change(.restore(from: closing, to: isStillEmpty ? wanted : nil))
+        _ = try await admin.change(.restore(from: closing, to: isStillEmpty ? wanted : before))
         guard !isStillEmpty else { return }
         _ = try await adopted()
         throw AdminRefusal.hasAccounts

@@ -438,7 +438,7 @@ final class ControlShell: @unchecked Sendable {
                     let change = try machine.change(for: request)
                     let token = takeToken()
                     changeAnswers[token] = { continuation.resume(returning: .success($0)) }
-                    logger.notice("an operator requested a change of the ring", metadata: ["change": "\(request)"])
+                    logger.notice("a change of the ring was requested", metadata: ["change": "\(request)"])
                     step { machine, actions in
                         machine.changeRequested(token: token, change, now: Clock.now, into: &actions)
                     }

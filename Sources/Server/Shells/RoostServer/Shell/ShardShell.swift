@@ -44,6 +44,7 @@ final class ShardShell: @unchecked Sendable {
     private(set) var siblings: [ShardShell] = []
     private var slotMerged: (Slot, SlotVersion) -> Void = { _, _ in }
     private var repairs: LogRepairs?
+    private var rewinder: Rewinder?
     private var push: PushShell?
     private var clients: [GatewayToken: Client] = [:]
     /// Frames that the machine has not received yet, usually those of the current read.
@@ -117,13 +118,14 @@ final class ShardShell: @unchecked Sendable {
     /// Connects the shard with all shards of the node, including itself, and with the receivers of moved and damaged
     /// slots and of news about waiting messages.
     func join(
-        _ siblings: [ShardShell], repairs: LogRepairs, push: PushShell,
+        _ siblings: [ShardShell], repairs: LogRepairs, rewinder: Rewinder, push: PushShell,
         slotMerged: @escaping (Slot, SlotVersion) -> Void
     ) {
         loop.assertInEventLoop()
         self.siblings = siblings
         self.slotMerged = slotMerged
         self.repairs = repairs
+        self.rewinder = rewinder
         self.push = push
         siblingMessages = Array(repeating: [], count: siblings.count)
         // The log can reclaim the records that the replay found dead.
@@ -252,6 +254,8 @@ final class ShardShell: @unchecked Sendable {
             repairs?.restored(slot)
         case .lost(let loss):
             repairs?.lost(loss)
+        case .rewind:
+            rewinder?.begin()
         case .checkLog:
             log.check { [self] in loop.execute { self.stepInTurn { $0.logChecked(now: Clock.now, into: &$1) } } }
         case .registerAnswer(let token, let answer):

@@ -129,6 +129,8 @@ public struct LogReplayReport: Equatable, Sendable {
     public var tornBytes = 0
     /// The unreadable parts.
     public var corruptions: [LogCorruption] = []
+    /// The begin of the oldest damaged segment, if that is known.
+    public var lostSince: WallTime?
     /// Whether damage may have lowered ``LogService/recoveredPosition``.
     public var isEndUnknown = false
 

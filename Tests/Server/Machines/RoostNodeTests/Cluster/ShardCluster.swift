@@ -65,7 +65,10 @@ struct ShardCluster {
     /// How many segments the nodes have deleted.
     private(set) var cleanings: Int = 0
     private(set) var losses: [DataLoss] = []
+    /// How often a shard has asked for a rewind.
+    private(set) var rewinds = 0
     private(set) var ring: RingTable
+    private var record: EpochRecord
     private var farRing: RingTable?
 
     /// Makes nodes that wait for ``begin()``, so that records can be put into their logs first. With
@@ -86,8 +89,8 @@ struct ShardCluster {
             ]
             farRing = RingTable(try EpochRecord.first(clusterID: other, members: [far], regions: regions))
         }
-        ring = RingTable(
-            try EpochRecord.first(clusterID: own, members: members, restoration: restoration, regions: regions))
+        record = try EpochRecord.first(clusterID: own, members: members, restoration: restoration, regions: regions)
+        ring = RingTable(record)
         leads = ids.map { _ in 0 }
         machines = ids.indices.map { node in
             (0..<shards).map { shard in
@@ -146,7 +149,7 @@ struct ShardCluster {
     }
 
     /// Restarts a node from its log. Its clients are gone.
-    mutating func restart(_ node: Int) throws {
+    mutating func restart(_ node: Int, damage: [SlotDamage] = []) throws {
         var shard = ShardMachine(node: ids[node], nodeName: "n", shard: 0, random: SeededRandom(seed: 9999))
         shard.setCache(cache)
         for (record, location) in logs[node] ?? [] {
@@ -158,7 +161,7 @@ struct ShardCluster {
                 slot: record.slot, kind: record.kind, head: record.head, bodyBytes: record.body.count, at: location,
                 readBundle: { bodies[Int($0.index)] })
         }
-        restart(node, as: [shard], damage: [])
+        restart(node, as: [shard], damage: damage)
         let id = ids[node]
         for peer in ids.indices where peer != node { act(at: peer) { $0.nodeRestarted(id, now: $1, into: &$2) } }
     }
@@ -250,8 +253,14 @@ struct ShardCluster {
 
     /// Makes records of a slot unreadable, and tells the node. A restart still replays their heads, as from an index.
     mutating func damage(_ slot: Slot, on node: Int, hasLostHeads: Bool = false, where isHit: (ReplicaRecord) -> Bool) {
+        damage([slot], on: node, hasLostHeads: hasLostHeads, where: isHit)
+    }
+
+    mutating func damage(
+        _ slots: [Slot], on node: Int, hasLostHeads: Bool = false, where isHit: (ReplicaRecord) -> Bool
+    ) {
         var parts: [DamagedBytes] = []
-        for (record, at) in logs[node, default: []] where record.slot == slot {
+        for (record, at) in logs[node, default: []] where slots.contains(record.slot) {
             guard let decoded = try? ReplicaRecord(kind: record.kind, head: record.head), isHit(decoded) else {
                 continue
             }
@@ -259,8 +268,24 @@ struct ShardCluster {
             parts.append(DamagedBytes(segment: at.segment, from: at.blockOffset, upTo: at.blockOffset + 1))
         }
         #expect(!parts.isEmpty)
-        let damage = SlotDamage(slot: slot, parts: parts, hasLostHeads: hasLostHeads)
-        act(at: node) { $0.slotsDamaged([damage], now: $1, into: &$2) }
+        let damage = slots.map { SlotDamage(slot: $0, parts: parts, hasLostHeads: hasLostHeads) }
+        act(at: node) { $0.slotsDamaged(damage, now: $1, into: &$2) }
+    }
+
+    /// Gives a single node the ring that its shell decides when a shard has asked for a rewind.
+    mutating func rewind() throws {
+        let rewound = record.rewound(since: 0, now: wallTime)
+        record = try EpochRecord.first(clusterID: record.clusterID, members: record.members, restoration: rewound)
+        let table = RingTable(record)
+        ring = table
+        act(at: 0) { $0.ringAdopted(table, now: $1, into: &$2) }
+    }
+
+    /// Restarts a node whose log has lost its last records, and tells it so for all slots.
+    mutating func loseEnd(of node: Int, keeping count: Int) throws {
+        logs[node] = Array(logs[node, default: []].prefix(count))
+        let part = DamagedBytes(segment: segment, from: .max - 1, upTo: .max)
+        try restart(node, damage: ring.slotCount.slots.map { SlotDamage(slot: $0, parts: [part]) })
     }
 
     /// Restarts a node with an empty log.
@@ -370,6 +395,7 @@ struct ShardCluster {
                 cleanings += 1
                 removeRecords(on: place.node) { $1.segment == segment }
             case .lost(let loss): losses.append(loss)
+            case .rewind: rewinds += 1
             case .freed, .merged, .restored, .checkLog: break
             }
         }

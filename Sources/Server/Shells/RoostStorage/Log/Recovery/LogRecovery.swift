@@ -57,6 +57,7 @@ struct LogRecovery {
         for survey in surveys {
             try adopt(survey, unreadable: damage[survey.name.number] ?? [], isLast: survey.name == names.last)
         }
+        log.report.lostSince = log.report.corruptions.compactMap { inventory.lengths.entries[$0.segment]?.begun }.min()
     }
 
     private mutating func noteLost() {
