@@ -86,6 +86,7 @@ struct DamagedRecordTests {
         var world = try world(nodes: 3)
         damage(1, on: 0, in: &world, hasLostHeads: true)
         damage(2, on: 1, in: &world, hasLostHeads: isOnBoth)
+        world.cluster.wait(milliseconds: 2000)
         try deleteSegmentAndRestart(&world)
         #expect(world.stored(key, for: world.bob) == [1, 2, 3])
         #expect(Set(world.cluster.losses.flatMap(\.unknownSlots)) == (isOnBoth ? [world.slot] : []))
@@ -124,6 +125,16 @@ struct DamagedRecordTests {
         world.cluster.wait(milliseconds: 3000)
         #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [0, 0])
         #expect(world.cluster.losses.first?.messages.count == 1)
+    }
+
+    @Test func `an owner with a full disk does not hold up a blind one, which then records the loss`() throws {
+        var world = try world(nodes: 2)
+        damage(3, on: 0, in: &world, hasLostHeads: true)
+        damage(2, on: 1, in: &world)
+        world.cluster.machines[1][0].setDiskFull(true)
+        world.cluster.wait(milliseconds: 1000)
+        #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [0, 1])
+        #expect(world.cluster.losses.flatMap(\.unknownSlots) == [world.slot])
     }
 
     @Test func `a loss is recorded before the end of its repair is on disk`() throws {

@@ -206,7 +206,8 @@ struct ShardLossTests {
         var actions: [ShardAction] = []
         shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions)
         #expect(actions.isEmpty && shard.counts.slotsQuarantined == 1)
-        let adopted = adopt(RingTable(one))
+        // Before version 8, a single node cannot rewind.
+        let adopted = adopt(RingTable(try .first(clusterID: one.clusterID, members: one.members, clusterVersion: 7)))
         #expect(adopted.contains(.restored(slot)) && adopted.first == report(messages: 2))
         #expect(shard.counts.slotsQuarantined == 0)
         #expect(try asks(batch(3...3)) == [.send(peer, .reply(.init(token: 9, kind: .replicated)))])

@@ -30,6 +30,8 @@ struct MissingData: Sendable {
         fileprivate(set) var isDamagedElsewhere: Bool = false
         fileprivate(set) var isBlindElsewhere: Bool = false
         var wanted: IdleAccounts?
+        /// Whether a rewind has changed the accounts.
+        var isResumed: Bool = false
         fileprivate var users: Set<Address> = []
 
         /// Whether the replica cannot name each message that it has lost.

@@ -58,11 +58,13 @@ extension ReplicaMachine {
         missing.noteDamagedOwner(of: slot, isBlind: token.isOfBlindOwner)
         // Only the owner that can name a message can record that both have lost it, so it must end first. After a
         // restart it would otherwise find the other one whole, and take the message for one that was never `sent`.
-        guard isBlind(slot) || !token.isOfBlindOwner else { return false }
+        // One that cannot end by itself answers as if it were blind.
+        let canEndFirst: Bool = !isBlind(slot) && acceptsCopies && ring?.owners(of: slot).currentCount != 1
+        if token.isOfBlindOwner, canEndFirst { return false }
         switch request.kind {
         case .pull, .pullChanges, .fetch:
             // The asker learns of this damage before it gets the answer, so whoever ends first knows of both.
-            let notice: GatewayToken = GatewayToken.shard(0).restoring(isBlind: isBlind(slot))
+            let notice: GatewayToken = GatewayToken.shard(0).restoring(isBlind: !canEndFirst)
             actions.append(
                 .send(peer, .request(.init(slot: slot, version: request.version, kind: .confirm(token: notice)))))
             return true

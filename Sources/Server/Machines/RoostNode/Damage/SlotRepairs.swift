@@ -4,17 +4,8 @@ import RoostRing
 
 /// Decides what each damaged slot of a shard needs before it answers again.
 struct SlotRepairs: Sendable {
-    /// What a slot waits for.
-    enum Stage: Sendable {
-        /// The log, to know what is missing. A single node then also waits for the ring of its rewind.
-        case examining
-        /// Its idle accounts, which a rewind may change.
-        case loading
-        /// The log's answers to these changes.
-        case logging
-    }
-
     enum Outcome: Sendable {
+        /// It waits for the log, or for the ring of a rewind.
         case waits
         /// Only the other owners can help.
         case needsCopies
@@ -28,7 +19,7 @@ struct SlotRepairs: Sendable {
     private static let loadingMax: Int = 8
 
     private let node: NodeID
-    private var waiting: OrderedDictionary<Slot, Stage> = [:]
+    private var waiting: OrderedSet<Slot> = []
     /// Heads are lost only at a start, so any later restoration than that of the first ring covers them.
     private var firstRestoration: Restoration?
     private var hasAskedForRewind: Bool = false
@@ -37,61 +28,51 @@ struct SlotRepairs: Sendable {
 
     var isBusy: Bool { !waiting.isEmpty }
 
-    func isWaiting(_ slot: Slot) -> Bool { waiting[slot] != nil }
+    func isWaiting(_ slot: Slot) -> Bool { waiting.contains(slot) }
 
     mutating func begin(with ring: RingTable) { firstRestoration = ring.restoration }
 
     /// Loads some of the wanted accounts. Removes and returns the waiting slots, which must be advanced.
-    mutating func takeWaiting(replica: inout ReplicaMachine, into actions: inout [ShardAction]) -> [(Slot, Stage)] {
-        for slot in waiting.keys.filter({ !replica.hasExamined($0) }).prefix(SlotRepairs.loadingMax) {
+    mutating func takeWaiting(replica: inout ReplicaMachine, into actions: inout [ShardAction]) -> [Slot] {
+        for slot in waiting.elements.filter({ !replica.hasExamined($0) }).prefix(SlotRepairs.loadingMax) {
             replica.loadWantedAccounts(of: slot, into: &actions)
         }
-        return exchange(&waiting, with: [:]).map { ($0.key, $0.value) }
+        return exchange(&waiting, with: []).elements
     }
 
     /// Takes a quarantined slot as far as this node can alone.
     mutating func advance(
-        _ slot: Slot, from stage: Stage, in ring: RingTable, replica: inout ReplicaMachine,
-        into actions: inout [ShardAction]
+        _ slot: Slot, in ring: RingTable, replica: inout ReplicaMachine, into actions: inout [ShardAction]
     ) -> Outcome {
-        guard replica.hasExamined(slot) else { return wait(slot, at: stage) }
-        let owners: Owners = ring.owners(of: slot)
+        guard replica.hasExamined(slot) else { return wait(slot) }
         if replica.isWholeAgain(slot) {
             replica.liftQuarantine(of: slot, into: &actions)
             return .isWhole
         }
+        let owners: Owners = ring.owners(of: slot)
         guard owners.count == 1 else { return owners.isCurrent(node) ? .needsCopies : .goesOn }
-        if replica.hasLostHeads(slot), ring.canRewind, firstRestoration?.isUnderWay != true {
-            if let next = rewind(slot, from: stage, in: ring, replica: &replica, into: &actions) {
-                return wait(slot, at: next)
-            }
-        } else {
-            replica.giveUpMissing(of: slot, hasReadAll: true, into: &actions)
-        }
+        let rewinds: Bool =
+            replica.hasLostHeads(slot) && firstRestoration?.isUnderWay != true && (ring.canRewind || hasAskedForRewind)
+        if rewinds, !rewind(slot, in: ring, replica: &replica, into: &actions) { return wait(slot) }
+        replica.giveUpMissing(of: slot, hasReadAll: true, into: &actions)
+        // A restart finds the damage again while its segment exists, and must not rewind this slot once more.
+        if rewinds { replica.endMerge(of: slot, version: ring.version(of: slot), into: &actions) }
         replica.liftQuarantine(of: slot, into: &actions)
         return .goesOn
     }
 
     /// Devices may be ahead of a single node that has lost unknown records, so it goes on as after a restore. Returns
-    /// the next stage; `nil` at the end. A crash before that finds the damage again, and begins another rewind.
+    /// whether that is on disk.
     private mutating func rewind(
-        _ slot: Slot, from stage: Stage, in ring: RingTable, replica: inout ReplicaMachine,
-        into actions: inout [ShardAction]
-    ) -> Stage? {
-        guard let restoration = ring.restoration, restoration != firstRestoration else {
-            if !exchange(&hasAskedForRewind, with: true) { actions.append(.rewind) }
-            return .examining
-        }
-        if stage == .examining, replica.wantIdleAccounts(.all, of: slot) { return .loading }
-        if stage != .logging {
-            replica.giveUpMissing(of: slot, hasReadAll: true, into: &actions)
-            replica.resumeAccounts(of: slot, after: restoration, into: &actions)
-        }
-        return replica.logResumed(slot, into: &actions) ? nil : .logging
+        _ slot: Slot, in ring: RingTable, replica: inout ReplicaMachine, into actions: inout [ShardAction]
+    ) -> Bool {
+        if !exchange(&hasAskedForRewind, with: true) { actions.append(.rewind) }
+        guard let restoration = ring.restoration, restoration != firstRestoration else { return false }
+        return replica.resumeAccounts(of: slot, after: restoration, into: &actions)
     }
 
-    private mutating func wait(_ slot: Slot, at stage: Stage) -> Outcome {
-        waiting[slot] = stage
+    private mutating func wait(_ slot: Slot) -> Outcome {
+        waiting.append(slot)
         return .waits
     }
 }

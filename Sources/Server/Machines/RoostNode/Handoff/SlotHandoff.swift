@@ -114,12 +114,11 @@ struct SlotHandoff: Sendable {
 
     /// Starts the work on a slot that this node owns or will own: repairing lost log data, or copying the owners' data.
     private mutating func start(
-        _ slot: Slot, from stage: SlotRepairs.Stage = .examining, in ring: RingTable, replica: inout ReplicaMachine,
-        into actions: inout [ShardAction]
+        _ slot: Slot, in ring: RingTable, replica: inout ReplicaMachine, into actions: inout [ShardAction]
     ) {
         let owners = ring.owners(of: slot)
         if replica.isQuarantined(slot) {
-            switch repairs.advance(slot, from: stage, in: ring, replica: &replica, into: &actions) {
+            switch repairs.advance(slot, in: ring, replica: &replica, into: &actions) {
             case .waits: return
             case .needsCopies: return copier.start(slot, .restore, in: ring, replica: &replica)
             // It has ignored the comparisons of other owners meanwhile.
@@ -141,12 +140,10 @@ struct SlotHandoff: Sendable {
         in ring: RingTable, replica: inout ReplicaMachine, into actions: inout [ShardAction]
     ) {
         let first: Int = actions.count
-        var slots: [(Slot, SlotRepairs.Stage)] = repairs.takeWaiting(replica: &replica, into: &actions)
-        slots.removeAll { copier.isCopying($0.0) }
-        slots += copier.restoring.filter(replica.isWholeAgain).map { ($0, .examining) }
-        for (slot, stage) in slots where replica.isQuarantined(slot) {
+        let waiting: [Slot] = repairs.takeWaiting(replica: &replica, into: &actions).filter { !copier.isCopying($0) }
+        for slot in waiting + copier.restoring.filter(replica.isWholeAgain) where replica.isQuarantined(slot) {
             copier.cancel(slot)
-            start(slot, from: stage, in: ring, replica: &replica, into: &actions)
+            start(slot, in: ring, replica: &replica, into: &actions)
         }
         actions.joinLosses(from: first)
     }

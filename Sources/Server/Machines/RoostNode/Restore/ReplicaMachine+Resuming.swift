@@ -2,36 +2,39 @@ import RoostConsensus
 import RoostCore
 import RoostRing
 
-/// Applies the ``Resumption`` to accounts in place. Only the single owner of a quarantined slot may do that: it decides
-/// registers without a round, so no proposer may be at work.
 extension ReplicaMachine {
-    /// All accounts of the slot must be in memory.
-    mutating func resumeAccounts(of slot: Slot, after restoration: Restoration, into actions: inout [ShardAction]) {
-        for whole in residents(of: slot) {
-            var items: [CopyItem] = addresses(of: whole).flatMap { pieces(of: $0, after: nil) }
-            Resumption.adjust(&items, of: whole, restoration: restoration)
-            _ = merge(CopyPage(items: items.compactMap(change), next: nil), of: slot, into: &actions)
-        }
-    }
-
-    /// Returns whether the log has all of that. Registers that it has refused are logged again.
-    mutating func logResumed(_ slot: Slot, into actions: inout [ShardAction]) -> Bool {
+    /// Applies the ``Resumption`` to the registers of a slot in place. Call it until it returns true: then the log has
+    /// them. Only the single owner of a quarantined slot may do that, because it decides them without a round.
+    mutating func resumeAccounts(of slot: Slot, after restoration: Restoration, into actions: inout [ShardAction])
+        -> Bool
+    {
         guard !isLoggingCopies(of: slot) else { return false }
-        let refused: [CopyItem] = users(of: slot).compactMap { key in
-            registers[key].flatMap { $0.state == $0.durable ? nil : .register(key, $0.state) }
+        let changed: [CopyItem]
+        if missing[slot].isResumed {
+            // The log has refused these.
+            changed = users(of: slot).compactMap { key in
+                registers[key].flatMap { $0.state == $0.durable ? nil : .register(key, $0.state) }
+            }
+        } else {
+            guard !wantIdleAccounts(.all, of: slot) else { return false }
+            missing[slot].isResumed = true
+            changed = residents(of: slot).flatMap { resumed($0, after: restoration) }
         }
-        _ = merge(CopyPage(items: refused, next: nil), of: slot, into: &actions)
+        _ = merge(CopyPage(items: changed, next: nil), of: slot, into: &actions)
         return !isLoggingCopies(of: slot)
     }
 
-    /// An item in the form in which it wins the merge; `nil` if it changes nothing.
-    private func change(_ item: CopyItem) -> CopyItem? {
-        switch item {
-        case .register(let key, let state):
-            let held: RegisterState = registers[key]?.state ?? RegisterState()
-            return held.value == state.value ? nil : .register(key, state.decided(above: held.promised, by: 1))
-        case .stream: return item
-        case .receipt, .lastSeen: return nil
+    /// The registers of an account that change, with ballots that win the merge.
+    private func resumed(_ whole: Address, after restoration: Restoration) -> [CopyItem] {
+        var items: [CopyItem] = addresses(of: whole).compactMap { key in
+            registers[key].map { .register(key, $0.state) }
+        }
+        Resumption.adjust(&items, of: whole, restoration: restoration)
+        return items.compactMap { item in
+            guard case .register(let key, let state) = item, case let held = registers[key]?.state ?? RegisterState(),
+                held.value != state.value
+            else { return nil }
+            return .register(key, state.decided(above: held.promised, by: 1))
         }
     }
 }

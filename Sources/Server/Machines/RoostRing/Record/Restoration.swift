@@ -76,7 +76,7 @@ extension EpochRecord {
     /// former cluster cannot take part.
     public var origin: ClusterID { restoration?.origin ?? clusterID }
 
-    /// The restoration of a single node that has lost unknown records, written at `since` or later. Groups take their
+    /// The restoration of a single node that has lost unknown records from `since` on. Groups take their
     /// numbers from its time, so that time passes all known ones, whatever the clock says.
     public func rewound(since: WallTime, now: WallTime) -> Restoration {
         let known: WallTime = max(since, restoration?.restoredAt ?? 0)

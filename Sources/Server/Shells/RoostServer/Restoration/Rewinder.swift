@@ -6,8 +6,8 @@ import Synchronization
 
 /// Tells the ring of a single node that its log has lost unknown records. The damaged slots wait for that.
 final class Rewinder: Sendable {
-    /// No segment with dead records gets older, so it stands in for a begin that the log has lost too.
-    private static let segmentAgeMax: TimeSpan = .days(7)
+    /// The cleaner moves waiting messages into new segments. Few wait for longer than this.
+    private static let waitingTime: TimeSpan = .days(30)
 
     private let control: ControlShell
     private let since: WallTime
@@ -17,7 +17,7 @@ final class Rewinder: Sendable {
     /// `since` is the begin of the oldest damaged segment, if that is known.
     init(control: ControlShell, since: WallTime?, logger: Logger) {
         (self.control, self.logger) = (control, logger)
-        self.since = since ?? Clock.wallTime - Self.segmentAgeMax
+        self.since = (since ?? Clock.wallTime) - Self.waitingTime
     }
 
     /// Only the first call counts.

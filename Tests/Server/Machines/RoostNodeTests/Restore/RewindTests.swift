@@ -62,6 +62,14 @@ struct RewindTests {
         expectNewNumbers()
     }
 
+    @Test mutating func `a restart before the damaged segment is gone begins no second rewind`() throws {
+        try world.cluster.rewind()
+        world.cluster.wait(milliseconds: 500)
+        try world.cluster.loseEnd(of: 0, keeping: .max)
+        #expect(world.cluster.rewinds == 1)
+        expectNewNumbers()
+    }
+
     @Test func `a clock that is behind still passes the known times`() throws {
         let member = Member(id: UniqueID(high: 7, low: 1), name: "n", zone: "z", address: "a:1", clientAddress: "c:1")
         let id = ClusterID(high: 3, low: 3)
