@@ -54,6 +54,7 @@ struct RewindTests {
     }
 
     @Test mutating func `a group waits until the log takes its new numbers`() throws {
+        world.cluster.wait(milliseconds: 500)
         world.cluster.setLogs(.refusing)
         try world.cluster.rewind()
         world.cluster.wait(milliseconds: 500)
