@@ -12,6 +12,7 @@ struct LossCheck: Sendable {
     private var earlyHits: [DiskIndex.Message: Int] = [:]
     private var reports: [DataLoss] = []
     private var areHeadsLost: Bool = false
+    private var areTwoBlind: Bool = false
     private var mayHaveLostNotices: Bool = false
 
     var reportCount: Int { reports.count }
@@ -43,8 +44,13 @@ struct LossCheck: Sendable {
     mutating func reported(_ loss: DataLoss) -> String? {
         guard loss.cause == .damagedLog else { return nil }
         reports.append(loss)
-        return isBeyondPromises || loss.isEmpty ? nil : "reports a loss although whole copies exist: \(loss)"
+        let isDoubt: Bool = areTwoBlind && loss.messages.isEmpty && loss.accounts.isEmpty
+        return isBeyondPromises || isDoubt ? nil : "reports a loss although whole copies exist: \(loss)"
     }
+
+    /// A start has met repaired damage again, without its heads, while another node is harmed. Neither of them can
+    /// know that nothing is lost.
+    mutating func blindedTogether() { areTwoBlind = true }
 
     func isReported(account: Address, in slot: Slot) -> Bool {
         reports.contains { $0.accounts.contains(account) || $0.unknownSlots.contains(slot) }

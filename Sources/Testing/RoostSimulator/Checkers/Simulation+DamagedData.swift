@@ -39,8 +39,8 @@ extension Simulation {
         homeRing(of: address).map { $0.owners(of: $0.slot(of: address)).current.compactMap { places[$0] } } ?? []
     }
 
-    private func hasWholeCopy(of message: DiskIndex.Message) -> Bool {
-        currentOwners(of: message.recipient).contains { nodes[$0].disk.holdsWhole(message) }
+    private func hasWholeCopy(of message: DiskIndex.Message, except index: Int? = nil) -> Bool {
+        currentOwners(of: message.recipient).contains { $0 != index && nodes[$0].disk.holdsWhole(message) }
     }
 
     // MARK: Damage
@@ -54,7 +54,7 @@ extension Simulation {
     mutating func noteHits(on hit: [WaitingMessage], of index: Int) {
         let isChanging: Bool = epochs[region(of: index)].record?.isAtRest == false
         for waiting in hit {
-            let wasLast: Bool = !hasWholeCopy(of: waiting.message)
+            let wasLast: Bool = !hasWholeCopy(of: waiting.message, except: index)
             losses.hit(waiting.message, isSent: waiting.isSent, wasLastCopy: wasLast, isRingChanging: isChanging)
             guard waiting.isSent, currentOwners(of: waiting.message.recipient).contains(index) else { continue }
             repairs.owe(waiting.message, on: index)

@@ -65,6 +65,13 @@ extension Simulation {
             saying: "n\(index)'s disk damages segment \(injury.segment), \(injury.kind) \(injury.ranges): "
                 + "\(injury.records.map { Simulation.text($0.record) })")
         let held: [WaitingMessage] = waitingMessages.filter { node.disk.holdsWhole($0.message) }
+        // A cancelled eviction leaves a second copy, of which the running node knows nothing.
+        let used: [DiskIndex.Message] = injury.records.compactMap { stored in
+            guard case .message(let head) = stored.record.contents?.record,
+                node.shard.isLive(.message(head), at: stored.location)
+            else { return nil }
+            return DiskIndex.Message(recipient: head.recipient, key: head.key, number: head.number)
+        }
         let facts = DiskFacts(node.disk.log)
         node.disk.rotten.insert(injury.segment)
         do throws(LogError) {
@@ -73,7 +80,7 @@ extension Simulation {
             return violate(.log, "n\(index) cannot scan its damaged log: \(error)")
         }
         record.injuries += 1
-        noteHits(on: held.filter { !node.disk.holdsWhole($0.message) }, of: index)
+        noteHits(on: held.filter { !node.disk.holdsWhole($0.message) || used.contains($0.message) }, of: index)
         noteDebts(after: injury, had: facts, on: index)
         checkKept("n\(index)'s disk has damaged segment \(injury.segment)")
         if damageRandom.below(3) == 0 { crash(index) } else { beginPass(on: index) }

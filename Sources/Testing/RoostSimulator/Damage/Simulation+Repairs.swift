@@ -61,6 +61,7 @@ extension Simulation {
         node.disk.damage = DamageIndex()
         if node.foreignDirectory != .olderState { node.disk.damagedSlots = [] }
         if corruptions.contains(where: \.hasLostHeads) {
+            if nodes.contains(where: { $0.index != index && $0.isHarmed }) { losses.blindedTogether() }
             repairs.headsLost(on: index)
             losses.headsLost()
         }

@@ -17,6 +17,8 @@ extension SimulationOptions {
         guard nodes == 1 || random.below(3) == 0 else { return }
         (ruins, bitRots) = (bitRots, 0)
         (wipes, restores, clones, lostMajorities) = (0, 0, 0, 0)
+        // Two owners that have lost unknown records leave gaps, which the default closes only after the run.
+        if nodes > 1 { gapSeconds = 300 }
         keepOnlyChats()
     }
 

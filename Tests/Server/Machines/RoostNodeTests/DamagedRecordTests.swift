@@ -159,6 +159,17 @@ struct DamagedRecordTests {
         #expect(receipts.first?.expired.runs.map { [$0.from, $0.upTo] } == [[2, 2]])
     }
 
+    @Test func `no new bundle hides a damaged one before the repair is over`() throws {
+        var world = try world(nodes: 3, isIdle: true)
+        world.cluster.setLinks(of: 1, areUp: false)
+        world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }
+        world.cluster.logged[0] = []
+        world.cluster.wait(milliseconds: 8000)
+        let isIdle = world.cluster.machines[0][0].isIdle(Address(world.bob), in: world.slot)
+        #expect(world.counts.slotsQuarantined == 1 && !isIdle)
+        #expect(world.cluster.logged[0]?.contains { if case .bundle = $0 { true } else { false } } == false)
+    }
+
     @Test func `a single owner names the account of a damaged bundle`() throws {
         var world = try world(nodes: 1, isIdle: true)
         world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }

@@ -56,7 +56,15 @@ struct MissingData: Sendable {
         slots[slot]?.users.insert(message.user.whole)
     }
 
-    /// Whether an account must stay in memory, where the repair looks for its messages.
+    /// Returns the accounts whose bundles are unreadable, which must stay in memory from now on.
+    mutating func keepAccounts(of slot: Slot) -> [Address] {
+        let accounts: [Address] = self[slot].accounts
+        slots[slot]?.users.formUnion(accounts)
+        return accounts
+    }
+
+    /// Whether an account must stay in memory. The repair looks for its messages there. And a new bundle, logged or
+    /// copied, would supersede the damaged records, so that a restart would find nothing missing.
     func needs(_ whole: Whole) -> Bool {
         slots[whole.slot].map { $0.wanted != nil || $0.users.contains(whole.address) } ?? false
     }

@@ -45,6 +45,7 @@ extension ReplicaMachine {
             return false
         }
         missing[slot].parts += parts
+        for whole in missing.keepAccounts(of: slot) where bundles[whole, in: slot] == nil { enter(whole, of: slot) }
         return true
     }
 
