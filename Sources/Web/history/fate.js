@@ -10,6 +10,7 @@ import { ticks } from "../session/outbound-stream.js";
  * @property {{ reader: string, state: number, wasLost: boolean, isNew: boolean }[]} reports The highest report of each
  *     reader. `isNew`: a new identity became known after the message was sent.
  * @property {boolean} isInGroup
+ * @property {boolean} isDestroyed A damaged disk has destroyed this message of a group.
  * @property {boolean} hasExpired It has a lifetime that has ended.
  * @property {boolean} isAccountDeleted The nodes have said that the account to which it went is gone. No receipt does.
  */
@@ -29,11 +30,11 @@ import { ticks } from "../session/outbound-stream.js";
  * @param {number} shown
  * @returns {{ tick: number, loss?: Loss }}
  */
-export function markOf({ receipts, dropped, reports, isInGroup, hasExpired, isAccountDeleted }, shown) {
+export function markOf({ receipts, dropped, reports, isInGroup, isDestroyed, hasExpired, isAccountDeleted }, shown) {
     const lost = reports.filter(({ state, isNew }) => state === states.lost || (state === states.waiting && isNew));
     const readers = [...new Set([...dropped, ...lost.map(({ reader }) => reader)])].sort();
     if (dropped.length > 0) {
-        const other = isInGroup ? "leftOut" : isAccountDeleted ? "accountDeleted" : "dropped";
+        const other = isInGroup && !isDestroyed ? "leftOut" : isAccountDeleted ? "accountDeleted" : "dropped";
         return { tick: ticks.sent, loss: { reason: hasExpired ? "expired" : other, readers } };
     }
     if (lost.length > 0) {

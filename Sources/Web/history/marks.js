@@ -62,7 +62,7 @@ export class Marks {
         }
         if (tick !== before || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
             await this.#changes.put({ ...entry, tick, loss });
-            if (loss?.reason !== "dropped") return;
+            if (loss?.reason !== "dropped" || name.startsWith("~")) return;
             // The receipt is the same for a deleted account and for a damaged disk.
             const { upToMs = 0, count = 0 } = chat.doubt ?? {};
             chat.doubt = { upToMs: Math.max(upToMs, entry.atMs), count: count + 1 };
@@ -109,7 +109,12 @@ export class Marks {
         for (const [from, upTo] of [...added, ...risen].filter(([from, upTo]) => from <= upTo)) {
             for (const entry of await this.#sentOn(device, stream, [from, upTo])) await this.settle(entry);
         }
-        if (added.length > 0) await this.#recall(({ origin }) => origin?.[0] === device && origin?.[1] === stream);
+        if (added.length === 0) return;
+        await this.#recall(({ origin }) => origin?.[0] === device && origin?.[1] === stream);
+        // The receipt for a destroyed message names the group as its device, and has the group's number.
+        for (const key of await this.#ownKeys(`~${BigInt(device).toString(16).padStart(16, "0")}`, unreadMax)) {
+            await this.settle(await result(this.#entries.get(key)));
+        }
     }
 
     /** @param {any} receipt A frame's `groupReceipt`. A message has a tick when all members have come so far. */
@@ -242,13 +247,23 @@ export class Marks {
             const report = reader !== this.#user && known.get(message);
             return report ? { ...report, reader, isNew: key <= (chat.identities?.get(reader) ?? 0) } : [];
         });
+        const destroyed = isInGroup && received ? await this.#destroyedFor(name, received[2]) : [];
         return {
             receipts: n <= (read ?? 0) ? ticks.read : n <= (delivered ?? 0) ? ticks.delivered : ticks.sent,
             dropped: [...receipts].flatMap(([reader, { dropped }]) =>
-                ((isInGroup || reader === name) && dropped.some(isDropped) ? reader : [])),
-            reports, isInGroup, isAccountDeleted: atMs <= (chat.deletedUpToMs ?? 0),
+                ((isInGroup || reader === name) && dropped.some(isDropped) ? reader : [])).concat(destroyed),
+            reports, isInGroup, isDestroyed: destroyed.length > 0, isAccountDeleted: atMs <= (chat.deletedUpToMs ?? 0),
             hasExpired: !!lifetimeS && (type === "gone" || Date.now() + slackMs >= (endsAtMs ?? 0)),
         };
+    }
+
+    /** @param {string} group @param {number} n @returns {Promise<string[]>} The members who will not get it. */
+    async #destroyedFor(group, n) {
+        const first = ["receipts", `${BigInt(`0x${group.slice(1)}`)}`];
+        /** @type {Receipts[]} */
+        const all = await result(this.#store.getAll(IDBKeyRange.bound(first, [...first, []])));
+        return all.flatMap((receipts) => [...receipts]).flatMap(([reader, { dropped }]) =>
+            (dropped.some(([from, upTo]) => from <= n && n <= upTo) ? reader : []));
     }
 
     /** @param {string} device @param {string} stream @param {number[]} numbers @returns {Promise<Entry[]>} */

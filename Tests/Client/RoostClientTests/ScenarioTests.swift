@@ -97,8 +97,9 @@ private final class ScenarioDevice {
         case "receipt" where chat == TestHistory.group:
             try history.receive(GroupProgress(delivered: [number(rest[0])], read: [number(rest[1])]), in: chat)
         case "receipt": try history.receive(receipt(of: chat, number(rest[0]), number(rest[1])))
-        case "dropped":
+        case "dropped", "destroyed":
             var receipt = try receipt(of: rest[0], 0, 0)
+            if event == "destroyed" { receipt.key = StreamKey(device: 0x5f0c_2a91_d3e4_b687, stream: 77) }
             receipt.expired = NumberRuns([try #require(NumberRuns.Run(from: number(rest[1]), upTo: number(rest[2])))])
             try history.receive(receipt)
         case "ask": asked = try DeletedReaders(history).doubts().first { $0.reader == chat }

@@ -80,6 +80,10 @@ class ScenarioDevice {
                 return [{ type: "groupReceipt", receipt: { group, members: 3, delivered, read } }];
             }
             case "dropped": return receipt({ reader: a, expired: [{ from: b, upTo: Number(c) }] });
+            case "destroyed": {
+                const expired = [{ from: b, upTo: Number(c) }];
+                return receipt({ reader: a, device: `${0x5f0c2a91d3e4b687n}`, stream: "77", expired });
+            }
             case "ask":
                 this.asked = (await this.chat(chat))?.doubt;
                 return [];

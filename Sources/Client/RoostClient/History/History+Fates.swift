@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import RoostCore
 import RoostDevice
 import RoostEncryption
 
@@ -22,7 +23,9 @@ extension History {
         let shown = [Fate.Tick.delivered, .read].first { Message.Status($0).rawValue == row["status"] as Int }
         let mark = fate.mark(after: shown ?? .sent)
         guard try show(mark, on: id) else { return }
-        if case .lost(.dropped, _) = mark { try DeletedReaders(self).doubt(row["conversation"], at: row["time"]) }
+        if case .lost(.dropped, _) = mark, !fate.isInGroup {
+            try DeletedReaders(self).doubt(row["conversation"], at: row["time"])
+        }
         if !isNew { try report(id, as: RoostClient.Event.tick) }
     }
 
@@ -80,6 +83,14 @@ extension History {
             "SELECT reader FROM dropped WHERE sentOn = ? AND ? BETWEEN first AND last",
             [row["sentOn"] as String?, row["sentNumber"] as Int64?])
         fate.dropped = Set(dropped.map { $0[0] as String }.filter { fate.isInGroup || $0 == conversation })
+        if fate.isInGroup, let group = Address(conversation)?.group {
+            // The receipt for a destroyed message names the group as its device, and has the group's number.
+            let destroyed = try rows(
+                "SELECT reader FROM dropped WHERE sentOn > ? AND sentOn < ? AND ? BETWEEN first AND last",
+                ["\(group.asDevice):", "\(group.asDevice);", row["originNumber"] as Int64?])
+            fate.isDestroyed = !destroyed.isEmpty
+            fate.dropped.formUnion(destroyed.map { $0[0] as String })
+        }
         if !fate.dropped.isEmpty {
             fate.isAccountDeleted = try DeletedReaders(self).isDeleted(conversation, at: row["time"])
         }

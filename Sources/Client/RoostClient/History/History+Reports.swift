@@ -62,6 +62,10 @@ extension History {
         let sql = "INSERT INTO dropped VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET last = ?4 WHERE last < ?4"
         guard try run(sql, [key.column, reader] + range) > 0 else { return }
         try settle(where: "sentOn = ? AND sentNumber BETWEEN ? AND ?", [key.column] + range)
+        let destroyed = try self.numbers(
+            "SELECT id FROM message WHERE conversation = ? AND status IS NOT NULL AND originNumber BETWEEN ? AND ?",
+            [Address(group: GroupID(key.device.rawValue)).text] + range)
+        for id in destroyed.sorted() { try settle(id) }
     }
 
     /// Shows a new identity in each conversation with its person. What they could not open so far is lost.

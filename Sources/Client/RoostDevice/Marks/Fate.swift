@@ -51,6 +51,8 @@ public struct Fate: Equatable, Sendable {
     public var newIdentities: Set<String> = []
     /// Whether the message went to a group.
     public var isInGroup = false
+    /// Whether a damaged disk has destroyed the message of a group.
+    public var isDestroyed = false
     /// Whether the message has a lifetime that has ended.
     public var hasExpired = false
     /// Whether the nodes have said that the account to which the message went is gone. No receipt says that.
@@ -64,7 +66,7 @@ public struct Fate: Equatable, Sendable {
         let lost = reports.filter { $1 == .lost || $1 == .waiting && newIdentities.contains($0) }.keys
         let readers = dropped.union(lost).sorted()
         if !dropped.isEmpty {
-            let other: Reason = isInGroup ? .leftOut : isAccountDeleted ? .accountDeleted : .dropped
+            let other: Reason = isInGroup && !isDestroyed ? .leftOut : isAccountDeleted ? .accountDeleted : .dropped
             return .lost(hasExpired ? .expired : other, readers: readers)
         }
         if !lost.isEmpty {
