@@ -112,9 +112,18 @@ export class Marks {
         if (added.length === 0) return;
         await this.#recall(({ origin }) => origin?.[0] === device && origin?.[1] === stream);
         // The receipt for a destroyed message names the group as its device, and has the group's number.
-        for (const key of await this.#ownKeys(`~${BigInt(device).toString(16).padStart(16, "0")}`, unreadMax)) {
-            await this.settle(await result(this.#entries.get(key)));
-        }
+        const group = `~${BigInt(device).toString(16).padStart(16, "0")}`;
+        const lowestAdded = Math.min(...added.map(([from]) => from));
+        /** @type {Entry[]} */
+        const destroyed = [];
+        await walk(this.#entries.index("chat").openCursor(IDBKeyRange.bound([group, 0], [group, Infinity]), "prev"),
+            (entry) => {
+                const n = entry.received?.[2] ?? Infinity;
+                if (added.some((run) => covers(run, [n, n]))) destroyed.push(entry);
+                // An own message takes its place in the chat before it has its number. The next tick settles the rest.
+                return n >= lowestAdded - 64;
+            });
+        for (const entry of destroyed) await this.settle(entry);
     }
 
     /** @param {any} receipt A frame's `groupReceipt`. A message has a tick when all members have come so far. */
@@ -234,7 +243,7 @@ export class Marks {
     }
 
     /** @param {Entry} entry @returns {Promise<import("./fate.js").Fate>} */
-    async #fateOf({ key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type, atMs }) {
+    async #fateOf({ key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type, atMs, loss }) {
         const isInGroup = name.startsWith("~");
         const chat = await this.#changes.chat(name);
         const receipts = origin ? await this.#receiptsOf(origin[0], origin[1]) : new Map();
@@ -253,7 +262,9 @@ export class Marks {
             dropped: [...receipts].flatMap(([reader, { dropped }]) =>
                 ((isInGroup || reader === name) && dropped.some(isDropped) ? reader : [])).concat(destroyed),
             reports, isInGroup, isDestroyed: destroyed.length > 0, isAccountDeleted: atMs <= (chat.deletedUpToMs ?? 0),
-            hasExpired: !!lifetimeS && (type === "gone" || Date.now() + slackMs >= (endsAtMs ?? 0)),
+            // What was lost for another reason has not expired since.
+            hasExpired: loss ? loss.reason === "expired"
+                : !!lifetimeS && (type === "gone" || Date.now() + slackMs >= (endsAtMs ?? 0)),
         };
     }
 

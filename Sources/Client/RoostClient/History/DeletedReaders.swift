@@ -69,11 +69,12 @@ package struct DeletedReaders {
         try history.value(Doubt.self, named: "doubt \(reader)")
     }
 
-    /// The query for the messages with this loss. The conversations are named so that the index finds them.
+    /// The query for the messages with this loss. The conversations are named so that the index finds them. An imported
+    /// message has no stream, so its mark cannot be derived again.
     private static func lost(_ reason: RoostClient.Message.Loss.Reason) -> String {
         """
         SELECT id, conversation, time FROM message
-        WHERE conversation IN (SELECT id FROM conversation) AND status IS NOT NULL
+        WHERE conversation IN (SELECT id FROM conversation) AND status IS NOT NULL AND sentOn IS NOT NULL
         AND status = \(RoostClient.Message.Status.failed.rawValue) AND instr(loss, '"reason":"\(reason.rawValue)"')
         """
     }

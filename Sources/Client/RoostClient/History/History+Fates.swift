@@ -20,6 +20,8 @@ extension History {
         guard let row = try rows(sql, [id, Message.Status.read.rawValue]).first else { return }
         var fate = try fate(of: row)
         fate.receipts = try tick(in: row["conversation"], row["origin"], row["originNumber"])
+        // What was lost for another reason has not expired since.
+        if row["status"] as Int == Message.Status.failed.rawValue { fate.hasExpired = false }
         let shown = [Fate.Tick.delivered, .read].first { Message.Status($0).rawValue == row["status"] as Int }
         let mark = fate.mark(after: shown ?? .sent)
         guard try show(mark, on: id) else { return }

@@ -91,7 +91,10 @@ actor SpoolWorker {
         do {
             batches[entry.name] = try entry.batch()
         } catch {
-            try entry.setEnd(.init(failure: "this device cannot read what it has kept: send it again"))
+            // The outbox has its own copy of what was submitted, and sends that.
+            if submitted[entry.name] == nil {
+                try entry.setEnd(.init(failure: "this device cannot read what it has kept: send it again"))
+            }
         }
         return batches[entry.name]
     }
