@@ -1,6 +1,7 @@
 """What the next holder of a lost name inherits, and what a holder who gets the name back keeps."""
 
 import concurrent.futures
+import itertools
 import json
 import shutil
 
@@ -11,6 +12,7 @@ from harness.http_client import request
 from harness.operating import run
 from harness.regions import peer_address, wait_until_linked
 from operators.damage import segments
+from operators.damage.servers import admin, eventually
 from operators.restoring.case import OPTIONS
 from operators.test_losses import losses, open_loss, operate, sign_up, start
 from push.device import Device, frame
@@ -231,3 +233,32 @@ def test_a_lost_name_leaves_the_groups_and_contacts_of_other_regions(start_clust
     assert priya.request("GET", "/v1/contacts") == {"contacts": []}
     stranger = join(asia, LOST)
     assert (groups(stranger), waiting(stranger)) == (set(), [])
+
+
+def test_a_stranger_inherits_nothing_of_an_account_that_went_with_its_owners(start_cluster):
+    node, *others = start_cluster(4, OPTIONS, 8).nodes
+
+    def person(is_kept):
+        for name in (f"{'kept' if is_kept else 'lost'}{number}" for number in itertools.count()):
+            device = join(node, name)
+            if ("n0" in admin(node, f"user?user={name}")["owners"]) == is_kept:
+                return name, device
+
+    def is_at_rest(group):
+        assert not admin(node, f"group?group={group}")["underWay"]
+
+    def is_accepted():
+        assert [loss["cause"] for loss in losses(node)["accepted"]][-1:] == ["lostOwners"]
+        assert not losses(node)["losses"]
+
+    (kept, alice), (lost, _) = person(is_kept=True), person(is_kept=False)
+    made = (create(alice, lost) for _ in itertools.count())
+    group = next(each for each in made if "n0" in admin(node, f"group?group={each}")["owners"])
+    eventually(is_at_rest, group)
+    for other in others:
+        other.kill()
+    eventually(operate, node, "forget", "n1", "n2", "n3", "--accept-loss", "--yes")
+    eventually(is_accepted)
+    stranger = join(node, lost)
+    alice.send(group)
+    assert (members(alice, group), waiting(stranger)) == ({kept: True}, [])

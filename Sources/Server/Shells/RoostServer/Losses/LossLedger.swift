@@ -24,8 +24,6 @@ final class LossLedger: Sendable {
         var saved: LossBook?
         /// The book to which the folder `damaged` fits; `nil` if that is not known.
         var tidied: LossBook?
-        /// The last loss of owners in this run, with the lists that the book drops.
-        var ofOwners: Loss?
         /// What has failed since its last success. Each is logged once, because it is tried again and again.
         var failures: [Job: StorageError] = [:]
     }
@@ -44,8 +42,6 @@ final class LossLedger: Sendable {
     }
 
     private static let fileName: String = "losses"
-    /// Reports of lost owners within this time belong to one command.
-    private static let commandSpan = TimeSpan.seconds(600)
 
     private let directory: DataDirectory
     private let node: String
@@ -94,13 +90,9 @@ final class LossLedger: Sendable {
     }
 
     /// Puts a loss into the book, where it shows at once. It does not wait for the disk.
-    /// - Returns: what to pass to ``store(_:)``; `nil` if nothing has to wait for the disk.
+    /// - Returns: what to pass to ``store(_:)``; `nil` if nothing is lost.
     func note(_ loss: DataLoss, keeping paths: [String] = []) -> Report? {
         guard !loss.isEmpty else { return nil }
-        guard loss.cause != .lostOwners else {
-            recordAccepted(loss)
-            return nil
-        }
         let before: LossBook.Versions = book.versions
         let entry: Loss = edit { $0.record(LostData(loss), in: newLoss(loss.cause.rawValue)) }
         if before[entry.key] == nil {
@@ -147,20 +139,6 @@ final class LossLedger: Sendable {
         return await withCheckedContinuation { waiter in
             disk.async { waiter.resume(returning: self.writeAll()) }
         }
-    }
-
-    private func recordAccepted(_ loss: DataLoss) {
-        let new: Loss = newLoss(loss.cause.rawValue)
-        var entry: Loss = state.withLock { state in
-            var entry: Loss = new
-            if let last = state.ofOwners, new.foundAtMs.since(last.foundAtMs) < Self.commandSpan { entry = last }
-            entry.add(LostData(loss), at: new.foundAtMs)
-            state.ofOwners = entry
-            return entry
-        }
-        entry.accept(at: new.foundAtMs)
-        // Nobody waits for history, so the next ``save()`` stores it.
-        edit { $0.take(entry) }
     }
 
     /// Runs on `disk`.

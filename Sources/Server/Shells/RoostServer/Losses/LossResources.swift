@@ -1,8 +1,11 @@
 import HTTPTypes
 import Hummingbird
+import Logging
 import RoostControl
 import RoostCore
+import RoostMembership
 import RoostOverview
+import RoostServerCore
 import RoostTransport
 
 /// The answer of `GET /admin/v1/losses`.
@@ -45,6 +48,9 @@ struct LossResources: Sendable {
         let ids: [String]
     }
 
+    private static let pauseMin: Duration = .seconds(1)
+    private static let pauseMax: Duration = .seconds(60)
+
     let exchange: LossExchange
     let accounts: LostAccounts
 
@@ -54,6 +60,28 @@ struct LossResources: Sendable {
             try await AdminResources.refusing {
                 let body: Acceptance = try await AdminResources.body(Acceptance.self, of: request, context)
                 return AdminResources.json(try await accept(body.ids))
+            }
+        }
+    }
+
+    /// Accepts what this node has lost to `roost forget --accept-loss`, until the task is cancelled. The operator has
+    /// agreed to that already, but its names must be settled before they open.
+    func acceptLostOwners(logger: Logger) -> Task<Void, any Error> {
+        Task {
+            var pause: Duration = Self.pauseMin
+            while true {
+                try await Task.sleep(for: pause)
+                let own: [Loss] = exchange.ledger.book.open.filter {
+                    $0.cause == DataLoss.Cause.lostOwners.rawValue && $0.nodeID == exchange.control.local.id.description
+                }
+                do {
+                    if !own.isEmpty { _ = try await accept(own.map(\.id)) }
+                    pause = Self.pauseMin
+                } catch {
+                    pause = min(pause * 2, Self.pauseMax)
+                    let reason: String = (error as? AdminRefusal)?.text ?? "\(error)"
+                    logger.warning("the loss of owners stays open: trying again", metadata: ["error": "\(reason)"])
+                }
             }
         }
     }

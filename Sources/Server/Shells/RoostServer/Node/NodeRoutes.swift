@@ -36,7 +36,6 @@ struct NodeRoutes {
         admission.onCreated = accounts.noteCreation
         admission.hasRoom = { await control.hasRoomForAccounts() }
         admission.isLost = LostNames(losses).contains
-        sharingLosses = losses.start()
         measuring = control.watchMemory(limitBytes: settings.memoryLimitBytes)
 
         let files = RegionalMedia(media, control: control)
@@ -66,7 +65,9 @@ struct NodeRoutes {
         ).add(to: admin)
         GroupAdminResources(registers: registers).add(to: admin)
         let lostAccounts = LostAccounts(admission: admission, mailboxes: mailboxes, control: control)
-        LossResources(exchange: losses, accounts: lostAccounts).add(to: admin)
+        let lossResources = LossResources(exchange: losses, accounts: lostAccounts)
+        lossResources.add(to: admin)
+        sharingLosses = losses.start() + [lossResources.acceptLostOwners(logger: logger)]
         SettingsResources(settings: settings).add(to: admin)
         AdmissionAdminResources(
             admission: admission, members: KnownReleases(control: control), directory: accounts,
