@@ -224,3 +224,19 @@ def test_the_only_copy_is_damaged_and_its_node_can_still_leave(roost, start_clus
     wait_for("the end of the removed node", lambda: old.process.poll() == 0)
     assert whole.is_whole_at(new) and lost_files(new) == {lost.id}
     assert lost.get(new).status == 404
+
+
+def test_a_node_stays_while_it_cannot_open_the_only_copy(roost, start_cluster):
+    cluster = start_cluster(1, slots=8)
+    (old,) = cluster.nodes
+    (file,) = everywhere([old], 1)
+    old.kill()
+    aside = file.path(old).rename(old.folder / "aside")
+    file.path(old).symlink_to(file.path(old).name)
+    start(old)
+    new = grow(roost, cluster)
+    run(roost, "remove", "n0", "--yes", "--data", new.folder / "data")
+    wait_for("the handoff", lambda: "waiting for other nodes to copy files" in (old.folder / "log").read_text())
+    aside.replace(file.path(old))
+    wait_for("the end of the removed node", lambda: old.process.poll() == 0)
+    assert file.is_whole_at(new)

@@ -48,6 +48,13 @@ struct FileHandoff {
         }
     }
 
+    /// Whether a file without a listing does not exist. A listing is also missing if the disk refuses to read it.
+    private func isGone(_ file: FileID) async -> Bool {
+        var pace: CheckPace = .brisk
+        guard case .done(nil) = await store.examine(file, at: &pace) else { return false }
+        return store.fault(of: file) == nil && store.withIndex { $0[file] == nil }
+    }
+
     /// Offers files until an owner is busy. Returns those that may not be on a majority yet.
     private func offer(_ files: [FileID]) async -> [FileID] {
         var pending: [FileID] = []
@@ -57,7 +64,7 @@ struct FileHandoff {
             // A damaged file waits until the owners have it, or its loss is recorded.
             guard fault?.isLost != true else { continue }
             guard let listing = found else {
-                if fault != nil || store.withIndex({ $0[file] != nil }) { pending.append(file) }
+                if await !isGone(file) { pending.append(file) }
                 continue
             }
             // If the bytes are in a bucket, the owners still need the record.

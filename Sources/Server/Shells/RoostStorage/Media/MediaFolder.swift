@@ -124,8 +124,14 @@ struct MediaFolder: Sendable {
 
     /// The files with bytes or a record in one of the 256 folders. A file with both appears twice.
     func listing(_ index: Int) throws(StorageError) -> [FileID] {
-        guard files.exists(directory(index)) else { return [] }
-        return try files.names(in: directory(index)).compactMap { name in
+        let names: [String]
+        do throws(StorageError) {
+            names = try files.names(in: directory(index))
+        } catch {
+            guard case .system(_, _, ENOENT) = error else { throw error }
+            return []
+        }
+        return names.compactMap { name in
             let isRecord: Bool = name.hasSuffix(MediaFolder.recordSuffix)
             return MediaFolder.file(named: name.dropLast(isRecord ? MediaFolder.recordSuffix.utf8.count : 0))
         }
