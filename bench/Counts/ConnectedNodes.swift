@@ -189,7 +189,8 @@ final class ConnectedNodes {
                 delivered = message.number
                 unacknowledged = (message.key, message.number)
             case .frame(_, .error(let error)): preconditionFailure("refused: \(error)")
-            case .frame, .close, .read, .freed, .cleaned, .merged, .restored, .lost, .rewind, .checkLog, .registerAnswer,
+            case .frame, .close, .read, .freed, .cleaned, .merged, .restored, .lost, .rewind, .checkLog,
+                .registerAnswer,
                 .mailboxAnswer:
                 break
             }

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostRegisters
+import RoostRing
 import RoostServerCore
 
 /// A shard's instructions to its shell, which carries them out in order.
@@ -27,9 +28,9 @@ public enum ShardAction: Equatable, Sendable {
     /// No owner has a whole copy of this data. Record that on disk before the later appends, which make the shard
     /// forget it.
     indirect case lost(DataLoss)
-    /// This single node has lost unknown records: give the ring the restoration of
-    /// `EpochRecord.rewound(since:now:)`. Do that once for each start, however many shards ask.
-    case rewind
+    /// This single node has lost unknown records: replace this restoration of the ring by that of
+    /// `EpochRecord.rewound(since:now:)`. Each shard repeats it until its ring has another one.
+    indirect case rewind(from: Restoration?)
     /// Read the whole log from the disk, report its damage with `slotsDamaged`, and then answer with `logChecked`.
     case checkLog
     /// The answer to a register request.

@@ -12,7 +12,8 @@ struct LossCheck: Sendable {
     private var earlyHits: [DiskIndex.Message: Int] = [:]
     private var reports: [DataLoss] = []
     private var areHeadsLost: Bool = false
-    private var areTwoBlind: Bool = false
+    /// Slots in which two owners may have been blind at once.
+    private var doubted: Set<Slot> = []
     private var mayHaveLostNotices: Bool = false
 
     var reportCount: Int { reports.count }
@@ -44,13 +45,13 @@ struct LossCheck: Sendable {
     mutating func reported(_ loss: DataLoss) -> String? {
         guard loss.cause == .damagedLog else { return nil }
         reports.append(loss)
-        let isDoubt: Bool = areTwoBlind && loss.messages.isEmpty && loss.accounts.isEmpty
+        let isDoubt: Bool = doubted.isSuperset(of: loss.unknownSlots) && loss.messages.isEmpty && loss.accounts.isEmpty
         return isBeyondPromises || isDoubt ? nil : "reports a loss although whole copies exist: \(loss)"
     }
 
-    /// A start has met repaired damage again, without its heads, while another node is harmed. Neither of them can
-    /// know that nothing is lost.
-    mutating func blindedTogether() { areTwoBlind = true }
+    /// A start has met repaired damage again, without its heads, while another owner repairs the same slots. Neither
+    /// of them can know that nothing is lost.
+    mutating func blindedTogether(in slots: Set<Slot>) { doubted.formUnion(slots) }
 
     func isReported(account: Address, in slot: Slot) -> Bool {
         reports.contains { $0.accounts.contains(account) || $0.unknownSlots.contains(slot) }

@@ -341,8 +341,8 @@ extension Simulation {
             restored(slot, on: index)
         case .lost(let loss):
             lost(loss, on: index)
-        case .rewind:
-            rewind(index)
+        case .rewind(let restoration):
+            rewind(index, from: restoration)
         case .checkLog:
             checkLog(on: index)
         case .mailboxAnswer(let token, let answer) where token >= Guests.firstToken:

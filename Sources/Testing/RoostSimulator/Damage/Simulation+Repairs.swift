@@ -61,11 +61,13 @@ extension Simulation {
         node.disk.damage = DamageIndex()
         if node.foreignDirectory != .olderState { node.disk.damagedSlots = [] }
         if corruptions.contains(where: \.hasLostHeads) {
-            if nodes.contains(where: { $0.index != index && $0.isHarmed }) { losses.blindedTogether() }
             repairs.headsLost(on: index)
             losses.headsLost()
         }
         reportDamage(corruptions + examine(node.disk.log.takeFailedReads(), on: index), on: index)
+        for other in nodes where other.index != index && corruptions.contains(where: \.hasLostHeads) {
+            losses.blindedTogether(in: node.disk.damagedSlots.intersection(other.disk.damagedSlots))
+        }
         beginPass(on: index)
     }
 
@@ -103,10 +105,9 @@ extension Simulation {
         eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
     }
 
-    /// A single node tells its ring of lost records. Nobody else votes, so the change is made unless the node dies.
-    mutating func rewind(_ index: Int) {
+    mutating func rewind(_ index: Int, from old: Restoration?) {
         guard let ring = nodes[index].control.record else { return }
-        ask(.restore(from: ring.restoration, to: ring.rewound(since: 0, now: wallClock(index))), at: index)
+        ask(.restore(from: old, to: ring.rewound(since: 0, now: wallClock(index))), at: index)
     }
 
     mutating func lost(_ loss: DataLoss, on index: Int) {

@@ -17,12 +17,14 @@ struct SlotRepairs: Sendable {
 
     /// How many slots load their idle accounts at a time.
     private static let loadingMax: Int = 8
+    private static let ticksBetweenRequests: Int = 20
 
     private let node: NodeID
     private var waiting: OrderedSet<Slot> = []
     /// Heads are lost only at a start, so any later restoration than that of the first ring covers them.
     private var firstRestoration: Restoration?
-    private var hasAskedForRewind: Bool = false
+    /// The ticks until the rewind is asked for again; `nil` before the first time.
+    private var ticksUntilRequest: Int?
 
     init(node: NodeID) { self.node = node }
 
@@ -32,11 +34,12 @@ struct SlotRepairs: Sendable {
 
     mutating func begin(with ring: RingTable) { firstRestoration = ring.restoration }
 
-    /// Loads some of the wanted accounts. Removes and returns the waiting slots, which must be advanced.
+    /// Call it at each tick. Loads some wanted accounts. Removes and returns the waiting slots, which must be advanced.
     mutating func takeWaiting(replica: inout ReplicaMachine, into actions: inout [ShardAction]) -> [Slot] {
         for slot in waiting.elements.filter({ !replica.hasExamined($0) }).prefix(SlotRepairs.loadingMax) {
             replica.loadWantedAccounts(of: slot, into: &actions)
         }
+        ticksUntilRequest = ticksUntilRequest.map { $0 - 1 }
         return exchange(&waiting, with: []).elements
     }
 
@@ -51,8 +54,8 @@ struct SlotRepairs: Sendable {
         }
         let owners: Owners = ring.owners(of: slot)
         guard owners.count == 1 else { return owners.isCurrent(node) ? .needsCopies : .goesOn }
-        let rewinds: Bool =
-            replica.hasLostHeads(slot) && firstRestoration?.isUnderWay != true && (ring.canRewind || hasAskedForRewind)
+        let mayRewind: Bool = firstRestoration?.isUnderWay != true && (ring.canRewind || ticksUntilRequest != nil)
+        let rewinds: Bool = mayRewind && replica.hasLostHeads(slot)
         if rewinds, !rewind(slot, in: ring, replica: &replica, into: &actions) { return wait(slot) }
         replica.giveUpMissing(of: slot, hasReadAll: true, into: &actions)
         // A restart finds the damage again while its segment exists, and must not rewind this slot once more.
@@ -66,9 +69,15 @@ struct SlotRepairs: Sendable {
     private mutating func rewind(
         _ slot: Slot, in ring: RingTable, replica: inout ReplicaMachine, into actions: inout [ShardAction]
     ) -> Bool {
-        if !exchange(&hasAskedForRewind, with: true) { actions.append(.rewind) }
-        guard let restoration = ring.restoration, restoration != firstRestoration else { return false }
-        return replica.resumeAccounts(of: slot, after: restoration, into: &actions)
+        if let restoration = ring.restoration, restoration != firstRestoration {
+            ticksUntilRequest = 0
+            return replica.resumeAccounts(of: slot, after: restoration, into: &actions)
+        }
+        if ticksUntilRequest ?? 0 <= 0 {
+            ticksUntilRequest = SlotRepairs.ticksBetweenRequests
+            actions.append(.rewind(from: firstRestoration))
+        }
+        return false
     }
 
     private mutating func wait(_ slot: Slot) -> Outcome {

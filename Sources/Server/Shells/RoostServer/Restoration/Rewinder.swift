@@ -2,17 +2,15 @@ import Logging
 import RoostControl
 import RoostCore
 import RoostRing
-import Synchronization
 
 /// Tells the ring of a single node that its log has lost unknown records. The damaged slots wait for that.
-final class Rewinder: Sendable {
+struct Rewinder: Sendable {
     /// The cleaner moves waiting messages into new segments. Few wait for longer than this.
     private static let waitingTime: TimeSpan = .days(30)
 
     private let control: ControlShell
     private let since: WallTime
     private let logger: Logger
-    private let hasBegun: Atomic<Bool> = Atomic(false)
 
     /// `since` is the begin of the oldest damaged segment, if that is known.
     init(control: ControlShell, since: WallTime?, logger: Logger) {
@@ -20,17 +18,13 @@ final class Rewinder: Sendable {
         self.since = (since ?? Clock.wallTime) - Self.waitingTime
     }
 
-    /// Only the first call counts.
-    func begin() {
-        guard !hasBegun.exchange(true, ordering: .relaxed) else { return }
-        logger.warning("the log has lost unknown records: devices and groups go on as after a restore")
+    /// Tries once. It changes nothing if the ring no longer has this restoration.
+    func rewind(from old: Restoration?) {
         Task {
-            let before: Restoration? = await control.record()?.restoration
-            while let record = await control.record(), record.restoration == before {
-                let rewound: Restoration = record.rewound(since: since, now: Clock.wallTime)
-                if case .made = try? await control.change(.restore(from: before, to: rewound)) { return }
-                try await Task.sleep(for: .seconds(1))
-            }
+            guard let record = await control.record(), record.restoration == old else { return }
+            let new: Restoration = record.rewound(since: since, now: Clock.wallTime)
+            guard case .made = try await control.change(.restore(from: old, to: new)) else { return }
+            logger.warning("the log has lost unknown records: devices and groups go on as after a restore")
         }
     }
 }

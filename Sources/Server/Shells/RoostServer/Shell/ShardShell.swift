@@ -254,8 +254,8 @@ final class ShardShell: @unchecked Sendable {
             repairs?.restored(slot)
         case .lost(let loss):
             repairs?.lost(loss)
-        case .rewind:
-            rewinder?.begin()
+        case .rewind(let restoration):
+            rewinder?.rewind(from: restoration)
         case .checkLog:
             log.check { [self] in loop.execute { self.stepInTurn { $0.logChecked(now: Clock.now, into: &$1) } } }
         case .registerAnswer(let token, let answer):

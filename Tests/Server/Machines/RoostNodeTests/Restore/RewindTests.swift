@@ -50,6 +50,8 @@ struct RewindTests {
     @Test mutating func `no slot answers before the ring tells of the lost time`() {
         world.cluster.wait(milliseconds: 200)
         #expect(world.cluster.rewinds == 1)
+        world.cluster.wait(milliseconds: 1000)
+        #expect(world.cluster.rewinds == 2, "a full disk may have refused the first")
         #expect(world.counts.slotsQuarantined == world.cluster.ring.slotCount.value)
     }
 
