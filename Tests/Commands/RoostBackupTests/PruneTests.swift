@@ -112,6 +112,24 @@ import Testing
         #expect(try await cluster.prune(target).hold == .clockJump)
     }
 
+    @Test func `the age of the last whole backup is no jump of the clock`() async throws {
+        try await cluster.save(to: target, keep: 1)
+        await cluster.damage(["3"])
+        for day in [30, 60, 61] { try await cluster.save(to: target, day: day, isFull: true) }
+        #expect(try await target.numbers == [4, 1])
+        #expect(try await cluster.prune(target, only: 1).deleted == [1])
+    }
+
+    /// Never write this sample again.
+    @Test func `the stored sample has the time of the backup before, and a mark`() async throws {
+        let tests: String = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+        let archive = try await BackupArchive(FolderTarget(tests + "/operators/backup/format-1-marks"), keys: nil)
+        let backups: [Retention.Backup] = try await BackupCatalog(archive).backups
+        try #require(backups.map(\.isDamaged) == [true, false])
+        #expect(backups[0].previous != nil && backups[0].previous == backups[1].time)
+        #expect(try await archive.absences(in: archive.index(2)).isEmpty)
+    }
+
     @Test func `pruning reads the last backup with notes, and not only a newer one without`() async throws {
         for _ in 1...3 { try await cluster.save(to: target, isFull: true) }
         await target.put("backup-000003.spare", nil)

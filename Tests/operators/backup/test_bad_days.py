@@ -152,10 +152,83 @@ def test_a_restore_names_the_last_backup_from_before_a_loss(operator):
     keyboard, terminal = os.openpty()
     with open(keyboard, "wb", buffering=0) as keys, open(terminal, "wb"):
         keys.write(b"n\n")
-        said = operator.run(*restore, code=1, input=None, stdin=terminal, stdout=terminal).stderr
-    assert "use --number 1" in said and "Nothing was changed" in said
+        said = operator.run(*restore, input=None, stdin=terminal, stdout=terminal).stderr
+    assert "use --number 1" in said
+    operator.begin_empty()
     found = operator.result(*restore)
     assert (found["number"], found["lastWholeNumber"]) == (3, 1)
+
+
+def test_a_restore_without_users_names_a_damaged_backup_and_passes_an_unreadable_one(operator, tmp_path):
+    nodes.register(operator.node, "alice")
+    with MemoryS3(tmp_path) as bucket:
+        save, restore = ["backup", *bucket.target, "--pace", 100], ["restore", *bucket.target, "--expect", 1]
+        for _ in range(2):
+            operator.run(*save)
+        for key in [key for key in bucket.objects if key.endswith(".pack")]:
+            del bucket.objects[key]
+        operator.begin_empty()
+        operator.run(*restore, "--partial")
+        operator.node.wait_until_ready()
+        assert operator.result(*save)["users"] == 0
+
+        operator.begin_empty()
+        bucket.before = lambda asked: asked.path.endswith("000001.index") and 403
+        said = operator.run(*restore, code=2).stderr
+        assert "use --number 2 --partial" in said and "Backup 1 cannot be read" in said
+        assert operator.result(*restore, "--number", 3)["number"] == 3
+
+
+def test_no_files_go_while_all_that_would_stay_are_damaged(operator):
+    operator.upload(nodes.register(operator.node, "alice"), 100_000)
+    for option in "--full", "--full", "--without-media":
+        operator.save(option)
+    operator.packs(1)[-1].with_suffix(".damaged").touch()
+    operator.packs(2)[-1].unlink()
+    assert operator.result("backup", "prune", operator.target, "--keep", 1, code=2)["deleted"] == []
+    assert "with files" in operator.save("--without-media", "--keep", 1)["pruned"]["hold"]
+    assert operator.save()["pruned"]["deleted"] == [1, 2, 3, 4]
+
+
+def test_a_backup_under_another_key_stays_beside_a_damaged_one(operator, tmp_path):
+    nodes.register(operator.node, "alice")
+    old, new = tmp_path / "old.key", tmp_path / "new.key"
+    for key in old, new:
+        finish(operator.program, "key", "new", key)
+    operator.save("--key", old)
+    # A run must open the newest backup, so the first one is away meanwhile.
+    away = operator.target.rename(tmp_path / "away")
+    for _ in range(2):
+        operator.save("--key", new, "--full", "--keep", 1)
+    shutil.copytree(away, operator.target, dirs_exist_ok=True)
+    flip(operator.packs(2)[-1], 100)
+    assert operator.result("backup", "prune", operator.target, "--keep", 1, "--key", new, code=2)["deleted"] == []
+
+
+def test_pruning_tells_of_a_missing_pack_and_failed_runs_do_not_hide_it(operator):
+    nodes.register(operator.node, "alice")
+    operator.save()
+    operator.packs(1)[-1].unlink()
+    fail = ["backup", operator.target, "--key", operator.target / "no.key"]
+    operator.run(*fail, code=1)
+    operator.run("backup", "prune", operator.target, code=2)
+    assert "Backup 1 needs a file" in operator.problems()["backupWarns"]
+    operator.run(*fail, code=1)
+    assert operator.problems().keys() == {"backupFailed", "backupWarns"}
+
+
+def test_damage_is_marked_and_shown_although_the_deletion_fails(operator, tmp_path):
+    nodes.register(operator.node, "alice")
+    with MemoryS3(tmp_path) as bucket:
+        for _ in range(3):
+            operator.run("backup", *bucket.target, "--pace", 100, "--full")
+        [key] = [key for key in bucket.objects if "000003-" in key and key.endswith(".pack")]
+        content, stored = bucket.objects[key]
+        bucket.objects[key] = b"X" + content[1:], stored
+        bucket.before = lambda asked: asked.command == "DELETE" and "backup-0" in asked.path and 403
+        operator.run("backup", "prune", *bucket.target, "--keep", 1, code=1)
+        assert key.replace(".pack", ".damaged") in bucket.objects
+        assert "is damaged" in operator.problems()["backupWarns"]
 
 
 @pytest.mark.parametrize("command", [["prune", "{}"], ["{}", "--without-media"]], ids=["prune", "run"])
@@ -184,7 +257,7 @@ def test_the_next_backup_replaces_what_pruning_has_found_damaged(operator):
     for _ in range(2):
         operator.save("--full")
     flip(operator.packs(2)[-1], 50_000)
-    operator.run("backup", "prune", operator.target, "--keep", 1, code=None)
+    operator.run("backup", "prune", operator.target, "--keep", 1, code=2)
     assert "Backup 2 needs a file that is damaged" in finish(operator.program, "backup", "list", operator.target).stdout
     operator.save("--recheck", 0)
     finish(operator.program, "backup", "verify", operator.target, "--number", 3)

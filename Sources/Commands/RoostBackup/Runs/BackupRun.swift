@@ -76,12 +76,11 @@ public struct BackupRun: Sendable {
         pruning.change = change
         var pruned: PruneRun.Outcome?
         await observer.tidy {
-            pruned = try await pruning.prune(BackupArchive(target, keys: keys), catalog, readsNewest: false)
+            pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
-        let damaged: Set<FileName> = catalog.damaged.union(pruned?.damaged ?? [])
         return Outcome(
-            index: index, isDamaged: index.packs.contains { damaged.contains($0.name) },
+            index: index, isDamaged: index.packs.contains { catalog.damaged.contains($0.name) },
             recheckedBytes: recheckedBytes, pruned: pruned)
     }
 

@@ -36,11 +36,8 @@ public struct PruneRun: Sendable {
         public internal(set) var freedBytes: Int = 0
         /// Why backups stay that the rule does not keep.
         public internal(set) var hold: Hold?
-        /// The packs that its reading has found damaged.
-        var damaged: Set<FileName> = []
-
-        /// Whether its reading has found damage.
-        public var hasFoundDamage: Bool { !damaged.isEmpty }
+        /// Whether it has warned of damage.
+        public internal(set) var hasFoundDamage: Bool = false
     }
 
     /// Opens the indexes.
@@ -79,9 +76,13 @@ public struct PruneRun: Sendable {
                     "\(target)",
                     reason: "\(refusal) It has another run's lock. If no backup runs, delete \(FileName.lockPrefix)*")
             }
-            let catalog = try await BackupCatalog(archive)
+            var catalog = try await BackupCatalog(archive)
             try check(archive, catalog)
-            let outcome: Outcome = try await prune(archive, catalog, readsNewest: true)
+            var outcome: Outcome = try await prune(archive, &catalog, readsNewest: true)
+            for backup in catalog.backups where backup.isDamaged && outcome.staying[backup.number] != nil {
+                observer.warn("Backup \(backup.number) needs a file that is damaged or missing.")
+                outcome.hasFoundDamage = true
+            }
             try await target.unlock()
             return outcome
         } catch {
@@ -103,8 +104,7 @@ public struct PruneRun: Sendable {
     }
 
     /// The caller has the lock. It deletes only after it has read the backups that take the place of the others.
-    func prune(_ archive: BackupArchive, _ found: BackupCatalog, readsNewest: Bool) async throws -> Outcome {
-        var catalog: BackupCatalog = found
+    func prune(_ archive: BackupArchive, _ catalog: inout BackupCatalog, readsNewest: Bool) async throws -> Outcome {
         let retention: Retention = catalog.retention.changed(by: change)
         let all: [Int] = catalog.backups.map(\.number)
         var outcome = Outcome(retention: retention, staying: choice(retention, catalog))
@@ -112,6 +112,7 @@ public struct PruneRun: Sendable {
         // The way out of a target that is full and refuses downloads.
         let isBlind: Bool = cluster == nil && only != nil
         var reading = PackReading(archive, observer: observer, pacePercent: 100)
+        var damaged: Set<FileName> = []
         while outcome.hold == nil, outcome.staying.count < all.count, !isBlind {
             do {
                 let kept: Set<Int> = Set(outcome.staying.keys)
@@ -122,9 +123,9 @@ public struct PruneRun: Sendable {
             } catch {
                 outcome.hold = .unread("\(error)")
             }
-            guard reading.damaged.count > outcome.damaged.count else { break }
-            outcome.damaged = Set(reading.damaged.keys)
-            catalog.damaged.formUnion(outcome.damaged)
+            guard reading.damaged.count > damaged.count else { break }
+            (damaged, outcome.hasFoundDamage) = (Set(reading.damaged.keys), true)
+            catalog.damaged.formUnion(damaged)
             outcome.staying = choice(retention, catalog)
             if only != nil, let file = reading.damaged.values.first { outcome.hold = .unread("\(file)") }
         }
@@ -133,9 +134,14 @@ public struct PruneRun: Sendable {
         let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys))
         outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
         guard !isDryRun else { return outcome }
-        try await target.delete(unused)
+        do {
+            try await target.delete(unused)
+        } catch {
+            await archive.mark(damaged: damaged, observer: observer)
+            throw error
+        }
         // Only now has a full target room for that.
-        await archive.mark(damaged: outcome.damaged.subtracting(unused), observer: observer)
+        await archive.mark(damaged: damaged.subtracting(unused), observer: observer)
         return outcome
     }
 
@@ -173,12 +179,23 @@ public struct PruneRun: Sendable {
             $0.isWhole && $0.hasNotes && !$0.isWithoutMedia && staying[$0.number] == .recent
         }
         if let oldest, !readsNewest { return [oldest.number] }
+        // One that needs another key or release may be whole, and may have files.
+        let going: [Retention.Backup] = catalog.backups.filter {
+            staying[$0.number] == nil && ($0.time != nil || !$0.isDamaged)
+        }
+        if kept.isEmpty, !going.isEmpty { throw allDamaged("all that would stay") }
+        let withFiles: [Retention.Backup] = dated.filter { staying[$0.number] != nil && $0.hasFiles }
+        let losesFiles: Bool = going.contains { $0.hasFiles || $0.time == nil }
+        if losesFiles, !withFiles.isEmpty, withFiles.allSatisfy(\.isDamaged) {
+            throw allDamaged("each backup with files that would stay")
+        }
         let anchors: Set<Int> = Set(Retention.anchors(of: kept).map(\.number))
-        guard anchors.isEmpty else { return anchors.sorted(by: >) }
-        if let newest = kept.first { return [newest.number] }
-        guard dated.contains(where: { staying[$0.number] == nil }) else { return [] }
-        throw BackupError.target(
+        return anchors.isEmpty ? kept.prefix(1).map(\.number) : anchors.sorted(by: >)
+    }
+
+    private func allDamaged(_ subject: String) -> BackupError {
+        .target(
             "\(target)",
-            reason: "all that would stay is damaged. Make a new backup, or delete one with prune --force --number N")
+            reason: "\(subject) is damaged. Make a new backup with media, or delete one with prune --force --number N")
     }
 }

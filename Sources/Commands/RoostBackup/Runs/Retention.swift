@@ -88,7 +88,8 @@ public struct Retention: Encodable, Equatable, Sendable {
     static func hasJumped(_ backups: [Backup]) -> Bool {
         let dated: [Backup] = backups.filter { $0.time != nil }
         let times: [WallTime] = dated.compactMap(\.time)
-        guard times.count > 1 else { return false }
+        // If the backup before the newest is deleted, that step has passed this test, or was forced.
+        guard times.count > 1, (dated[0].previous ?? times[1]) == times[1] else { return false }
         // Two long steps in a row are a habit, such as a run in each quarter.
         let before: WallTime? = dated[1].previous ?? times.dropFirst(2).first
         let isUsual: Bool = before.map { times[1].since($0) > stepMax } ?? false

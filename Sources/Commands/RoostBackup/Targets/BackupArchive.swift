@@ -128,6 +128,11 @@ public struct BackupArchive: Sendable {
     /// The packs of a backup that the listing shows as missing, or with a wrong length.
     public func absences(in index: BackupIndex) -> [UnusableFile] { index.packs.compactMap(absence) }
 
+    /// Whether the listing shows a pack of this backup as missing, with a wrong length, or with a mark.
+    public func isDamaged(_ index: BackupIndex) -> Bool {
+        index.packs.contains { absence(of: $0) != nil || lengths[$0.name.mark] != nil }
+    }
+
     private func absence(of pack: Pack) -> UnusableFile? {
         guard let length = lengths[pack.name] else { return unusable(pack.name, .missing) }
         guard length != pack.bytes else { return nil }

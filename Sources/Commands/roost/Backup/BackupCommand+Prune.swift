@@ -6,9 +6,9 @@ extension BackupCommand {
         static let configuration = CommandConfiguration(
             abstract: "Delete older backups, also on a full target. Later runs keep as many as before.",
             discussion: """
-                It first reads the newest whole backups that stay, and exits with 2 if it finds damage. It deletes \
-                nothing and exits with 1 while the cluster has an open loss or cannot say whether it has one, and \
-                after a jump of the clock.
+                It first reads the newest whole backups that stay. It exits with 2 if it finds damage, or if a backup \
+                stays that is known to be damaged. It deletes nothing and exits with 1 while the cluster has an open \
+                loss or cannot say whether it has one, and after a jump of the clock.
                 """)
 
         @OptionGroup var options: TargetOptions
@@ -45,13 +45,20 @@ extension BackupCommand {
         private func prune(_ opened: TargetOptions.Opened, asking cluster: ClusterRestoration?) async throws {
             var run = PruneRun(opened.target, asking: cluster, observer: opened.display)
             (run.keys, run.change, run.only, run.isDryRun) = (opened.keys, keeping.change, number, dryRun)
-            let outcome: PruneRun.Outcome = try await run.run()
+            let herald = BackupHerald(target: options.fullName, display: opened.display)
+            let outcome: PruneRun.Outcome
+            do {
+                outcome = try await run.run()
+            } catch {
+                if !dryRun, !opened.display.lastingWarnings.isEmpty { await herald.tellOfDamage(node) }
+                throw error
+            }
             let report = PruneReport(outcome)
             let lines: [String] = report.lines(isDone: !dryRun) + ["Later runs keep as many as before."]
             try opened.display.result(report, text: lines.joined(separator: "\n"))
             if outcome.hasFoundDamage {
                 if let hold = report.hold { opened.display.remark(hold) }
-                if !dryRun { await BackupHerald(target: options.fullName, display: opened.display).tellOfDamage(node) }
+                if !dryRun { await herald.tellOfDamage(node) }
                 throw BackupDisplay.unusable
             }
             guard let hold = report.hold else { return }

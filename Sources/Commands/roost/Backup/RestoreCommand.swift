@@ -13,8 +13,8 @@ struct RestoreCommand: AsyncParsableCommand {
             `roost init`: an empty cluster that serves tells devices that they are logged out. The restore checks the \
             whole backup before it writes. If it is interrupted, run it again.
 
-            If the newest backup was made after a loss, it names the last one from before, and asks on a terminal. \
-            If no user is left in it, you must choose with --number.
+            If the newest backup was made after a loss, it warns, and names the last one from before. If no user is \
+            left in it, you must choose with --number.
 
             To go back on a host that has data, begin with: roost setup --restore --set-aside
 
@@ -52,7 +52,7 @@ struct RestoreCommand: AsyncParsableCommand {
             let report = BackupReport(index)
             opened.display.say("Backup \(report.number) of \(report.shownTime) has \(report.contents).")
             for line in report.reservations { opened.display.say(line) }
-            let doubt: RestoreDoubt? = try await RestoreDoubt(index, in: archive)
+            let doubt: RestoreDoubt? = await RestoreDoubt(index, in: archive)
             try doubt?.raise(on: opened.display, isChosen: number != nil)
             var region: String?
             var outcome: RestoreRun.Outcome?

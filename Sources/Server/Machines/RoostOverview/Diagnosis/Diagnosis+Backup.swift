@@ -14,15 +14,14 @@ extension Diagnosis {
                 kind: kind, severity: kind == .backupOnNodeDisk ? .notice : .warning, cause: cause, effect: effect,
                 advice: advice, command: command, since: note.atMs)
         }
+        var findings: [Finding] = []
         if let failure = note.run.failure {
             let runs: String = note.failures > 1 ? "the last \(note.failures) backups have" : "the last backup has"
-            return [
+            findings.append(
                 finding(
                     .backupFailed, "\(runs) failed (\(failure))", "a restore would lose more of what users have done",
-                    advice: "mend that, and with your usual options run", "roost backup \(target)")
-            ]
+                    advice: "mend that, and with your usual options run", "roost backup \(target)"))
         }
-        var findings: [Finding] = []
         if let lacks = note.run.lacks {
             findings.append(
                 finding(

@@ -56,6 +56,8 @@ package struct BackupRunNote: Codable, Equatable, Sendable {
         hasMovedToNodeDisk = report.isOnNodeDisk == true && place?.wasApart == true
         let own = Place(target: report.target, wasApart: report.isOnNodeDisk == false || place?.wasApart == true)
         places = isSaved ? Array(([own] + known.filter { $0.target != own.target }).prefix(Self.placesMax)) : known
+        // A run that has saved nothing has mended nothing.
+        if !isSaved, let warnings = earlier?.run.warnings { add(warnings: warnings) }
     }
 
     /// Puts the warnings of pruning before the run's own.
