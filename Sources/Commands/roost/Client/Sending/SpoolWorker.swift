@@ -63,10 +63,13 @@ actor SpoolWorker {
                 continue
             }
             // An entry that its sender has just removed shows no end either.
-            guard entry.sender != .done, let batch = try self.batch(of: entry) else { continue }
-            if let end = submitted[name] {
-                guard try await !answer(entry, end) else { continue }
-            } else if !held.contains(batch.recipient), try await !submit(batch, entry, check: ended[batch.recipient]) {
+            guard entry.sender != .done else { continue }
+            if let end = submitted[name], try await answer(entry, end) { continue }
+            let isSubmitted: Bool = submitted[name] != nil
+            guard let batch = try self.batch(of: entry, isSubmitted: isSubmitted) else { continue }
+            if !isSubmitted, !held.contains(batch.recipient),
+                try await !submit(batch, entry, check: ended[batch.recipient])
+            {
                 held.insert(batch.recipient)
             }
             guard entry.sender == .waiting else { continue }
@@ -86,13 +89,13 @@ actor SpoolWorker {
             ?? "the nodes are slow, or \(recipient) has a full mailbox or has never logged in"
     }
 
-    private func batch(of entry: SpoolEntry) throws -> RoostClient.Batch? {
+    private func batch(of entry: SpoolEntry, isSubmitted: Bool = false) throws -> RoostClient.Batch? {
         if let batch = batches[entry.name] { return batch }
         do {
             batches[entry.name] = try entry.batch()
         } catch {
             // The outbox has its own copy of what was submitted, and sends that.
-            if submitted[entry.name] == nil {
+            if !isSubmitted {
                 try entry.setEnd(.init(failure: "this device cannot read what it has kept: send it again"))
             }
         }
