@@ -38,8 +38,10 @@ public enum ClusterLosses: Sendable {
     case absent
     /// It has. Lost messages are not named.
     case open(BackupGaps)
-    /// It cannot say, for this reason.
+    /// It cannot say, for this reason, which its status shows too.
     case unknown(String)
+    /// The question has failed, for this reason.
+    case unasked(String)
 }
 
 /// A cluster as a whole, for a backup or a restore.

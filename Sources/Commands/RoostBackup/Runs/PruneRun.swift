@@ -8,6 +8,8 @@ public struct PruneRun: Sendable {
         case openLoss
         /// The cluster cannot say whether it has one, for this reason.
         case unknownLosses(String)
+        /// The cluster could not be asked, for this reason.
+        case unasked(String)
         /// The newest backup is much later than the one before it, or earlier.
         case clockJump
         /// The backup that would stay cannot be read, for this reason.
@@ -17,7 +19,8 @@ public struct PruneRun: Sendable {
         public var description: String {
             switch self {
             case .openLoss: "the cluster has an open loss: see roost losses"
-            case .unknownLosses(let reason): "the cluster cannot say whether it has lost data: \(reason)"
+            case .unknownLosses(let reason), .unasked(let reason):
+                "the cluster cannot say whether it has lost data: \(reason)"
             case .clockJump: "the clock seems to have jumped between the last two backups: check it"
             case .unread(let reason): "the backup that would stay cannot be read: \(reason)"
             }
@@ -156,14 +159,15 @@ public struct PruneRun: Sendable {
         guard let cluster else { return nil }
         do {
             if let newest = catalog.newest, try await !cluster.facts().continues(newest.facts) {
-                return .unknownLosses("the node belongs to another cluster than these backups")
+                return .unasked("the node belongs to another cluster than these backups")
             }
         } catch {
-            return .unknownLosses("\(error)")
+            return .unasked("\(error)")
         }
         switch await cluster.losses() {
         case .open: return .openLoss
         case .unknown(let reason): return .unknownLosses(reason)
+        case .unasked(let reason): return .unasked(reason)
         case .absent:
             return Retention.hasJumped(catalog.backups) ? .clockJump : nil
         }

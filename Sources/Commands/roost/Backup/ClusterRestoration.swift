@@ -34,7 +34,7 @@ struct ClusterRestoration: BackupCluster {
         } catch ClientError.refused(_, status: 404, _, _) {
             return .unknown("the node's release records no losses. Upgrade it, or use roost backup prune --force")
         } catch {
-            return .unknown("\(error)")
+            return .unasked("\(error)")
         }
         guard answer.losses.isEmpty else {
             let lost: [LostData] = answer.losses.map(\.lost)
