@@ -18,7 +18,7 @@ extension SimulationOptions {
         (ruins, bitRots) = (bitRots, 0)
         (wipes, restores, clones, lostMajorities) = (0, 0, 0, 0)
         // Two owners that have lost unknown records leave gaps, which the default closes only after the run.
-        if nodes > 1 { gapSeconds = 300 }
+        if nodes > 1 || ringChanges > 0 { gapSeconds = 300 }
         keepOnlyChats()
     }
 

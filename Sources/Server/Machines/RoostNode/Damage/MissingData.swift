@@ -38,7 +38,11 @@ struct MissingData: Sendable {
         var isBlind: Bool { hasLostHeads || !accounts.isEmpty }
     }
 
+    /// Long enough for the owners to compare their copies.
+    private static let doubtTime: TimeSpan = .seconds(60)
+
     private var slots: [Slot: OfSlot] = [:]
+    private var doubtedUntil: Instant = .zero
     /// Appends of state that only memory has whole, until the log confirms them.
     private var rewrites: [Slot: Int] = [:]
 
@@ -75,6 +79,13 @@ struct MissingData: Sendable {
         self[slot].isDamagedElsewhere = true
         if isBlind { self[slot].isBlindElsewhere = true }
     }
+
+    /// A repair ends without something that this owner may have confirmed. A gateway can still count that confirmation,
+    /// and say `sent` when one more owner has stored the message.
+    mutating func doubtConfirmations(now: Instant) { doubtedUntil = now + MissingData.doubtTime }
+
+    /// Whether the beginning of a stream may be lost here, although it was `sent` and waits elsewhere.
+    func mayLackSent(in slot: Slot, now: Instant) -> Bool { isQuarantined(slot) || now < doubtedUntil }
 
     // MARK: Rewriting
 

@@ -28,6 +28,7 @@ extension ReplicaMachine {
     mutating func giveUpMissing(of slot: Slot, hasReadAll: Bool, into actions: inout [ShardAction]) {
         let data: MissingData.OfSlot = missing[slot]
         let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
+        if !isSingle { missing.doubtConfirmations(now: cache.time) }
         guard isSingle || !hasReadAll || data.isDamagedElsewhere else { return }
         var loss = DataLoss(cause: .damagedLog)
         var records: [ReplicaRecord] = []

@@ -160,7 +160,7 @@ extension ReplicaMachine {
             // In a damaged slot the beginning may be lost, not finished. The gateway would have all owners drop it.
             let first = batch.messages.first?.number ?? 0
             let lacksBeginning = index.map { entries.values[$0].mailbox.lacksBeginning(of: batch.key, before: first) }
-            let isNewStream = lacksBeginning == true && !isQuarantined(slot)
+            let isNewStream = lacksBeginning == true && !missing.mayLackSent(in: slot, now: cache.time)
             reply(isNewStream ? .replicatedNewStream : .replicated, token: batch.token, to: answer, into: &actions)
         }
         guard let index else { return }
