@@ -11,6 +11,7 @@ from harness import build, nodes
 from harness.http_client import request
 from harness.operating import run
 from harness.regions import peer_address, wait_until_linked
+from harness.waiting import wait_for
 from operators.damage import segments
 from operators.damage.servers import admin, eventually
 from operators.restoring.case import OPTIONS
@@ -54,18 +55,23 @@ def give_back(node, name):
     return Device(node, name)
 
 
-def lose(node, *names):
+def lose(node, *names, also=()):
     """Damages each record of these accounts, but not their parts. After a crash, no index says whose they were."""
-    node.kill()
-    for path in segments.paths(node.folder / "data"):
+    for each in node, *also:
+        each.kill()
+    for path in (path for each in (node, *also) for path in segments.paths(each.folder / "data")):
         content = bytearray(path.read_bytes())
         for block in segments.blocks(bytes(content)):
             if any(record.kind == segments.REGISTER and record.address in names for record in block.records):
                 content[block.end - 1] ^= 1
         path.write_bytes(content)
+    for each in also:
+        each.start()
     start(node)
-    lost = open_loss(node)["lost"]
-    assert lost["unknownSlots"] and not lost["accounts"]
+    wait_for("the end of the repairs", lambda: losses(node)["isComplete"], pause=0.3)
+    found = [loss for loss in losses(node)["losses"] if loss["cause"] == "damagedLog"]
+    assert found and not any(loss["lost"]["accounts"] for loss in found)
+    return found[0]["id"]
 
 
 def restore_without(cluster, name):
@@ -132,14 +138,15 @@ def test_a_stranger_inherits_nothing_of_accounts_in_unknown_slots(cluster):
 
 
 def test_groups_that_have_lost_their_sequence_do_not_prevent_the_acceptance(start_cluster):
-    [node] = start_cluster(1, OPTIONS, 4096).nodes
+    """A single node would rewind, and let its groups go on."""
+    node, other = start_cluster(2, OPTIONS, 8).nodes
     alice, _, _ = (join(node, name) for name in ("alice", LOST, "stuck"))
     group, full = create(alice, LOST), create(alice, "stuck")
     alice.send(group, full)
-    lose(node, LOST, "stuck", f"{group}/order", f"{full}/order")
+    lose(node, LOST, "stuck", f"{group}/order", f"{full}/order", also=[other])
     with concurrent.futures.ThreadPoolExecutor(CHANGES_MAX) as pool:
         list(pool.map(lambda n: alice.request("PATCH", f"/v1/groups/{full}", {"name": f"{n}"}), range(CHANGES_MAX)))
-    operate(node, "losses", "accept", "--all")
+    assert "stuck stays taken" in operate(node, "losses", "accept", "--all")
     assert members(alice, group) == {"alice": True}
     assert waiting(join(node, LOST)) == []
     assert ("stuck" in members(alice, full), sign_up(node, "stuck")) == (True, "NAME_TAKEN")
@@ -247,10 +254,6 @@ def test_a_stranger_inherits_nothing_of_an_account_that_went_with_its_owners(sta
     def is_at_rest(group):
         assert not admin(node, f"group?group={group}")["underWay"]
 
-    def is_accepted():
-        assert [loss["cause"] for loss in losses(node)["accepted"]][-1:] == ["lostOwners"]
-        assert not losses(node)["losses"]
-
     (kept, alice), (lost, _) = person(is_kept=True), person(is_kept=False)
     made = (create(alice, lost) for _ in itertools.count())
     group = next(each for each in made if "n0" in admin(node, f"group?group={each}")["owners"])
@@ -258,7 +261,32 @@ def test_a_stranger_inherits_nothing_of_an_account_that_went_with_its_owners(sta
     for other in others:
         other.kill()
     eventually(operate, node, "forget", "n1", "n2", "n3", "--accept-loss", "--yes")
-    eventually(is_accepted)
+    assert open_loss(node)["cause"] == "lostOwners"
+    assert eventually(sign_up, node, lost) == "SIGN_UP_CLOSED"
+    eventually(operate, node, "losses", "accept", "--all")
     stranger = join(node, lost)
     alice.send(group)
     assert (members(alice, group), waiting(stranger)) == ({kept: True}, [])
+
+
+def test_the_nodes_accept_a_loss_of_owners_that_has_taken_no_account(start_cluster):
+    node, other = start_cluster(2, OPTIONS, 8).nodes
+    alice, _ = join(node, "alice"), join(node, LOST)
+    group = create(alice, LOST)
+    other.kill()
+    eventually(operate, node, "forget", "n1", "--accept-loss", "--yes")
+    wait_for("the acceptance", lambda: (known := losses(node))["accepted"] and not known["losses"], pause=0.3)
+    assert (len(members(alice, group)), sign_up(node, "carol")) == (2, None)
+
+
+def test_a_name_waits_for_each_loss_that_holds_it(cluster):
+    [node] = cluster.nodes
+    alice, _, _ = (join(node, name) for name in ("alice", LOST, "other"))
+    group = create(alice, LOST)
+    restore_without(cluster, LOST)
+    # A restored account is a bundle, and gets a record of its own by a change.
+    operate(node, "user", "disable", "other")
+    operate(node, "losses", "accept", lose(node, "other"))
+    assert LOST in members(alice, group)
+    operate(node, "losses", "accept", "--all")
+    assert LOST not in members(alice, group)

@@ -114,6 +114,9 @@ struct LossesCommand: AsyncParsableCommand {
             let answer: AcceptedLossesAnswer = try await node.post(
                 "\(LossesCommand.path)/accept", ["ids": chosen], answerSeconds: 600, as: AcceptedLossesAnswer.self)
             for loss in answer.losses { Output.line("Accepted \(loss.id): \(loss.node) has lost \(loss.summary).") }
+            for name in answer.closedNames {
+                Output.line("\(name) stays taken, because it cannot leave a damaged group: do not release it.")
+            }
             for name in answer.unreached { Output.line("\(name) learns of it when it answers again.") }
             guard answer.losses.count == Set(chosen).count else {
                 throw Refused("A loss has changed meanwhile, and was left as it is: see roost losses.")

@@ -40,6 +40,8 @@ package struct AcceptedLossesAnswer: Codable, Sendable {
     package let losses: [Loss]
     /// Members that learn of it later.
     package let unreached: [String]
+    /// Lost names that stay taken, because they cannot leave a damaged group.
+    package let closedNames: [String]
 }
 
 /// The admin resources that list and accept losses.
@@ -64,23 +66,30 @@ struct LossResources: Sendable {
         }
     }
 
-    /// Accepts what this node has lost to `roost forget --accept-loss`, until the task is cancelled. The operator has
-    /// agreed to that already, but its names must be settled before they open.
+    /// Accepts what this node has lost to `roost forget --accept-loss`, until the task is cancelled. If accounts are
+    /// among that, it stays open: the operator may want to give their names back first.
     func acceptLostOwners(logger: Logger) -> Task<Void, any Error> {
         Task {
             var pause: Duration = Self.pauseMin
+            var handled: [Loss] = []
             while true {
                 try await Task.sleep(for: pause)
                 let own: [Loss] = exchange.ledger.book.open.filter {
                     $0.cause == DataLoss.Cause.lostOwners.rawValue && $0.nodeID == exchange.control.local.id.description
                 }
+                guard !own.isEmpty, own != handled else { continue }
                 do {
-                    if !own.isEmpty { _ = try await accept(own.map(\.id)) }
+                    if try await !accounts.exist(in: own) {
+                        exchange.ledger.edit { $0.accept(own.map(\.id), at: Clock.wallTime) }
+                    }
+                    handled = own
                     pause = Self.pauseMin
                 } catch {
                     pause = min(pause * 2, Self.pauseMax)
                     let reason: String = (error as? AdminRefusal)?.text ?? "\(error)"
-                    logger.warning("the loss of owners stays open: trying again", metadata: ["error": "\(reason)"])
+                    logger.warning(
+                        "cannot tell whether accounts went with their owners: trying again",
+                        metadata: ["error": "\(reason)"])
                 }
             }
         }
@@ -117,13 +126,15 @@ struct LossResources: Sendable {
                 "no open loss has the id \(unknown.excerpt(bytesMax: 40)), so nothing was accepted. A loss gets a new "
                     + "id when it grows: see roost losses")
         }
-        try await accounts.end(of: open.filter { ids.contains($0.id) })
+        let closed: [UserName] = try await accounts.end(
+            of: open.filter { ids.contains($0.id) }, except: open.filter { !ids.contains($0.id) })
         let accepted: [Loss] = exchange.ledger.edit { $0.accept(ids, at: Clock.wallTime) }
         guard await exchange.ledger.save() else {
             throw AdminRefusal(
                 .serviceUnavailable, "OUTCOME_UNKNOWN",
                 "this node cannot store the acceptance or delete the damaged files, and keeps trying: see roost status")
         }
-        return AcceptedLossesAnswer(losses: accepted, unreached: await list().unreached)
+        return AcceptedLossesAnswer(
+            losses: accepted, unreached: await list().unreached, closedNames: closed.map(\.text))
     }
 }

@@ -23,13 +23,25 @@ struct LostAccounts: Sendable {
         control.regionCalls.answer(Self.topic) { [self] in try await search(for: $0.scope).page(at: $0.cursor) }
     }
 
-    /// Throws if a name of these losses may not be opened yet.
-    func end(of losses: [Loss]) async throws(AdminRefusal) {
-        let lost: [LostData] = losses.map(\.lost).filter(\.mayUndoChanges)
-        guard !lost.isEmpty else { return }
+    private var release: LostNameRelease {
+        LostNameRelease(admission: admission, members: KnownReleases(control: control))
+    }
+
+    /// Whether these losses have taken an account that something still names.
+    func exist(in losses: [Loss]) async throws -> Bool {
+        guard let scope = try await scope(of: losses) else { return false }
+        return try await release.hasLostNames(scope, mentions: try await mentions(in: scope))
+    }
+
+    /// Throws if a name of these losses may not be opened yet. Returns those that stay taken.
+    func end(of losses: [Loss], except others: [Loss]) async throws(AdminRefusal) -> [UserName] {
         do {
+            guard var scope = try await scope(of: losses) else { return [] }
+            if let other = try await self.scope(of: others) { scope.exceptions = [other] }
             // Away from the event loop of the admin port. It goes on if the caller leaves.
-            try await Task.detached { try await release(try await scope(of: lost)) }.value
+            return try await Task.detached { [scope] in
+                try await release.run(scope, mentions: try await mentions(in: scope))
+            }.value
         } catch {
             let reason: String =
                 (error as? AdminRefusal)?.text ?? (error as? ResourceError)?.answer.error.text ?? "\(error)"
@@ -39,14 +51,16 @@ struct LostAccounts: Sendable {
         }
     }
 
-    private func scope(of lost: [LostData]) async throws -> LostNameSearch.Scope {
+    private func scope(of losses: [Loss]) async throws -> LostNameSearch.Scope? {
+        let lost: [LostData] = losses.map(\.lost).filter(\.mayUndoChanges)
+        guard !lost.isEmpty else { return nil }
         let count: SlotCount = try await slotCount()
         let names: [String] = lost.flatMap(\.accounts).compactMap { Address($0)?.whole.user?.text }
         let slots: Set<UInt16>? = lost.contains(where: \.holdsAllNames) ? nil : Set(lost.flatMap(\.unknownSlots))
         return LostNameSearch.Scope(names: Set(names), slots: slots, of: count)
     }
 
-    private func release(_ scope: LostNameSearch.Scope) async throws {
+    private func mentions(in scope: LostNameSearch.Scope) async throws -> [LostNameSearch.Mention] {
         let (own, calls): (LostNameSearch, RegionCalls) = (try await search(for: scope), control.regionCalls)
         var mentions: [LostNameSearch.Mention] = []
         func collect(_ read: (Int) async throws -> LostNameSearch.Page) async throws {
@@ -62,8 +76,7 @@ struct LostAccounts: Sendable {
             try await collect { try await calls.ask(region, Self.topic, Question(scope: scope, cursor: $0)) }
         }
         try await collect(own.page)
-        let release = LostNameRelease(admission: admission, members: KnownReleases(control: control))
-        try await release.run(scope, mentions: mentions)
+        return mentions
     }
 
     private func search(for scope: LostNameSearch.Scope) async throws -> LostNameSearch {

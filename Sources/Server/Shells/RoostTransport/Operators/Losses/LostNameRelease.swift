@@ -37,13 +37,10 @@ public struct LostNameRelease: Sendable {
     }
 
     /// Releases the names of `scope` that have no account. `mentions` must be those of all regions. It can be repeated.
-    public func run(_ scope: LostNameSearch.Scope, mentions: [LostNameSearch.Mention]) async throws {
-        var holders: [String: [Address]] = Dictionary(uniqueKeysWithValues: scope.names.map { ($0, []) })
-        for mention in mentions {
-            holders[mention.name, default: []] += [mention.holder.flatMap { Address($0) }].compactMap { $0 }
-        }
-        let all: [Remains] = holders.compactMap { text, list in UserName(text).map { Remains(name: $0, holders: list) }
-        }
+    /// - Returns: the names that stay taken, because they cannot leave a damaged group.
+    @discardableResult
+    public func run(_ scope: LostNameSearch.Scope, mentions: [LostNameSearch.Mention]) async throws -> [UserName] {
+        let all: [Remains] = remains(of: scope, mentions)
         let isLost: [Bool] = try await all.mapSideBySide { try await self.isLost($0.name) }
         // Before any change, so that the operator can still give each name back after a refusal.
         if let first = zip(all, isLost).first(where: { $0.1 }) { try await members.allowRelease(of: first.0.name) }
@@ -60,6 +57,20 @@ public struct LostNameRelease: Sendable {
             try await deleteStandIn(of: remains.name)
             if !stuck.contains(remains.name) { try await release(remains) }
         }
+        return stuck.sorted { $0.text < $1.text }
+    }
+
+    /// Whether ``run(_:mentions:)`` would release a name.
+    public func hasLostNames(_ scope: LostNameSearch.Scope, mentions: [LostNameSearch.Mention]) async throws -> Bool {
+        try await remains(of: scope, mentions).mapSideBySide { try await self.isLost($0.name) }.contains(true)
+    }
+
+    private func remains(of scope: LostNameSearch.Scope, _ mentions: [LostNameSearch.Mention]) -> [Remains] {
+        var holders: [String: [Address]] = Dictionary(uniqueKeysWithValues: scope.names.map { ($0, []) })
+        for mention in mentions {
+            holders[mention.name, default: []] += [mention.holder.flatMap { Address($0) }].compactMap { $0 }
+        }
+        return holders.compactMap { text, list in UserName(text).map { Remains(name: $0, holders: list) } }
     }
 
     private func isLost(_ name: UserName) async throws -> Bool {

@@ -10,20 +10,26 @@ import Synchronization
 public final class LostNameSearch: Sendable {
     /// The names whose records may be lost.
     public struct Scope: Codable, Sendable {
-        let names: Set<String>
+        private let listed: Set<String>
         /// `nil` for all.
         private let slots: Set<UInt16>?
         /// Of the region that has the loss.
         private let slotCount: Int
+        /// The scopes of losses that stay open. Their names must wait for their acceptance.
+        public var exceptions: [Scope] = []
 
         /// Creates a scope of these names, and of all names in `slots`. Without `slots`, it has every name.
         public init(names: Set<String>, slots: Set<UInt16>?, of slotCount: SlotCount) {
-            (self.names, self.slots, self.slotCount) = (names, slots, slotCount.value)
+            (listed, self.slots, self.slotCount) = (names, slots, slotCount.value)
         }
 
+        /// Those that are known without a search.
+        var names: [String] { listed.filter { UserName($0).map(contains) == true } }
+
         fileprivate func contains(_ name: UserName) -> Bool {
+            guard !exceptions.contains(where: { $0.contains(name) }) else { return false }
             guard let slots, let count = SlotCount(slotCount) else { return true }
-            return names.contains(name.text) || slots.contains(count.slot(of: Address(name)).index)
+            return listed.contains(name.text) || slots.contains(count.slot(of: Address(name)).index)
         }
     }
 
