@@ -9,7 +9,9 @@ const refuse = (/** @type {string} */ code) => Promise.reject(new Refusal(code, 
 const turn = () => new Promise((resolve) => setTimeout(resolve, 0));
 
 test("a receipt alone does not name a deleted account", () => {
-    const fate = { receipts: ticks.sent, dropped: ["bob"], reports: [], isInGroup: false, hasExpired: false };
+    const fate = {
+        receipts: ticks.sent, dropped: ["bob"], reports: [], isInGroup: false, isDestroyed: false, hasExpired: false,
+    };
     const reasons = [false, true].map((isAccountDeleted) => markOf({ ...fate, isAccountDeleted }, ticks.sent).loss);
     same(reasons.map((loss) => loss?.reason), ["dropped", "accountDeleted"]);
 });

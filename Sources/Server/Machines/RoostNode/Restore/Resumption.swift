@@ -4,7 +4,7 @@ import RoostRegisters
 import RoostRing
 import RoostServerCore
 
-/// Prepares an account that has gone back in time for devices that are ahead of it. The page on restoring has the reasons.
+/// Prepares an account from the past for devices that are ahead of it. The page on restoring has the reasons.
 public enum Resumption {
     /// Changes the items of one user or group, which are in copying order. Equal arguments give an equal result.
     public static func adjust(_ items: inout [CopyItem], of whole: Address, restoration: Restoration) {
