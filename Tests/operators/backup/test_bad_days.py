@@ -11,7 +11,7 @@ import pytest
 from harness import nodes, people
 from harness.http_client import request
 from harness.memory_s3 import MemoryS3
-from harness.operating import admin_request, finish
+from harness.operating import admin_port, admin_request, finish
 from harness.waiting import wait_for
 
 # Every later release must restore this backup. Never write it again.
@@ -327,6 +327,14 @@ def test_a_full_disk_is_pruned_and_an_unmounted_one_shows(operator):
     for is_first in True, False:
         assert operator.save()["hasBegunAnew"] == is_first
         assert "is now on the node's own disk" in operator.problems()["backupTarget"]
+
+
+def test_a_run_that_does_not_know_the_disk_of_the_node_is_no_sign_of_a_mount(operator):
+    data = operator.node.folder / "data"
+    remote = "--node", f"http://127.0.0.1:{admin_port(operator.node)}", "--token-file", data / "admin-token"
+    finish(operator.program, "backup", operator.target, "--pace", 100, *remote)
+    assert operator.save()["isOnNodeDisk"]
+    assert operator.problems() == {}
 
 
 def test_status_shows_a_failure_until_the_next_run(operator):

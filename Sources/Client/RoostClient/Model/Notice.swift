@@ -49,7 +49,7 @@ extension RoostClient {
             case .strangers(let group, let users):
                 "not added by a member, and so unable to read \(group): \(users.joined(separator: ", "))"
             case .membersUnconfirmed(let group):
-                "nobody has confirmed the members of \(group): messages wait until you have checked and trust them"
+                "nobody has confirmed the members of \(group): messages wait until a member does, or you trust them"
             case .membersDiffer(let group, let user):
                 "the server shows you and \(user) different members of \(group): compare your lists"
             case .deviceAdded(let device) where DeviceID(device).isRecoveryCode:
@@ -58,7 +58,8 @@ extension RoostClient {
                 "device \(device) was added and can read your messages: remove it if it is not yours"
             case .deviceIdle(let device, let time): "device \(device) will be removed unless you use it before \(time)"
             case .linkForged: "the server has interfered with linking: this device stays unlinked"
-            case .devicesNotRestored(let reason): "the server has lost your devices (\(reason)): tell its operators"
+            case .devicesNotRestored(let reason):
+                "the server has lost changes of your devices (\(reason)): remove again any that you had removed"
             case .loggedOut(let reason):
                 "this device was logged out (\(reason.replacing(": log in again", with: ""))): log in again"
             case .databaseRestored:

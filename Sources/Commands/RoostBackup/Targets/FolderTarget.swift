@@ -25,10 +25,10 @@ public actor FolderTarget: BackupTarget {
         }
     }
 
-    /// Whether the folder is on that disk.
-    public var sharesDisk: Bool {
+    /// Whether the folder is on that disk; `nil` if that is not known.
+    public var sharesDisk: Bool? {
         var (own, other) = (stat(), stat())
-        guard let nodeDirectory, stat(nodeDirectory, &other) == 0, stat(description, &own) == 0 else { return false }
+        guard let nodeDirectory, stat(nodeDirectory, &other) == 0, stat(description, &own) == 0 else { return nil }
         return own.st_dev == other.st_dev
     }
 
@@ -68,7 +68,7 @@ public actor FolderTarget: BackupTarget {
         unlink(unfinished)
         defer { unlink(unfinished) }
         try explained {
-            if sharesDisk { try checkRoom(for: bytes.count) }
+            if sharesDisk == true { try checkRoom(for: bytes.count) }
             let file: OpenFile = try files.open(unfinished, .create)
             defer { files.close(file) }
             try bytes.withUnsafeBytes { try files.write(file, at: 0, $0) }
