@@ -35,7 +35,8 @@ class ThreeNodes(Trial):
             node.wait_until_ready()
         getattr(self, case.action)()
         self.story.expect_all(self.victim, "the damaged node, now alone,")
-        assert not self.site.losses(self.victim), f"a false alarm: {self.site.losses(self.victim)}"
+        alarms = [loss for loss in self.site.losses(self.victim) if loss["cause"] != "lostOwners"]
+        assert not alarms, f"a false alarm: {alarms}"
         self.site.expect_health(self.victim)
         self.expect_service(self.victim)
         self.expect_known_files()

@@ -4,6 +4,7 @@ import RoostCore
 import RoostOperator
 import RoostOverview
 import RoostServer
+import RoostServerCore
 
 /// `roost losses`
 struct LossesCommand: AsyncParsableCommand {
@@ -19,6 +20,19 @@ struct LossesCommand: AsyncParsableCommand {
         } catch ClientError.refused(_, status: 404, _, _) {
             throw Refused("This node runs a release that records no losses. Upgrade it, or ask another node.")
         }
+    }
+
+    /// Waits a while for the nodes to accept a loss of owners, so that a script can go on. Says what is left to do.
+    static func awaitLostOwners(at node: NodeOption) async throws {
+        Output.warning(
+            "The last changes on the lost disks may be undone: check roost user list, roost sign-up and the groups.")
+        for _ in 0..<30 {
+            // The ring has changed, so a node that cannot say must not fail the command.
+            guard let known = try? await fetch(from: node) else { return }
+            guard known.losses.contains(where: { $0.cause == DataLoss.Cause.lostOwners.rawValue }) else { return }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+        Output.warning("Accounts may be lost, and their names stay closed: see roost losses.")
     }
 
     private static func printDoubts(of answer: LossesAnswer) {

@@ -86,7 +86,8 @@ struct ForgetCommand: AsyncParsableCommand {
             Use --accept-loss for slots that lost the disks of two of their three owners. They are unavailable, \
             because nobody can know what the lost disks held. With --accept-loss they continue with the remaining \
             copies. Data that was only on the lost disks is gone, including accounts and messages confirmed as `sent`. \
-            The plan says how many slots are affected.
+            The last changes may be undone, such as a disabled account or the removal from a group. The plan says how \
+            many slots are affected.
 
             Name all nodes whose disks are gone. If they include a majority of the voters, the remaining voters decide \
             alone; if no voter remains, one member decides. Make sure that the lost nodes are stopped: everything is \
@@ -106,5 +107,6 @@ struct ForgetCommand: AsyncParsableCommand {
             throw ValidationError("forget one node at a time: wait until its data has been copied to others")
         }
         try await RingChanger(node: node, options: options).run(acceptLoss ? .acceptLoss(names) : .forget(names[0]))
+        if acceptLoss, !options.detach { try await LossesCommand.awaitLostOwners(at: node) }
     }
 }

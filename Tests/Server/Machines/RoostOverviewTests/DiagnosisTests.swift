@@ -154,6 +154,14 @@ import Testing
         #expect(scene.survey(after: 2).problems.isEmpty)
     }
 
+    @Test func `nothing says that everybody is served while a log is in repair`() {
+        var scene = Scene()
+        scene.lose(.refused, 2)
+        #expect(scene.survey().problems.contains { $0.sentence.contains("everybody is served") })
+        scene.nodes[0].slotsQuarantined = 1
+        #expect(!scene.survey(after: 120).problems.contains { $0.sentence.contains("everybody is served") })
+    }
+
     @Test func `a late answer is no warning until it lasts`() {
         var scene = Scene()
         (scene.nodes[1].answers, scene.nodes[1].state) = (false, "unreachable")

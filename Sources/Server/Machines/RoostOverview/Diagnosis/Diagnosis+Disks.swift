@@ -17,7 +17,7 @@ extension Diagnosis {
             cause: "the disk\(full.count == 1 ? "" : "s") of \(full.phrase("is", "are")) full",
             effect: slots > 0
                 ? "\(users(ofSlots: slots)) cannot get new messages"
-                : "new messages lack a copy, but everybody is served",
+                : "new messages lack a copy\(reassurance)",
             advice: "free space on \(full.names), starting with", command: showSpace(first.figures?.logDisk),
             hint: "Never delete files in the data directory. The node continues by itself.")
     }

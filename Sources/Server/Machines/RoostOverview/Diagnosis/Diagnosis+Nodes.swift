@@ -2,6 +2,9 @@ import RoostCore
 
 /// Problems of nodes and of the network between them.
 extension Diagnosis {
+    /// The figures of slots do not show that a damaged copy answers nothing.
+    var reassurance: String { members.contains { $0.slotsQuarantined > 0 } ? "" : ", but everybody is served" }
+
     /// All absent members in one finding, because only together they explain the effect.
     var absence: Finding? {
         let away: [OverviewNode] = view.away
@@ -11,11 +14,11 @@ extension Diagnosis {
         let name: String = Words.argument(first.name)
         var finding = Finding(
             kind: .nodeAway, severity: .warning, nodes: away, cause: Words.list(groups.map(cause)),
-            effect: "the data of \(users(ofSlots: view.slots.missingCopies)) lacks a copy, but everybody is served",
+            effect: "the data of \(users(ofSlots: view.slots.missingCopies)) lacks a copy\(reassurance)",
             advice: "on \(group.names), run", command: "sudo systemctl restart roost",
             hint: "If the disk of \(first.name) is lost, start an empty node and run `roost replace \(name) NEW`.",
             since: away.map(\.sinceMs).max())
-        if view.slots.missingCopies == 0 { finding.effect = "slots cannot move, but everybody is served" }
+        if view.slots.missingCopies == 0 { finding.effect = "slots cannot move\(reassurance)" }
         if view.slots.withoutMajority > 0 {
             (finding.kind, finding.severity) = (.noMajority, .critical)
             // A node that is cut off refuses all clients, also those whose slots it reaches.

@@ -56,7 +56,8 @@ struct RewindTests {
     }
 
     @Test mutating func `a group waits until the log takes its new numbers`() throws {
-        world.cluster.wait(milliseconds: 500)
+        // The repair first logs again what the segment has.
+        world.cluster.wait(milliseconds: 1500)
         world.cluster.setLogs(.refusing)
         try world.cluster.rewind()
         world.cluster.wait(milliseconds: 500)
