@@ -2,6 +2,7 @@ import RoostCore
 import RoostFrames
 import RoostNode
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// A single node loses the end of its log. Bob's device has a group's messages from that end.
