@@ -27,8 +27,13 @@ struct LossesCommand: AsyncParsableCommand {
         Output.warning(
             "The last changes on the lost disks may be undone: check roost user list, roost sign-up and the groups.")
         for _ in 0..<30 {
-            // The ring has changed, so a node that cannot say must not fail the command.
-            guard let known = try? await fetch(from: node) else { return }
+            let known: LossesAnswer
+            do {
+                known = try await fetch(from: node)
+            } catch {
+                // The ring has changed all the same.
+                return Output.warning("Cannot say whether accounts are lost: \(error)")
+            }
             guard known.losses.contains(where: { $0.cause == DataLoss.Cause.lostOwners.rawValue }) else { return }
             try await Task.sleep(for: .milliseconds(500))
         }
