@@ -126,8 +126,13 @@ struct LossResources: Sendable {
                 "no open loss has the id \(unknown.excerpt(bytesMax: 40)), so nothing was accepted. A loss gets a new "
                     + "id when it grows: see roost losses")
         }
-        let closed: [UserName] = try await accounts.end(
-            of: open.filter { ids.contains($0.id) }, except: open.filter { !ids.contains($0.id) })
+        let others: [Loss] = open.filter { !ids.contains($0.id) }
+        let closed: [UserName] = try await accounts.end(of: open.filter { ids.contains($0.id) }, except: others)
+        // Two acceptances at once would each leave a name to the other.
+        guard Set(await list().losses.map(\.key)).isSuperset(of: others.map(\.key)) else {
+            throw AdminRefusal.retry(
+                "another loss was accepted meanwhile, so this one is still open: repeat this command")
+        }
         let accepted: [Loss] = exchange.ledger.edit { $0.accept(ids, at: Clock.wallTime) }
         guard await exchange.ledger.save() else {
             throw AdminRefusal(

@@ -60,9 +60,11 @@ public struct LostNameRelease: Sendable {
         return stuck.sorted { $0.text < $1.text }
     }
 
-    /// Whether ``run(_:mentions:)`` would release a name.
+    /// Whether ``run(_:mentions:)`` would release a name, or take one out of a group.
     public func hasLostNames(_ scope: LostNameSearch.Scope, mentions: [LostNameSearch.Mention]) async throws -> Bool {
-        try await remains(of: scope, mentions).mapSideBySide { try await self.isLost($0.name) }.contains(true)
+        let all: [Remains] = remains(of: scope, mentions)
+        guard all.allSatisfy(\.groups.isEmpty) else { return true }
+        return try await all.mapSideBySide { try await self.isLost($0.name) }.contains(true)
     }
 
     private func remains(of scope: LostNameSearch.Scope, _ mentions: [LostNameSearch.Mention]) -> [Remains] {

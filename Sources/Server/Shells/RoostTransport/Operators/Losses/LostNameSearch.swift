@@ -27,9 +27,11 @@ public final class LostNameSearch: Sendable {
         var names: [String] { listed.filter { UserName($0).map(contains) == true } }
 
         fileprivate func contains(_ name: UserName) -> Bool {
+            // The acceptance erases this list, and no later search may find the name.
+            if listed.contains(name.text) { return !exceptions.contains { $0.listed.contains(name.text) } }
             guard !exceptions.contains(where: { $0.contains(name) }) else { return false }
             guard let slots, let count = SlotCount(slotCount) else { return true }
-            return listed.contains(name.text) || slots.contains(count.slot(of: Address(name)).index)
+            return slots.contains(count.slot(of: Address(name)).index)
         }
     }
 
