@@ -66,12 +66,16 @@ start_ejabberd() {
         -mnesia dir "\"$work/ejabberd/database\"" -s ejabberd
 }
 
-# A cluster has a name with its size: roost-3, or roost-3-before for the older program in $before.
+# A cluster has a name with its size: roost-3, roost-3-reading, or roost-3-before for the older program in $before.
 
 # port_of_cluster NAME
 port_of_cluster() {
     local port=$((19000 + 100 * ${1//[^0-9]/}))
-    if [[ $1 == *-before ]]; then say $((port + 50)); else say "$port"; fi
+    case $1 in
+    *-before) say $((port + 50)) ;;
+    *-reading) say $((port + 400)) ;;
+    *) say "$port" ;;
+    esac
 }
 
 # with_nodes NAME COMMAND…: runs a script of cluster/ on one of the comparison's own clusters.
@@ -95,11 +99,14 @@ start_nodes() {
     }
 }
 
+# stop_cluster NAME
+stop_cluster() {
+    with_nodes "$1" "$root/cluster/down" >"$work/$1.log" 2>&1 || true
+}
+
 stop_nodes() {
     local name
-    for name in "${running_clusters[@]}"; do
-        with_nodes "$name" "$root/cluster/down" >"$work/$name.log" 2>&1 || true
-    done
+    for name in "${running_clusters[@]}"; do stop_cluster "$name"; done
     running_clusters=()
 }
 

@@ -34,6 +34,7 @@ struct OfflineCommand: AsyncParsableCommand {
             options: offline, cluster: cluster, nodes: nodes, users: Array(devices.prefix(offline.users)),
             writers: Array(devices.suffix(offline.writers))
         ).run()
+        guard !offline.keep else { return }
         try output.show(report)
         guard report.isFaultless else {
             throw BenchFailure("messages were lost, came twice, out of order or damaged: see above")

@@ -30,6 +30,9 @@ struct OfflineOptions: ParsableArguments {
     @Flag(help: "Kill and restart each node, one after the other, while the queues are full; needs ./cluster/up.")
     var restart = false
 
+    @Flag(help: "Only fill the queues, and leave the messages there. This prints no report.")
+    var keep: Bool = false
+
     func validate() throws {
         guard users >= 1, users <= 20_000 else { throw ValidationError("--users must be 1 to 20000") }
         guard messages >= 1, messages <= Limits.mailboxMessagesMax else {

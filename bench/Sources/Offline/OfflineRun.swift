@@ -33,7 +33,7 @@ struct OfflineRun: Sendable {
         var report = try OfflineReport(facts: RunFacts("offline", nodes: nodes), options: options)
         try await fill(load, streams, recorder, into: &report)
         if options.restart { try await restart(recorder, into: &report) }
-        try await drain(load, streams, recorder, into: &report)
+        if !options.keep { try await drain(load, streams, recorder, into: &report) }
         report.timeline = await recorder.end()
         report.facts.finish()
         return report
