@@ -19,6 +19,7 @@ from operators.test_losses import losses, open_loss, operate, sign_up, start
 from push.device import Device, frame
 
 LOST = "bobby"
+CAPABILITIES = "identities,gaps,admission,backup,questions"
 # Limits.groupChangesPendingMax
 CHANGES_MAX = 32
 
@@ -138,8 +139,8 @@ def test_a_stranger_inherits_nothing_of_accounts_in_unknown_slots(cluster):
 
 
 def test_groups_that_have_lost_their_sequence_do_not_prevent_the_acceptance(start_cluster):
-    """A single node would rewind, and let its groups go on."""
-    node, other = start_cluster(2, OPTIONS, 8).nodes
+    """From cluster version 8 on, the cluster would rewind, and let its groups go on."""
+    node, other = start_cluster(2, [*OPTIONS, "--pretend-versions", f"6,7,{CAPABILITIES}"], 8).nodes
     alice, _, _ = (join(node, name) for name in ("alice", LOST, "stuck"))
     group, full = create(alice, LOST), create(alice, "stuck")
     alice.send(group, full)

@@ -81,6 +81,7 @@ extension Simulation {
         case wipe(node: Int)
         case bitRot(node: Int, isRuinous: Bool)
         case loseMajority
+        case rewind
         case copyDirectory(node: Int)
         case restore(node: Int)
         case clone(node: Int)
@@ -207,6 +208,7 @@ extension Simulation {
         case .wipe(let node): wipe(occupant(for: node))
         case .bitRot(let node, let isRuinous): rot(occupant(for: node), isRuinous: isRuinous)
         case .loseMajority: loseMajority()
+        case .rewind: rewindWithoutLoss()
         case .copyDirectory(let node): copyDirectory(of: occupant(for: node))
         case .restore(let node): restore(occupant(for: node))
         case .clone(let node): clone(occupant(for: node))

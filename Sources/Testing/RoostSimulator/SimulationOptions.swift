@@ -130,6 +130,8 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
     public var bitRots = 0
     /// Times that they are damaged whatever other nodes have. Such a run can only have chats between two devices.
     public var ruins: Int = 0
+    /// Times that the cluster rewinds although nothing is lost, as after damage on two owners at once.
+    public var rewinds: Int = 0
     /// The longest time until the slow pass in the background meets damage.
     public var passSeconds: Int = 10
     /// Data directories that are replaced by an earlier state and started.
@@ -302,6 +304,7 @@ extension SimulationOptions {
         ("skew-seconds", \.skewSeconds), ("clock-jumps", \.clockJumps), ("small-windows", \.smallWindows),
         ("setting-changes", \.settingChanges), ("wipes", \.wipes),
         ("lost-majorities", \.lostMajorities), ("bit-rots", \.bitRots), ("ruins", \.ruins),
+        ("rewinds", \.rewinds),
         ("pass-seconds", \.passSeconds), ("shrinks", \.shrinks), ("restores", \.restores),
         ("clones", \.clones), ("gap-seconds", \.gapSeconds), ("loss-story", \.lossStory),
         ("cache", \.cacheAccounts), ("idle-ms", \.idleMilliseconds), ("inside-bytes", \.insideBytes),

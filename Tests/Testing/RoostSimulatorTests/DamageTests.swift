@@ -34,6 +34,11 @@ struct DamageTests {
         #expect(reports.reduce(0) { $0 + $1.injuries } >= 4)
     }
 
+    @Test func `groups go on through rewinds and crashes`() throws {
+        let reports = try run(seeds: 1...6, "rewinds=3 crashes=4 groups=3 group-messages=30 member-changes=10")
+        #expect(reports.allSatisfy { $0.ordered > 0 && $0.delivered == $0.sent })
+    }
+
     @Test(arguments: [1, 3]) func `the loss of a last copy is reported, and the chats go on`(nodes: Int) throws {
         let reports = try run(seeds: 1...4, "nodes=\(nodes) ruins=6 pass-seconds=2")
         #expect(reports.contains { $0.lossReports > 0 && $0.delivered < $0.sent })

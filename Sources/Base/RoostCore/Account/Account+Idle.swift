@@ -50,6 +50,16 @@ extension Account {
         }
     }
 
+    /// Counts the end of a lost time as a visit of each device. Otherwise the first one to connect could remove the
+    /// others as idle.
+    public mutating func renewVisits(at time: WallTime) {
+        guard devices.count > 1 else { return }
+        for place in devices.indices {
+            if time >= devices[place].seenAt + .days(1) { devices[place].seenAt = time }
+            if devices[place].warnedAt < time { devices[place].warnedAt = 0 }
+        }
+    }
+
     /// The devices that will be removed soon unless they connect.
     public func endingDevices(idleDays: Int) -> [EndingDevice] {
         guard idleDays > 0 else { return [] }

@@ -98,6 +98,8 @@ extension Group {
             guard signature.isInvitation || signature.version == changed.version.rawValue else {
                 throw .changedMeanwhile
             }
+            // An invitation ends with its author's membership, so also at the event `restored`.
+            guard member(author)?.since.rawValue ?? 0 <= signature.version else { throw .notAnAdmin }
             (event.signature, event.hasLink) = (signature, !changed.invitationHash.isEmpty)
         }
         event.id = id

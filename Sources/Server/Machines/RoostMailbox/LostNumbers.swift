@@ -65,7 +65,7 @@ extension InboundStream {
     /// Whether later messages wait for these numbers, none of which is here, and not all of which are lost.
     public func hasOpenGap(_ run: LostNumbers) -> Bool {
         let place = position(of: run.from)
-        return !isOfGroup && run.from > goneUpTo && place < pending.count && pending[place].number > run.upTo
+        return run.from > goneUpTo && place < pending.count && pending[place].number > run.upTo
             && lastLost(after: run.from.previous) < run.upTo
     }
 

@@ -35,7 +35,7 @@ extension Mailbox {
         return runs
     }
 
-    /// The gaps that only their senders can fill. A group's sequencer fills those of its streams itself.
+    /// The gaps for which later messages wait.
     public var openGaps: [(key: StreamKey, run: LostNumbers)] {
         var open: [(key: StreamKey, run: LostNumbers)] = []
         for place in streams.values.indices where !streams.values[place].pending.isEmpty {

@@ -28,8 +28,8 @@ public enum ShardAction: Equatable, Sendable {
     /// No owner has a whole copy of this data. Record that on disk before the later appends, which make the shard
     /// forget it.
     indirect case lost(DataLoss)
-    /// This single node has lost unknown records: replace this restoration of the ring by that of
-    /// `EpochRecord.rewound(since:now:)`. Each shard repeats it until its ring has another one.
+    /// Unknown records are lost on all owners that had them: replace this restoration of the ring by a `Rewind`. The
+    /// shard repeats it until its ring has another one.
     indirect case rewind(from: Restoration?)
     /// Read the whole log from the disk, report its damage with `slotsDamaged`, and then answer with `logChecked`.
     case checkLog

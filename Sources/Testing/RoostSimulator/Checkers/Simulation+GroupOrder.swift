@@ -1,9 +1,11 @@
 import RoostCore
 import RoostFrames
 import RoostNode
+import RoostRing
 
 /// I12: a group has one sequence. Each message that was `sent` to it has one place in the sequence. Everybody who is a
-/// member at that place gets it once, and nobody else does.
+/// member at that place gets it once, and nobody else does. A rewind drops the unfinished places: their messages get
+/// new ones, unless their authors have left.
 extension Simulation {
     /// Checks a message from a group. False if it breaks a rule.
     mutating func checkGroupDelivery(_ message: ServerFrame.Message, group: Int, to person: Int) -> Bool {
@@ -18,11 +20,13 @@ extension Simulation {
         }
         groupLoad.groups[group].order[message.number] = item
         if case .message(let written) = item {
-            if let place = groupLoad.groups[group].places[written], place != message.number {
+            let place: StreamNumber = groupLoad.groups[group].places[written] ?? message.number
+            // After a rewind, the end of the run checks this.
+            if place != message.number, !hasRewound {
                 violate(.groupOrder, "\(written) is at both \(place) and \(message.number) of group \(group)")
                 return false
             }
-            groupLoad.groups[group].places[written] = message.number
+            groupLoad.groups[group].places[written] = max(place, message.number)
         }
         // Messages from before a second device was linked may have gaps.
         if let stored = people[person].watermarks[message.key], message.number > stored.next,
@@ -35,6 +39,8 @@ extension Simulation {
         groupLoad.groups[group].received[person, default: []].insert(message.number)
         return true
     }
+
+    private var hasRewound: Bool { epochs.contains { $0.record?.restoration != nil } }
 
     /// The first place in a group's sequence that a second device must get, as far as is known: the first message that
     /// was written, or change that was requested, after somebody learned that the device is linked. All later places
@@ -98,19 +104,27 @@ extension Simulation {
 
     private func missing(in index: Int) -> String? {
         let group = groupLoad.groups[index]
-        for (message, _) in group.sent where group.places[message] == nil {
+        for (message, _) in group.sent where group.places[message] == nil && !isStray(message, after: 0, in: group) {
             return "\(message) was sent to group \(index) and never delivered"
         }
         let seconds = people.filter { $0.first != nil && $0.revocation == .none }
             .map { (device: $0.index, first: first(of: $0.index), from: owed(in: index, to: $0.index) ?? .highest) }
         var members = Set<Int>()
-        for place in stride(from: 1, through: group.top, by: 1) {
-            guard let item = group.order[place] else { return "nobody got \(place) of group \(index)" }
+        for (place, item) in group.order.sorted(by: { $0.key < $1.key }) {
+            let isCutOff: Bool = hasRewound && group.rewind(after: place) != nil
             let before = members
-            if case .event(_, let kind, let author, let named) = item {
+            switch item {
+            case .event(_, let kind, let author, let named):
                 apply(kind, by: author, named, founders: group.founders, to: &members)
+                if isCutOff { continue }
+            case .message(let message):
+                if isCutOff, group.places[message] != place || isStray(message, after: place, in: group) { continue }
             }
-            let audience = before.union(members)
+            let isRestart: Bool = if case .event(_, .restored, _, _) = item { true } else { false }
+            guard place == 1 || isRestart || isCutOff || group.order[place.previous] != nil else {
+                return "nobody got \(place.previous) of group \(index)"
+            }
+            let audience = isRestart ? members : before.union(members)
             for person in people.indices where audience.contains(person) {
                 guard group.received[person]?.contains(place) == true || place <= missedInGroup(index, by: person)
                 else {
@@ -130,6 +144,14 @@ extension Simulation {
         return nil
     }
 
+    /// Whether the list of a rewind behind this place lacks the message's author.
+    private func isStray(_ message: GroupLoad.Message, after place: StreamNumber, in group: GroupLoad.SimulatedGroup)
+        -> Bool
+    {
+        guard hasRewound, let rewind = group.rewind(after: place) else { return false }
+        return !rewind.members.contains(people[message.author].user) || isStray(message, after: rewind.place, in: group)
+    }
+
     /// Finds deliveries to non-members, and messages on the wrong side of a change.
     mutating func checkGroups() {
         if let unfinishedGroup { violate(.groupOrder, unfinishedGroup) }
@@ -144,8 +166,8 @@ extension Simulation {
         for message in group.refused {
             guard let place = group.places[message] else { continue }
             let hasReturned = group.order.contains { earlier, item in
-                guard earlier < place, case .event(_, .added, _, let named) = item else { return false }
-                return named.contains(people[message.author].user)
+                guard earlier < place, case .event(_, let kind, _, let named) = item else { return false }
+                return (kind == .added || kind == .restored) && named.contains(people[message.author].user)
             }
             if !hasReturned { violate(.groupOrder, "\(message) was refused, and is at \(place) of group \(index)") }
         }
@@ -154,8 +176,12 @@ extension Simulation {
     private mutating func checkAudience(of index: Int) {
         let group = groupLoad.groups[index]
         var members = Set<Int>()
-        for place in stride(from: 1, through: group.top, by: 1) {
-            guard let item = group.order[place] else { continue }
+        var placed: Set<GroupLoad.Message> = []
+        for (place, item) in group.order.sorted(by: { $0.key < $1.key }) {
+            if case .event(_, .restored, _, _) = item { (members, placed) = ([], []) }
+            if case .message(let message) = item, !placed.insert(message).inserted {
+                return violate(.groupOrder, "\(message) has a second place, \(place), in group \(index)")
+            }
             let before = members
             if case .event(_, let kind, let author, let named) = item {
                 apply(kind, by: author, named, founders: group.founders, to: &members)
@@ -177,7 +203,10 @@ extension Simulation {
             guard case .event(let version, _, _, _) = item, let change = group.changes[version],
                 let begin = groupLoad.changes[change].begin
             else { continue }
-            let late = group.sent.filter { $0.value < begin && (group.places[$0.key] ?? 0) > place }
+            let late = group.sent.filter { message, sent in
+                sent < begin && group.places[message] ?? 0 > place
+                    && !group.order.contains { $0.key < place && $0.value == .message(message) }
+            }
             guard let (message, sent) = late.min(by: { $0.value < $1.value }) else { continue }
             return violate(
                 .groupOrder,
@@ -197,7 +226,8 @@ extension Simulation {
         case .removed: members.subtract(places(named))
         case .left: members.subtract(places([author]))
         case .dissolved: members = []
-        case .renamed, .avatarChanged, .promoted, .demoted, .handedOver, .linkMade, .linkRevoked, .restored: break
+        case .restored: members = Set(places(named + [author]))
+        case .renamed, .avatarChanged, .promoted, .demoted, .handedOver, .linkMade, .linkRevoked: break
         }
     }
 }

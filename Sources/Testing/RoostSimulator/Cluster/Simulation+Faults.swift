@@ -99,6 +99,7 @@ extension Simulation {
         }
         for _ in 0..<options.wipes { eventQueue.add(.fault(.wipe(node: anyNode())), at: moment()) }
         for _ in 0..<options.lostMajorities { eventQueue.add(.fault(.loseMajority), at: moment()) }
+        for _ in 0..<options.rewinds { eventQueue.add(.fault(.rewind), at: moment()) }
         for number in 0..<(options.bitRots + options.ruins) {
             eventQueue.add(.fault(.bitRot(node: anyNode(), isRuinous: number >= options.bitRots)), at: moment())
         }

@@ -106,8 +106,13 @@ extension Simulation {
     }
 
     mutating func rewind(_ index: Int, from old: Restoration?) {
-        guard let ring = nodes[index].control.record else { return }
-        ask(.restore(from: old, to: ring.rewound(since: 0, now: wallClock(index))), at: index)
+        // Groups take their numbers from the seconds since 2020, and the nodes' clocks begin in 1970.
+        ask(.rewind(Rewind(at: wallClock(index) + .days(20_000)), from: old), at: index)
+    }
+
+    mutating func rewindWithoutLoss() {
+        guard let index = operatorsNode(in: anyRegion()) else { return }
+        rewind(index, from: nodes[index].control.record?.restoration)
     }
 
     mutating func lost(_ loss: DataLoss, on index: Int) {

@@ -14,7 +14,7 @@ extension SimulationOptions {
             // Without three members, a lost disk may have had the only vote.
             (wipes, restores, lostMajorities) = (0, 0, 0)
         }
-        guard nodes == 1 || random.below(3) == 0 else { return }
+        guard nodes == 1 || random.below(3) == 0 else { return rewinds = [0, 0, 1, 3][random.below(4)] }
         (ruins, bitRots) = (bitRots, 0)
         (wipes, restores, clones, lostMajorities) = (0, 0, 0, 0)
         // Two owners that have lost unknown records leave gaps, which the default closes only after the run.

@@ -43,7 +43,7 @@ struct GroupLoad: Sendable {
         var isMade = false
         /// The content of each place in the sequence, as the first reader got it.
         var order: [StreamNumber: Item] = [:]
-        /// The place of each message.
+        /// The last place of each message. A rewind may give it a further one.
         var places: [Message: StreamNumber] = [:]
         /// When each message was first written to a connection.
         var written: [Message: Instant] = [:]
@@ -57,6 +57,14 @@ struct GroupLoad: Sendable {
         var changes: [GroupVersion: Int] = [:]
 
         var top: StreamNumber { order.keys.max() ?? 0 }
+
+        /// The first event `restored` behind a place, with its members.
+        func rewind(after place: StreamNumber) -> (place: StreamNumber, members: [Address])? {
+            for (later, item) in order.filter({ $0.key > place }).sorted(by: { $0.key < $1.key }) {
+                if case .event(_, .restored, let author, let named) = item { return (later, named + [author]) }
+            }
+            return nil
+        }
     }
 
     var groups: [SimulatedGroup] = []

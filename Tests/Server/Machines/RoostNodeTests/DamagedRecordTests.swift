@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostServerCore
 import Testing
@@ -54,6 +55,66 @@ struct DamagedRecordTests {
         #expect(world.cluster.losses.isEmpty)
     }
 
+    @Test func `a delivered message is fetched again, because a new device may need it`() throws {
+        var world = try world(nodes: 3)
+        world.cluster.say(.ack(key, upTo: 3), world.cluster.connect(world.bob, 3))
+        damage(2, on: 0, in: &world)
+        let hash = ShardCluster.token(world.bob, 4).secretHash
+        world.cluster.change(world.bob, .putDevice(.init(id: 4, secretHash: hash, addedAt: 1)))
+        world.cluster.wait(milliseconds: 1000)
+        #expect(world.stored(key, for: world.bob) == [1, 2, 3])
+    }
+
+    @Test func `a new device passes a delivered message that all owners have lost`() throws {
+        var world = try world(nodes: 2)
+        world.cluster.say(.ack(key, upTo: 3), world.cluster.connect(world.bob, 3))
+        for node in 0..<2 { damage(2, on: node, in: &world) }
+        for node in [0, 1, 0, 1] {
+            world.cluster.act(at: node) { $0.timerFired(now: $1 + .milliseconds(60), wallTime: 0, into: &$2) }
+        }
+        let hash = ShardCluster.token(world.bob, 4).secretHash
+        world.cluster.change(world.bob, .putDevice(.init(id: 4, secretHash: hash, addedAt: 1)))
+        let second = world.cluster.connect(world.bob, 4)
+        world.send(1)
+        world.cluster.wait(milliseconds: 2000)
+        #expect(world.cluster.messages(second).last == 4)
+        #expect(world.cluster.losses.isEmpty)
+    }
+
+    @Test func `a message is fetched again if its damage is reported before its append is answered`() throws {
+        var world = try world(nodes: 3)
+        let ann = world.cluster.connect(world.ann, 1)
+        world.cluster.setLogs(.late)
+        world.cluster.send(4, to: "bob", from: ann)
+        damage(4, on: 0, in: &world)
+        world.cluster.wait(milliseconds: 200)
+        world.cluster.setLogs(.working)
+        try deleteSegmentAndRestart(&world)
+        #expect(world.stored(key, for: world.bob) == [1, 2, 3, 4])
+    }
+
+    @Test func `the damaged bundle of a cancelled eviction hides nothing from the next start`() throws {
+        var world = try World(nodes: 3, inside: 0)
+        world.send(3)
+        world.cluster.setLogs(.late)
+        func isBobs(_ record: ReplicaRecord) -> Bool {
+            if case .bundle(let head) = record { head.whole.text == "bob" && !head.references.isEmpty } else { false }
+        }
+        for _ in 0..<200 where world.cluster.logged[0]?.contains(where: isBobs) != true {
+            world.cluster.setLogs(.late)
+            world.cluster.wait(milliseconds: 50)
+        }
+        let bob = world.cluster.connect(world.bob, 3)
+        world.cluster.setLogs(.working)
+        world.cluster.damage(world.slot, on: 0, where: isBobs)
+        world.cluster.wait(milliseconds: 1000)
+        #expect(world.counts.slotsQuarantined == 0 && world.cluster.closeCode(bob) == nil)
+        world.cluster.setCut(true, 1)
+        world.cluster.setCut(true, 2)
+        try world.cluster.restart(0)
+        #expect(world.stored(key, for: world.bob) == [1, 2, 3])
+    }
+
     @Test func `one whole copy repairs a message while the third owner is away`() throws {
         var world = try world(nodes: 3)
         world.cluster.setLinks(of: 1, areUp: false)
@@ -87,6 +148,8 @@ struct DamagedRecordTests {
         damage(1, on: 0, in: &world, hasLostHeads: true)
         damage(2, on: 1, in: &world, hasLostHeads: isOnBoth)
         world.cluster.wait(milliseconds: 2000)
+        #expect((world.cluster.rewinds > 0) == isOnBoth)
+        if isOnBoth { try world.cluster.rewind() }
         try deleteSegmentAndRestart(&world)
         #expect(world.stored(key, for: world.bob) == [1, 2, 3])
         #expect(Set(world.cluster.losses.flatMap(\.unknownSlots)) == (isOnBoth ? [world.slot] : []))
@@ -132,6 +195,9 @@ struct DamagedRecordTests {
         damage(3, on: 0, in: &world, hasLostHeads: true)
         damage(2, on: 1, in: &world)
         world.cluster.machines[1][0].setDiskFull(true)
+        world.cluster.wait(milliseconds: 1000)
+        try #require(world.cluster.rewinds > 0)
+        try world.cluster.rewind()
         world.cluster.wait(milliseconds: 1000)
         #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [0, 1])
         #expect(world.cluster.losses.flatMap(\.unknownSlots) == [world.slot])

@@ -17,6 +17,7 @@ struct ShardLossTests {
     private let one: EpochRecord
     private let phone: DeviceID = 4
     private var now = Instant(nanoseconds: 1_000_000_000)
+    private var rewound: RingTable?
     private var shard = ShardLossTests.empty()
     /// The losses in the receipts that ``asks(_:)`` has left out of its results.
     private var reported = NumberRuns()
@@ -212,9 +213,15 @@ struct ShardLossTests {
         #expect(shard.counts.slotsQuarantined == 0)
         #expect(try asks(batch(3...3)) == [.send(peer, .reply(.init(token: 9, kind: .replicated)))])
 
+        for case .append(let records, _, let token) in adopted {
+            let location = LogLocation(segment: 1, blockOffset: 0, index: 0)
+            shard.appended(token, locations: records.map { _ in location }, now: now, into: &actions)
+        }
         actions = []
-        shard.slotsDamaged([SlotDamage(slot: slot, parts: [part])], now: now, into: &actions)
-        #expect(actions == [report(messages: 0), .restored(slot)], "also while it is running")
+        let later = DamagedBytes(segment: part.segment, from: part.upTo, upTo: part.upTo + 1)
+        shard.slotsDamaged([SlotDamage(slot: slot, parts: [later])], now: now, into: &actions)
+        actions += pass(seconds: 1, isAnswered: false)
+        #expect(actions.contains(report(messages: 0)) && actions.contains(.restored(slot)), "also while it is running")
     }
 
     /// Lets time pass with a working log. Returns all actions.
@@ -234,6 +241,8 @@ struct ShardLossTests {
                     guard isAnswered, case .pullChanges(let pull) = request.kind else { continue }
                     let page = GatewayReply(token: pull.token, kind: .page(CopyPage(items: [], next: nil)))
                     shard.peerSent(.reply(page), from: peer, now: now, into: &actions)
+                case .rewind:
+                    if let table = rewound.take() { actions += adopt(table) }
                 default: break
                 }
             }
@@ -241,14 +250,16 @@ struct ShardLossTests {
         return actions
     }
 
-    /// Adopts a ring in which slots move, and damages one of them.
+    /// Adopts a ring in which slots move, and damages one of them. Returns its version after the rewind.
     private mutating func damageMoving(in record: EpochRecord) throws -> (Slot, SlotVersion) {
-        let table = RingTable(try #require(record.advanced(hasMerged: { _, _ in false })))
+        let advanced = try #require(record.advanced(hasMerged: { _, _ in false }))
+        let table = RingTable(advanced)
+        rewound = RingTable(try advanced.changed(.rewind(Rewind(at: 1), from: nil)))
         let moving = try #require(table.slotCount.slots.first { table.owners(of: $0).isMoving })
         var actions: [ShardAction] = adopt(table)
         shard.slotsDamaged([SlotDamage(slot: moving, parts: [part])], now: now, into: &actions)
         shard.logChecked(now: now, into: &actions)
-        return (moving, table.version(of: moving))
+        return (moving, table.version(of: moving).next)
     }
 
     @Test mutating func `a damaged single owner reads the joining node first, and then moves what is left`() throws {

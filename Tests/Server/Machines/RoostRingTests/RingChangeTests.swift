@@ -182,6 +182,26 @@ import Testing
         #expect(throws: RingChangeError.nothingLost) { try first.changed(.acceptLoss([member(1).id])) }
     }
 
+    @Test func `an accepted loss rewinds in the same record, and fences every slot`() throws {
+        let first = try EpochRecord.first(clusterID: EpochRecordTests.cluster, members: members(5), slotCount: thousand)
+        let record = try first.changed(.acceptLoss([member(1).id, member(2).id], at: 1_700_000_000_123))
+        #expect(RingTable(record).rewind?.restoredAt == 1_700_000_000_123 && record.origin == first.clusterID)
+        #expect(record.slots.allSatisfy { $0.version == 2 })
+    }
+
+    @Test(arguments: [1, 1_700_000_000_123] as [WallTime])
+    func `a rewind passes the known times, whatever the clock says`(now: WallTime) throws {
+        let since: WallTime = 1_600_000_000_456
+        let first = try EpochRecord.first(clusterID: EpochRecordTests.cluster, members: members(1), slotCount: thousand)
+            .changed(.rewind(Rewind(at: now, since: since), from: nil))
+        let second = try first.changed(.rewind(Rewind(at: 1), from: first.restoration))
+        let (one, two) = try (#require(RingTable(first).rewind), #require(RingTable(second).rewind))
+        #expect(
+            one.backupAt < since - .days(30) && since < one.restoredAt
+                && one.restoredAt.seconds < two.restoredAt.seconds)
+        #expect(throws: RingChangeError.restoredMeanwhile) { try first.changed(.rewind(Rewind(at: now), from: nil)) }
+    }
+
     @Test func `a loss of most voters needs a rescue`() throws {
         let first = try EpochRecord.first(clusterID: EpochRecordTests.cluster, members: members(7), slotCount: thousand)
         let voters = first.voters

@@ -15,7 +15,9 @@ public enum RingRequest: Equatable, Sendable {
     /// Remove a dead member.
     case forget(String)
     /// Accept that these dead members' disks are lost, including data that only they had.
-    case acceptLoss([String])
+    case acceptLoss([String], at: WallTime = 0)
+    /// Tell of lost time, unless somebody else has changed the restoration.
+    case rewind(Rewind, from: Restoration?)
     /// Start no further moves.
     case pause
     /// Continue moving slots.
@@ -82,14 +84,15 @@ extension ControlMachine {
             let member = try member(name, record)
             guard isDead(member.id) else { throw .isAlive(name) }
             return .remove(member.id)
-        case .acceptLoss(let names):
+        case .acceptLoss(let names, let time):
             var lost = record.members.filter { $0.standing == .leaving && isDead($0.id) }.map(\.id)
             for name in names {
                 let member = try member(name, record)
                 guard isDead(member.id) else { throw .isAlive(name) }
                 if !lost.contains(member.id) { lost.append(member.id) }
             }
-            return .acceptLoss(lost)
+            return .acceptLoss(lost, at: time)
+        case .rewind(let rewind, let old): return .rewind(rewind, from: old)
         case .pause: return .pause
         case .resume: return .resume
         case .limit(let bytesPerSecond): return .limit(bytesPerSecond: bytesPerSecond)

@@ -11,13 +11,6 @@ struct MissingData: Sendable {
         let number: StreamNumber
     }
 
-    /// The idle accounts that a repair must have in memory.
-    enum IdleAccounts: Sendable {
-        /// Those that may refer to unreadable messages.
-        case readers
-        case all
-    }
-
     struct OfSlot: Sendable {
         /// The unreadable parts. The slot is quarantined while it has any.
         var parts: [DamagedBytes] = []
@@ -29,9 +22,10 @@ struct MissingData: Sendable {
         /// Whether another owner's copy is damaged at the same time, and whether that owner is blind.
         fileprivate(set) var isDamagedElsewhere: Bool = false
         fileprivate(set) var isBlindElsewhere: Bool = false
-        var wanted: IdleAccounts?
-        /// Whether a rewind has changed the accounts.
-        var isResumed: Bool = false
+        /// Whether the idle accounts that may refer to unreadable messages must come into memory.
+        var wantsReaders: Bool = false
+        /// Whether the ring has told of lost time since the replica became blind.
+        var isRewound: Bool = false
         fileprivate var users: Set<Address> = []
 
         /// Whether the replica cannot name each message that it has lost.
@@ -40,11 +34,15 @@ struct MissingData: Sendable {
 
     /// Long enough for the owners to compare their copies.
     private static let doubtTime: TimeSpan = .seconds(60)
+    private static let rewindPause: TimeSpan = .seconds(1)
 
     private var slots: [Slot: OfSlot] = [:]
+    private var nextRewind: Instant = .zero
     private var doubtedUntil: Instant = .zero
     /// Appends of state that only memory has whole, until the log confirms them.
     private var rewrites: [Slot: Int] = [:]
+    /// Appends with lower tokens may be in damaged bytes, although the log has not answered them yet.
+    var firstTokenAfterDamage: UInt64 = 0
 
     subscript(slot: Slot) -> OfSlot {
         get { slots[slot] ?? OfSlot() }
@@ -70,7 +68,13 @@ struct MissingData: Sendable {
     /// Whether an account must stay in memory. The repair looks for its messages there. And a new bundle, logged or
     /// copied, would supersede the damaged records, so that a restart would find nothing missing.
     func needs(_ whole: Whole) -> Bool {
-        slots[whole.slot].map { $0.wanted != nil || $0.users.contains(whole.address) } ?? false
+        slots[whole.slot].map { $0.wantsReaders || $0.users.contains(whole.address) } ?? false
+    }
+
+    /// The known damage of the slots that have some at one of these locations.
+    func damage(at locations: [LogLocation]) -> [SlotDamage] {
+        slots.keys.sorted().filter { locations.contains(where: self[$0].parts.cover) }
+            .map { SlotDamage(slot: $0, parts: self[$0].parts, hasLostHeads: false) }
     }
 
     mutating func forget(_ slot: Slot) { slots[slot] = nil }
@@ -86,6 +90,19 @@ struct MissingData: Sendable {
 
     /// Whether the beginning of a stream may be lost here, although it was `sent` and waits elsewhere.
     func mayLackSent(in slot: Slot, now: Instant) -> Bool { isQuarantined(slot) || now < doubtedUntil }
+
+    // MARK: Rewinding
+
+    /// Whether it is time to ask for a rewind, or to ask again.
+    mutating func takeRewindTurn(now: Instant) -> Bool {
+        guard now >= nextRewind else { return false }
+        nextRewind = now + MissingData.rewindPause
+        return true
+    }
+
+    mutating func noteRewind() {
+        for slot in Array(slots.keys) { slots[slot]?.isRewound = true }
+    }
 
     // MARK: Rewriting
 

@@ -21,16 +21,23 @@ extension ReplicaMachine {
         record(loss, with: records, of: slot, into: &actions)
     }
 
-    /// Gives up what a repair has not brought back. It must come before the record that ends the repair.
+    /// Gives up what a repair has not brought back. It must come before the record that ends the repair. Returns
+    /// `false`, and changes nothing, while the ring has yet to tell of a loss of unknown records.
     ///
     /// If all other owners were read and whole, what they lack was never confirmed to anybody. Its sender may still be
     /// sending it, so it must not count as lost.
-    mutating func giveUpMissing(of slot: Slot, hasReadAll: Bool, into actions: inout [ShardAction]) {
+    mutating func giveUpMissing(of slot: Slot, hasReadAll: Bool, into actions: inout [ShardAction]) -> Bool {
         let data: MissingData.OfSlot = missing[slot]
         let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
+        let isUnknown: Bool = isSingle ? data.hasLostHeads : data.isBlind && (data.isBlindElsewhere || !hasReadAll)
+        if isUnknown, !data.isRewound, let ring, ring.canRewind {
+            if missing.takeRewindTurn(now: cache.time) { actions.append(.rewind(from: ring.restoration)) }
+            return false
+        }
         if !isSingle { missing.doubtConfirmations(now: cache.time) }
-        guard isSingle || !hasReadAll || data.isDamagedElsewhere else { return }
+        guard isSingle || !hasReadAll || data.isDamagedElsewhere else { return true }
         var loss = DataLoss(cause: .damagedLog)
+        if isUnknown { loss.unknownSlots = [slot] }
         var records: [ReplicaRecord] = []
         for message in data.messages where lacks(message) {
             let number = LostNumbers(from: message.number, upTo: message.number)
@@ -38,6 +45,11 @@ extension ReplicaMachine {
                 stream(message.key, of: message.user)?.entry(message.number) == nil,
                 let run = entries.values[index].mailbox.lose(message.key, from: message.sender, number, freed: &freed)
             else { continue }
+            // It was delivered, so its sender has lost nothing. The mark lets a further device pass it.
+            guard message.number > stream(message.key, of: message.user)?.fullyAckedUpTo ?? 0 else {
+                records.append(.lost(of: message.user, message.key, from: message.sender, run))
+                continue
+            }
             records.append(noteLost(run, message.key, from: message.sender, to: message.user))
             loss.messages.append(.init(sender: message.sender, recipient: message.user, count: 1))
             if let author = message.author, author != message.sender {
@@ -46,11 +58,9 @@ extension ReplicaMachine {
         }
         // Records after a bundle leave a part of its account, which only another owner can complete.
         loss.accounts = data.accounts.filter { bundles[$0, in: slot] == nil && (isSingle || registers[$0] == nil) }
-        if isSingle ? data.hasLostHeads : data.isBlind && (data.isBlindElsewhere || !hasReadAll) {
-            loss.unknownSlots = [slot]
-        }
         record(loss, with: records, of: slot, into: &actions)
         if isSingle { closeGaps(of: slot, into: &actions) }
+        return true
     }
 
     /// Has the sender told, and returns the record to log.

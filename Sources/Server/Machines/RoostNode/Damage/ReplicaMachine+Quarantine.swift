@@ -6,7 +6,11 @@ import RoostServerCore
 extension ReplicaMachine {
     /// Uses a new ring. With the first one, all damage that the start found has been reported.
     mutating func adopt(_ ring: RingTable, into actions: inout [ShardAction]) {
-        guard exchange(&self.ring, with: ring) == nil else { return }
+        if let old = exchange(&self.ring, with: ring) {
+            guard ring.rewind != nil, ring.rewind != old.rewind else { return }
+            missing.noteRewind()
+            return noteIdleGroups()
+        }
         for slot in exchange(&restoredBeforeRing, with: []) where !isQuarantined(slot) {
             actions.append(.restored(slot))
         }
@@ -45,7 +49,7 @@ extension ReplicaMachine {
             return false
         }
         missing[slot].parts += parts
-        for whole in missing.keepAccounts(of: slot) where bundles[whole, in: slot] == nil { enter(whole, of: slot) }
+        keepUnreadableAccounts(of: slot)
         return true
     }
 

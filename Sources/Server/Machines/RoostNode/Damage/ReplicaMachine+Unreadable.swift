@@ -21,21 +21,22 @@ extension ReplicaMachine {
         for whole in residents(of: slot) {
             cache.use(whole)
             let bundle: LogLocation? = unbundled[whole]
+            let hiding: LogLocation? = cache.residents[whole]?.abandoned.last(where: damage.parts.cover) ?? bundle
             // A start would skip the earlier records that a bundle refers to, so they are copied again if possible.
-            let skipped: LogLocation? = ring?.owners(of: slot).count == 1 ? nil : bundle
+            let skipped: LogLocation? = ring?.owners(of: slot).count == 1 ? nil : hiding
             forgetMessages(of: Whole(of: whole, in: slot)) { at in
-                guard at.rangeInBundle == nil else { return bundle != nil }
+                guard at.rangeInBundle == nil else { return bundle != nil || skipped != nil }
                 return damage.parts.cover(at) || skipped.map { at < $0 } == true
             }
             for index in indices(of: whole) {
                 records += section(at: index).items.map(\.record).filter { record in
-                    bundle != nil || segments.contains { isLive(record, of: slot, at: .start(of: $0)) }
+                    hiding != nil || segments.contains { isLive(record, of: slot, at: .start(of: $0)) }
                 }
                 records += guestRecords(at: index, in: segments)
             }
         }
-        if damage.hasLostHeads { missing[slot].hasLostHeads = true }
-        if hasShares { _ = wantIdleAccounts(.readers, of: slot) }
+        if damage.hasLostHeads { (missing[slot].hasLostHeads, missing[slot].isRewound) = (true, false) }
+        if hasShares, !idleReaders(of: slot).isEmpty { missing[slot].wantsReaders = true }
         guard !records.isEmpty else { return }
         missing.beginRewrite(of: slot)
         let rewrite = Relocation(
@@ -57,18 +58,11 @@ extension ReplicaMachine {
         }
     }
 
-    /// Has idle accounts loaded and kept in memory. Returns whether there are any.
-    mutating func wantIdleAccounts(_ kind: MissingData.IdleAccounts, of slot: Slot) -> Bool {
-        guard !idleAccounts(kind, of: slot).isEmpty else { return false }
-        missing[slot].wanted = kind
-        return true
-    }
-
     /// Call it until ``hasExamined(_:)``.
     mutating func loadWantedAccounts(of slot: Slot, into actions: inout [ShardAction]) {
-        guard let kind = missing[slot].wanted else { return }
-        let idle: [Whole] = idleAccounts(kind, of: slot)
-        if idle.isEmpty { missing[slot].wanted = nil }
+        guard missing[slot].wantsReaders else { return }
+        let idle: [Whole] = idleReaders(of: slot)
+        if idle.isEmpty { missing[slot].wantsReaders = false }
         for whole in idle where !loads.isLoading(whole) {
             _ = admit(.inspect(whole.address), about: [whole], into: &actions)
         }
@@ -79,7 +73,26 @@ extension ReplicaMachine {
     func isBlind(_ slot: Slot) -> Bool { missing[slot].isBlind }
 
     /// Whether all that is missing is known, and all else is on disk again.
-    func hasExamined(_ slot: Slot) -> Bool { missing[slot].wanted == nil && !missing.isRewriting(slot) }
+    func hasExamined(_ slot: Slot) -> Bool {
+        !missing[slot].wantsReaders && !missing.isRewriting(slot)
+            && !appends.keys.contains { $0 < missing.firstTokenAfterDamage }
+    }
+
+    /// Call it when damage is reported. That can overtake the log's answer for the same bytes.
+    mutating func suspectOpenAppends() { missing.firstTokenAfterDamage = nextToken }
+
+    /// Forgets what a late answer of the log has placed in damaged bytes.
+    mutating func forgetAgain(_ damage: [SlotDamage], into actions: inout [ShardAction]) {
+        let hasShares: Bool = closeShares(in: Array(Set(damage.flatMap(\.parts))))
+        for found in damage {
+            forgetUnreadable(found, hasShares: hasShares, into: &actions)
+            keepUnreadableAccounts(of: found.slot)
+        }
+    }
+
+    mutating func keepUnreadableAccounts(of slot: Slot) {
+        for whole in missing.keepAccounts(of: slot) where bundles[whole, in: slot] == nil { enter(whole, of: slot) }
+    }
 
     /// Whether the damage has taken nothing that is still needed, or all of that is back on disk.
     func isWholeAgain(_ slot: Slot) -> Bool {
@@ -87,16 +100,16 @@ extension ReplicaMachine {
             && !missing[slot].messages.reversed().contains(where: lacks)
     }
 
-    /// Whether a device still waits for a message of which this replica has no durable copy.
+    /// Whether this replica has no durable copy of a message that is not deleted. Being fully acked is not enough: a
+    /// new device or a restart takes that back.
     func lacks(_ message: MissingData.Message) -> Bool {
         guard let stream = stream(message.key, of: message.user) else { return false }
-        return message.number > max(stream.fullyAckedUpTo, stream.goneUpTo) && !stream.isLost(message.number)
+        return message.number > stream.goneUpTo && !stream.isLost(message.number)
             && stream.entry(message.number)?.location == nil
     }
 
-    private func idleAccounts(_ kind: MissingData.IdleAccounts, of slot: Slot) -> [Whole] {
-        bundles.rows(of: slot).filter { $0.isIdle && (kind == .all || $0.hasReferences) }
-            .map { Whole(of: $0.whole, in: slot) }
+    private func idleReaders(of slot: Slot) -> [Whole] {
+        bundles.rows(of: slot).filter { $0.isIdle && $0.hasReferences }.map { Whole(of: $0.whole, in: slot) }
     }
 
     /// Forgets unreadable bundles. Returns where they were, for the accounts that are in memory.
@@ -105,7 +118,12 @@ extension ReplicaMachine {
         for row in bundles.rows(of: damage.slot) where row.state != .moving && damage.parts.cover(row.location) {
             bundles[row.whole, in: damage.slot] = nil
             if row.state != .outdated { freed.add(segment: row.location.segment, bytes: row.bytes) }
-            if row.isIdle { missing[damage.slot].accounts.append(row.whole) } else { loaded[row.whole] = row.location }
+            if row.isIdle {
+                missing[damage.slot].accounts.append(row.whole)
+                missing[damage.slot].isRewound = false
+            } else {
+                loaded[row.whole] = row.location
+            }
         }
         return loaded
     }

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostRing
 import RoostServerCore
 
 /// Gaps that their senders do not fill. Lost numbers merge by union and drop the messages that they cover, so no owner
@@ -30,9 +31,8 @@ extension ReplicaMachine {
                 continue
             }
             for (key, run) in entries.values[index].mailbox.openGaps where gaps.seenAt.count < Gaps.countMax {
-                guard let gap = Gap(user: entries.keys[index], key: key, from: run.from, upTo: run.upTo) else {
-                    continue
-                }
+                guard let gap = Gap(user: entries.keys[index], key: key, from: run.from, upTo: run.upTo), isOpen(gap)
+                else { continue }
                 gaps.seenAt[gap] = gaps.seenAt[gap] ?? now
             }
         }
@@ -44,8 +44,12 @@ extension ReplicaMachine {
 
     mutating func takeOverdueGaps() -> [Gap] { exchange(&gaps.overdue, with: []) }
 
+    /// A group's sequencer fills the gaps of its streams itself, unless a rewind has taken those messages.
     private func isOpen(_ gap: Gap) -> Bool {
-        stream(gap.key, of: gap.user)?.hasOpenGap(LostNumbers(from: gap.from, upTo: gap.upTo)) ?? false
+        guard let stream = stream(gap.key, of: gap.user), !stream.sender.isGroup || ring?.rewind != nil else {
+            return false
+        }
+        return stream.hasOpenGap(LostNumbers(from: gap.from, upTo: gap.upTo))
     }
 
     /// Whether this owner has promised to refuse a number.

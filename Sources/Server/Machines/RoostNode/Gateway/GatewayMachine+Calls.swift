@@ -39,6 +39,10 @@ extension GatewayMachine {
             if case .fetch(_, let from, _, _) = calls.caller(of: id), answer.continues(at: from) {
                 calls.settleForQuorum(id)
             }
+        case .facts(let facts):
+            if case .question(.checkRead(_, let upTo, _), _) = calls.caller(of: id), upTo <= facts.watermark {
+                calls.settleForQuorum(id)
+            }
         default:
             break
         }

@@ -32,16 +32,21 @@ extension GatewayMachine {
 
     /// Closes all sessions because the node is stopping, each with its own random reconnect delay.
     mutating func drain(reason: String, spreadMilliseconds: UInt32, now: Instant, into actions: inout [ShardAction]) {
-        farewell = (reason, spreadMilliseconds)
-        dismissals.begin(sessions.keys, now: now)
-        dismiss(now: now, into: &actions)
+        dismiss(sessions.keys, saying: (reason, spreadMilliseconds), now: now, into: &actions)
     }
 
     /// Closes all sessions because the node cannot reach the cluster. Sessions that begin meanwhile need another call.
     mutating func expelAll(now: Instant, into actions: inout [ShardAction]) {
-        guard dismissals.isEmpty else { return }
-        farewell = nil
-        dismissals.begin(sessions.keys, now: now)
+        if dismissals.isEmpty { dismiss(sessions.keys, saying: nil, now: now, into: &actions) }
+    }
+
+    /// Begins to close these sessions: with `bye`, or else with an error.
+    mutating func dismiss(
+        _ tokens: [GatewayToken], saying farewell: (reason: String, spreadMilliseconds: UInt32)?, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        self.farewell = farewell
+        dismissals.begin(tokens, now: now)
         dismiss(now: now, into: &actions)
     }
 

@@ -10,7 +10,9 @@ extension GatewayMachine {
         _ purpose: GatewayCall.Purpose, of session: GatewayToken, now: Instant, into actions: inout [ShardAction]
     ) {
         guard let asker = sessions.asker(session) else { return }
-        call(.question(purpose, asker), now: now, into: &actions)
+        // A message without `sent`, and its ack, may be on one owner only.
+        let goal: CallGoal = if case .checkRead = purpose { .all(grace: .seconds(3)) } else { .quorum }
+        call(.question(purpose, asker), goal: goal, now: now, into: &actions)
     }
 
     /// Handles the end of a question's call.

@@ -26,11 +26,27 @@ extension GatewayMachine {
         func hasLostMajority(_ slot: Slot) -> Bool {
             old.contains(slot) && old.lossVersion(of: slot) != ring.lossVersion(of: slot)
         }
+        renewWelcomes(after: old, in: ring, now: now, into: &actions)
         forgetPlaces(where: hasLostMajority, ring, now: now, into: &actions)
         stepCalls(now: now, into: &actions) { calls, output in calls.adopt(ring, now: now, into: &output) }
         restartRegisters(where: hasChanged, ring, now: now, into: &actions)
         resubscribe(where: hasChanged, ring, now: now, into: &actions)
         resendReceipts(where: hasChanged, now: now, into: &actions)
+    }
+
+    /// Has the clients of a region that has rewound connect again, because only `welcome` tells of the lost time.
+    private mutating func renewWelcomes(
+        after old: RingTable, in ring: RingTable, now: Instant, into actions: inout [ShardAction]
+    ) {
+        let known: [Restoration?] = [old.restoration] + old.regionSlots.map(\.restoration)
+        let all: [Restoration?] = [ring.restoration] + ring.regionSlots.map(\.restoration)
+        let news: [Restoration?] = all.filter { $0?.isRewind == true && !known.contains($0) }
+        // Sessions that are being dismissed come back anyway.
+        guard !news.isEmpty, dismissals.isEmpty else { return }
+        let tokens: [GatewayToken] = sessions.keys.filter { token in
+            sessions.user(of: token).map { news.contains(restoration(of: $0)) } == true
+        }
+        dismiss(tokens, saying: ("the cluster has lost data: connect again", 2000), now: now, into: &actions)
     }
 
     /// The node addresses for a client's `welcome`. Each session's list starts at a different address, to spread the

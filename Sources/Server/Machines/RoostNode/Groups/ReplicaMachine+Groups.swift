@@ -24,6 +24,31 @@ extension ReplicaMachine {
         for group in groups.filter(hasPendingWork).sorted() { unsequencedGroups.append(group) }
     }
 
+    /// Queues the groups that are only on disk, because all groups must tell their members of a rewind. If a restart
+    /// interrupts that, the others do it at their next use.
+    mutating func noteIdleGroups() {
+        for rows in bundles.rowsBySlot {
+            for row in rows where row.isIdle && row.whole.isGroup { unsequencedGroups.append(row.whole) }
+        }
+    }
+
+    func isIdle(group: Address) -> Bool {
+        lists[group] == nil && ring.map { isIdle(Whole(of: group, in: $0.slot(of: group))) } == true
+    }
+
+    /// Whether a group has nothing to do but to tell its members of a restore or a rewind.
+    func awaitsOnlyRestoration(_ group: Address) -> Bool {
+        guard let version = ring?.restoration?.groupVersion else { return false }
+        guard let list = list(of: group) else { return isIdle(group: group) }
+        let isDue: Bool = list.hasUnpublishedChanges ? list.version == version : isOutdated(group)
+        return isDue && queue(of: group).messages == 0
+    }
+
+    /// Whether a group's sequence is from before a rewind.
+    private func isOutdated(_ group: Address) -> Bool {
+        ring?.rewind?.outdates(order(of: group) ?? GroupOrder()) == true
+    }
+
     /// Whether a group has new messages or member changes.
     var hasUnsequencedGroups: Bool { !unsequencedGroups.isEmpty }
 
@@ -44,7 +69,7 @@ extension ReplicaMachine {
     /// Whether a group has anything to sequence, as far as this replica knows.
     func hasPendingWork(_ group: Address) -> Bool {
         guard let list = list(of: group) else { return false }
-        if list.hasUnpublishedChanges { return true }
+        if list.hasUnpublishedChanges || isOutdated(group) { return true }
         let waiting = entries[group]?.mailbox.streams.values.contains { stream in
             !stream.pending.isEmpty && list.contains(stream.sender)
         }
@@ -58,7 +83,7 @@ extension ReplicaMachine {
         lists[key] = group
         let index = enter(key, of: slot)
         entries.values[index].mailbox.setDevices([id.asDevice], areFixed: true, freed: &freed)
-        if group.hasUnpublishedChanges { unsequencedGroups.append(key) }
+        if group.hasUnpublishedChanges || isOutdated(key) { unsequencedGroups.append(key) }
     }
 
     /// Messages from non-members in group mailboxes. They are never delivered.

@@ -195,10 +195,11 @@ struct SlotCopier: Sendable {
         merge.skip { silences[$0]?.isGone == true }
         guard merge.needed > 0 else {
             guard !replica.isLoggingCopies(of: merge.slot) else { return merge.step = .logging }
+            guard
+                merge.purpose != .restore
+                    || replica.giveUpMissing(of: merge.slot, hasReadAll: !merge.hasSkippedSource, into: &actions)
+            else { return merge.step = .waiting(until: now) }
             merge.step = .ending
-            if merge.purpose == .restore {
-                replica.giveUpMissing(of: merge.slot, hasReadAll: !merge.hasSkippedSource, into: &actions)
-            }
             return replica.endMerge(of: merge.slot, version: merge.version, into: &actions)
         }
         guard !replica.isAheadOfLog(merge.slot) else { return merge.step = .logging }

@@ -45,10 +45,7 @@ struct SlotHandoff: Sendable {
         _ ring: RingTable, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         let old = exchange(&self.ring, with: ring)
-        if old == nil {
-            comparer.begin(now: now)
-            repairs.begin(with: ring)
-        }
+        if old == nil { comparer.begin(now: now) }
         let first: Int = actions.count
         for slot in ring.slots(ofShard: shard, of: shardCount) where old?.version(of: slot) != ring.version(of: slot) {
             copier.cancel(slot)
@@ -80,6 +77,7 @@ struct SlotHandoff: Sendable {
         _ slots: [SlotDamage], replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         let first: Int = actions.count
+        replica.suspectOpenAppends()
         let hasShares: Bool = replica.closeShares(in: Array(Set(slots.flatMap(\.parts))))
         for damage in slots where damage.slot.shard(of: shardCount) == shard {
             guard replica.quarantine(damage, hasShares: hasShares, on: node, into: &actions), let ring else { continue }

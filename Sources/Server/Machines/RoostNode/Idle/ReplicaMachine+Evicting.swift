@@ -115,6 +115,7 @@ extension ReplicaMachine {
             let row = BundleIndex.Row(draft.head, bodyBytes: bytes, at: location)
             guard isLeaving(draft.whole, in: eviction, busy: busy) else {
                 freed.add(segment: location.segment, bytes: row.bytes)
+                cache.residents[draft.whole.address]?.abandon(location)
                 cancel(eviction, of: draft.whole)
                 continue
             }

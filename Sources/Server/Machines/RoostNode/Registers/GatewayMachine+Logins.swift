@@ -107,9 +107,12 @@ extension GatewayMachine {
     ) -> Account {
         var visited = account
         let time: WallTime = visitTime(now: now)
+        let lost: Restoration? = restoration(of: Address(account.name))
+        let rewoundAt: WallTime = min(lost?.isRewind == true ? lost?.restoredAt ?? 0 : 0, time)
+        visited.renewVisits(at: rewoundAt)
         visited.visit(by: device, wallTime: time, idleDays: deviceIdleDays)
         guard visited != account else { return account }
-        let change = AccountChange.visit(device, wallTime: time, idleDays: deviceIdleDays)
+        let change = AccountChange.visit(device, wallTime: time, idleDays: deviceIdleDays, afterRewindAt: rewoundAt)
         propose(.account(change), key: Address(account.name), for: .nobody, now: now, into: &actions)
         return visited
     }

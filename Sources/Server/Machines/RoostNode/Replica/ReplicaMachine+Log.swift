@@ -8,12 +8,13 @@ extension ReplicaMachine {
     /// Handles a completed append: the records are written, and synced if that was requested.
     mutating func appended(_ token: UInt64, locations: [LogLocation], into actions: inout [ShardAction]) {
         guard let purpose = appends.removeValue(forKey: token) else { return }
+        let damage: [SlotDamage] = token < missing.firstTokenAfterDamage ? missing.damage(at: locations) : []
         switch purpose {
         case .messages(let slot, let version, let batch, let floor, let appended, let gateway):
             for (record, location) in zip(floor, locations) { setLocation(record, at: location) }
             messagesDurable(
                 batch, appended: appended, locations: Array(locations.dropFirst(floor.count)), slot: slot,
-                version: version, answer: gateway, into: &actions)
+                version: version, answer: damage.isEmpty ? gateway : nil, into: &actions)
         case .marks(let records):
             for (record, location) in zip(records, locations) { setLocation(record, at: location) }
         case .register(let key, let state, let slot, let version, let gateway, let reply):
@@ -47,8 +48,10 @@ extension ReplicaMachine {
             if isCurrent(version, of: slot) { reply(.erased(places), token: token, to: gateway, into: &actions) }
         case .fanOut(let fanOut, let floors, let heads, let slots, let gateway):
             fanOutDurable(
-                fanOut, floors: floors, heads, locations: locations, slots: slots, to: gateway, into: &actions)
+                fanOut, floors: floors, heads, locations: locations, slots: damage.isEmpty ? slots : [], to: gateway,
+                into: &actions)
         }
+        if !damage.isEmpty { forgetAgain(damage, into: &actions) }
         flushFreed(into: &actions)
     }
 

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// Where groups continue. The values come from the clock, because a backup knows neither how far its cluster went on,
@@ -19,4 +20,10 @@ extension Restoration {
 
     /// The number of that event.
     var groupNumber: StreamNumber { StreamNumber(clamping: seconds * Restoration.numbersPerSecond) }
+
+    /// The first generation of a sequence after a rewind. It is below 2^52, and no group counts a million in a second.
+    var groupGeneration: UInt64 { seconds << 20 }
+
+    /// Whether a sequence may lack numbers that members know. It is asked only of a rewind.
+    func outdates(_ order: GroupOrder) -> Bool { order.generation < groupGeneration }
 }

@@ -24,11 +24,9 @@ public enum Resumption {
         if whole.isGroup { resume(group: whole, in: &items, restoration) }
     }
 
-    /// The backup does not know of later visits, so the first device to connect could remove the others as idle.
     private static func renewVisits(in value: inout [UInt8], at time: WallTime) {
         guard var account = GatewayMachine.account(in: value), account.devices.count > 1 else { return }
-        let century = 36_500
-        for device in account.devices { account.visit(by: device.id, wallTime: time, idleDays: century) }
+        account.renewVisits(at: time)
         value = account.encode()
     }
 

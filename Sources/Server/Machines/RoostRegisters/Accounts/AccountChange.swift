@@ -14,7 +14,7 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
     /// Remove a device.
     case removeDevice(DeviceID)
     /// Note that a device has connected, and remove devices that have been idle for too long.
-    case visit(DeviceID, wallTime: WallTime, idleDays: Int)
+    case visit(DeviceID, wallTime: WallTime, idleDays: Int, afterRewindAt: WallTime = 0)
     /// Change the password, provided that it is still the one that was checked. If a device is given, remove all
     /// others.
     case setPassword(from: PasswordRecord, to: PasswordRecord, keepingOnly: DeviceID?)
@@ -83,7 +83,8 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
         case .replaceDevice(let old, let device): return account.replace(old, with: device) ? nil : .unknownDevice
         case .renameDevice(let device, let name): return account.rename(device, to: name) ? nil : .unknownDevice
         case .removeDevice(let device): return account.remove(device) ? nil : .unknownDevice
-        case .visit(let device, let now, let idleDays):
+        case .visit(let device, let now, let idleDays, let rewoundAt):
+            account.renewVisits(at: rewoundAt)
             account.visit(by: device, wallTime: now, idleDays: idleDays)
         case .setPassword(let old, let new, let device):
             guard account.password == old || account.password == new else { return .passwordChanged }

@@ -52,10 +52,10 @@ public struct GroupOrder: Equatable, Sendable {
     public init() {}
 
     /// Makes a sequence that continues at a number, with a version of the member list in effect.
-    public init(next: StreamNumber, version: GroupVersion) {
+    public init(next: StreamNumber, version: GroupVersion, generation: UInt64? = nil) {
         self.next = next
         self.version = version
-        generation = version.rawValue
+        self.generation = generation ?? version.rawValue
     }
 
     /// How often numbers have left the window. A member list read before the latest time may lack changes that were

@@ -28,8 +28,11 @@ extension EpochRecord {
             draft.handoff.bytesPerSecondMax = bytesPerSecond
         case .abort:
             try draft.abort()
-        case .acceptLoss(let lost):
-            try draft.goOn(without: lost)
+        case .acceptLoss(let lost, let time):
+            try draft.goOn(without: lost, at: time)
+        case .rewind(let rewind, let old):
+            guard restoration == old else { throw .restoredMeanwhile }
+            guard draft.rewind(rewind) else { throw .nothingToChange }
         case .raiseVersion(let version):
             guard version > clusterVersion else { throw .nothingToChange }
             draft.clusterVersion = version
@@ -56,7 +59,7 @@ extension RingChange {
     fileprivate var movesReplicas: Bool {
         switch self {
         case .add, .addAll, .keep, .remove, .replace, .abort, .acceptLoss: true
-        case .pause, .resume, .limit, .raiseVersion, .restore, .regions: false
+        case .pause, .resume, .limit, .rewind, .raiseVersion, .restore, .regions: false
         }
     }
 }

@@ -106,7 +106,7 @@ struct RecordDraft {
     /// Lets slots that lost a majority of their owners continue with the remaining owner. A slot without owners starts
     /// empty on a remaining member. `lossVersion` records this. If a majority of the voters is lost too, the change is
     /// a rescue.
-    mutating func goOn(without lost: [NodeID]) throws(RingChangeError) {
+    mutating func goOn(without lost: [NodeID], at time: WallTime) throws(RingChangeError) {
         for node in lost where !members.contains(where: { $0.id == node }) { throw .notAMember(node) }
         for place in members.indices where lost.contains(members[place].id) { members[place].standing = .leaving }
         if !members.contains(where: { $0.standing != .leaving }) {
@@ -121,7 +121,7 @@ struct RecordDraft {
             let left = slots[slot].owners.filter { !lost.contains($0) }
             guard left.count * 2 <= slots[slot].owners.count else { continue }
             isLost = true
-            let version = slots[slot].version.next
+            let version = previous.slots[slot].version.next
             slots[slot] = Entry(
                 version: version, owners: left.isEmpty ? [staying[slot % staying.count]] : left, next: [],
                 lossVersion: version)
@@ -129,7 +129,18 @@ struct RecordDraft {
         let isRescue = previous.needsRescue(without: lost)
         if isRescue { rescue = rescue.next(staying: staying, after: previous.hash) }
         guard isLost || isRescue else { throw .nothingLost }
+        if isLost { rewind(Rewind(at: time)) }
         dropIdle()
+    }
+
+    /// Returns whether the ring can tell of it. Every slot gets a new version, so that no node can use the remaining
+    /// data without knowing of the loss.
+    @discardableResult
+    mutating func rewind(_ rewind: Rewind) -> Bool {
+        guard Rewind.isPossible(in: clusterVersion, after: restoration) else { return false }
+        restoration = rewind.restoration(after: previous)
+        for slot in slots.indices { slots[slot].version = previous.slots[slot].version.next }
+        return true
     }
 
     /// Cancels moves that bring a slot to one of these nodes.

@@ -22,8 +22,10 @@ public enum RingChange: Equatable, Sendable {
     /// Aborts the last change: joining members leave again, and leaving members stay.
     case abort
     /// Gives up the disks of these members for good. Slots that lost a majority of their owners continue with the
-    /// remaining data, and data that only those disks had is lost.
-    case acceptLoss([NodeID])
+    /// remaining data, and data that only those disks had is lost. That includes a ``Rewind`` at this time.
+    case acceptLoss([NodeID], at: WallTime = 0)
+    /// Tells of lost time, unless somebody else has changed the restoration.
+    case rewind(Rewind, from: Restoration?)
     /// Raises the cluster's version. Programs that do not support it cannot be members from then on.
     case raiseVersion(ClusterVersion)
     /// Replaces the restoration, unless somebody else has changed it.
@@ -35,7 +37,7 @@ public enum RingChange: Equatable, Sendable {
 extension RingChange {
     /// The members whose disks the change gives up.
     public var lost: [NodeID] {
-        if case .acceptLoss(let lost) = self { lost } else { [] }
+        if case .acceptLoss(let lost, _) = self { lost } else { [] }
     }
 
     /// The nodes that the change adds.
@@ -43,7 +45,9 @@ extension RingChange {
         switch self {
         case .add(let member), .replace(_, with: let member): [member.id]
         case .addAll(let members, _): members.map(\.id)
-        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .raiseVersion, .restore, .regions: []
+        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .rewind, .raiseVersion, .restore,
+            .regions:
+            []
         }
     }
 }

@@ -1,7 +1,6 @@
 import RoostCore
 
-/// The backup from which a cluster was filled, or is being filled. A single node also has one after a *rewind*: it has
-/// lost unknown records of its log.
+/// The backup from which a cluster was filled, or is being filled. A cluster also has one after a ``Rewind``.
 public struct Restoration: Equatable, Sendable {
     /// The steps of a restore, in their order.
     public enum Stage: UInt8, Sendable {
@@ -41,6 +40,13 @@ public struct Restoration: Equatable, Sendable {
     /// Whether clients must wait.
     public var isUnderWay: Bool { stage != .finished }
 
+    /// Whether it comes from no backup. The record has no field for that, because release 0.7 must read it. So the
+    /// lost time of a rewind is a whole number of days, to the millisecond. One restore in 86 million looks the same,
+    /// and its groups only begin their memberships once more.
+    public var isRewind: Bool {
+        backupAt < restoredAt && restoredAt.since(backupAt).nanoseconds.isMultiple(of: TimeSpan.days(1).nanoseconds)
+    }
+
     /// The same restoration at another stage.
     public func at(_ stage: Stage) -> Restoration {
         var next: Restoration = self
@@ -75,15 +81,6 @@ extension EpochRecord {
     /// The id by which clients know the cluster. Between nodes only ``clusterID`` counts, so that a survivor of the
     /// former cluster cannot take part.
     public var origin: ClusterID { restoration?.origin ?? clusterID }
-
-    /// The restoration of a single node that has lost unknown records from `since` on. Groups take their
-    /// numbers from its time, so that time passes all known ones, whatever the clock says.
-    public func rewound(since: WallTime, now: WallTime) -> Restoration {
-        let known: WallTime = max(since, restoration?.restoredAt ?? 0)
-        return Restoration(
-            origin: origin, generation: restoration?.generation ?? 1, backupAt: since,
-            restoredAt: max(now, known + .seconds(1)), isUnderWay: false)
-    }
 
     func checkRestoration() throws(RingError) {
         guard let restoration else { return }

@@ -38,8 +38,11 @@ public struct RingTable: Equatable, Sendable {
         lossVersions = record.slots.map(\.lossVersion)
     }
 
-    /// Whether the cluster is a single node whose ring can tell of lost time.
-    public var canRewind: Bool { members.count == 1 && clusterVersion >= EpochRecord.restorationVersion }
+    /// Whether the ring can tell of a ``Rewind``.
+    public var canRewind: Bool { Rewind.isPossible(in: clusterVersion, after: restoration) }
+
+    /// The restoration, if it comes from a ``Rewind``.
+    public var rewind: Restoration? { restoration?.isRewind == true ? restoration : nil }
 
     /// This table, followed by the slots of the other regions. ``nobody`` owns those of a region without a ring.
     public func extended(by rings: [ClusterID: RingTable]) -> RingTable {

@@ -21,7 +21,7 @@ struct RingChangeBody: Decodable {
         case "remove": return .remove(try name(node, "node"))
         case "replace": return .replace(try name(node, "node"), with: try name(with, "with"))
         case "forget": return .forget(try name(node, "node"))
-        case "accept-loss": return .acceptLoss(try names())
+        case "accept-loss": return .acceptLoss(try names(), at: Clock.wallTime)
         case "pause": return .pause
         case "resume": return .resume
         case "limit":

@@ -98,9 +98,9 @@ actor ClusterSurveyor {
         (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
         if RingFile.isLost(record, beside: control.log) { view.hasLostRing = true }
         view.region = record?.region?.name
-        // A backup is noted after its end, so it does not contain its own note. A rewind comes from no backup.
-        if !losses.ledger.book.losses.contains(where: { $0.cause == DataLoss.Cause.damagedLog.rawValue }) {
-            view.backup = record?.restoration.map { LastBackup(atMs: $0.backupAt) }
+        // A backup is noted after its end, so it does not contain its own note.
+        if let restoration = record?.restoration, !restoration.isRewind {
+            view.backup = LastBackup(atMs: restoration.backupAt)
         }
         view.backupKnown = await notes.isBackupKnown
         if let restoration = record?.restoration, restoration.isUnderWay {

@@ -20,6 +20,8 @@ struct ShardCluster {
         case working
         /// They answer when they work again.
         case hanging
+        /// They write at once, but answer only when they work again.
+        case late
         case refusing
     }
 
@@ -50,7 +52,7 @@ struct ShardCluster {
     private var logs: [Int: [(record: LogRecord, location: LogLocation)]] = [:]
     private var logState = LogState.working
     private var hangingAppends: [(records: [LogRecord], token: UInt64, place: Place)] = []
-    /// Nodes whose messages are delayed.
+    private var lateAnswers: [(locations: [LogLocation], token: UInt64, place: Place)] = []
     /// `nil` while reads are answered at once.
     private var hangingReads: [(bodies: [[UInt8]?], token: UInt64, place: Place)]?
     private var slow: Set<Int> = []
@@ -73,7 +75,9 @@ struct ShardCluster {
 
     /// Makes nodes that wait for ``begin()``, so that records can be put into their logs first. With
     /// `isLinked`, there is another region, whose nodes never answer.
-    init(nodes: Int, shards: Int, restoration: Restoration? = nil, isLinked: Bool = false) throws {
+    init(nodes: Int, shards: Int, slots: SlotCount = .standard, restoration: Restoration? = nil, isLinked: Bool = false)
+        throws
+    {
         shardCount = shards
         ids = (1...nodes).map { UniqueID(high: 7, low: UInt64($0)) }
         let members = ids.enumerated().map { index, id in
@@ -89,7 +93,8 @@ struct ShardCluster {
             ]
             farRing = RingTable(try EpochRecord.first(clusterID: other, members: [far], regions: regions))
         }
-        record = try EpochRecord.first(clusterID: own, members: members, restoration: restoration, regions: regions)
+        record = try EpochRecord.first(
+            clusterID: own, members: members, slotCount: slots, restoration: restoration, regions: regions)
         ring = RingTable(record)
         leads = ids.map { _ in 0 }
         machines = ids.indices.map { node in
@@ -102,8 +107,11 @@ struct ShardCluster {
     }
 
     /// Starts empty nodes with one shard each and a wall clock that stands still.
-    init(nodes: Int, device: Rate? = nil, account: Rate? = nil, unknownRecipients: Rate? = nil) throws {
-        try self.init(nodes: nodes, shards: 1)
+    init(
+        nodes: Int, slots: SlotCount = .standard, device: Rate? = nil, account: Rate? = nil,
+        unknownRecipients: Rate? = nil
+    ) throws {
+        try self.init(nodes: nodes, shards: 1, slots: slots)
         (leads, pausesBeforeAcks) = ([], true)
         for node in machines.indices {
             machines[node][0].limitSends(device: device, account: account, unknownRecipients: unknownRecipients)
@@ -213,6 +221,11 @@ struct ShardCluster {
     /// Changes the state of all logs, and answers the appends that hang.
     mutating func setLogs(_ state: LogState) {
         logState = state
+        for (locations, token, place) in exchange(&lateAnswers, with: []) {
+            step(place) { machine, now, actions, _ in
+                machine.appended(token, locations: locations, now: now, into: &actions)
+            }
+        }
         syncOnce()
     }
 
@@ -225,6 +238,9 @@ struct ShardCluster {
         }
         deliver()
     }
+
+    /// Forgets the appends that hang, as a crash does, and lets the logs work again.
+    mutating func dropHangingAppends() { (hangingAppends, logState) = ([], .working) }
 
     /// Answers the logs' reads only after `body`.
     mutating func withHangingReads(_ body: (inout ShardCluster) -> Void) {
@@ -272,13 +288,16 @@ struct ShardCluster {
         act(at: node) { $0.slotsDamaged(damage, now: $1, into: &$2) }
     }
 
-    /// Gives a single node the ring that its shell decides when a shard has asked for a rewind.
-    mutating func rewind() throws {
-        let rewound = record.rewound(since: 0, now: wallTime)
-        record = try EpochRecord.first(clusterID: record.clusterID, members: record.members, restoration: rewound)
+    /// Gives nodes the ring that is decided when a shard has asked for a rewind.
+    mutating func rewind(telling nodes: [Int]? = nil) throws {
+        try changeRing(.rewind(Rewind(at: wallTime), from: record.restoration), telling: nodes ?? Array(ids.indices))
+    }
+
+    mutating func changeRing(_ change: RingChange, telling nodes: [Int]) throws {
+        record = try record.changed(change)
         let table = RingTable(record)
         ring = table
-        act(at: 0) { $0.ringAdopted(table, now: $1, into: &$2) }
+        for node in nodes { act(at: node) { $0.ringAdopted(table, now: $1, into: &$2) } }
     }
 
     /// Restarts a node whose log has lost its last records, and tells it so for all slots.
@@ -379,7 +398,7 @@ struct ShardCluster {
             case .append(let records, let isDurable, let token):
                 if isDurable { syncs += 1 }
                 switch logState {
-                case .working: log(records, token: token, at: place, into: &actions)
+                case .working, .late: log(records, token: token, at: place, into: &actions)
                 case .hanging: hangingAppends.append((records, token, place))
                 case .refusing:
                     machines[place.node][place.shard].appendRefused(token, now: clock(place.node), into: &actions)
@@ -416,6 +435,7 @@ struct ShardCluster {
         }
         logs[place.node, default: []] += zip(records, locations).map { ($0, $1) }
         for record in records { bodies.append(record.body) }
+        guard logState != .late else { return lateAnswers.append((locations, token, place)) }
         machines[place.node][place.shard].appended(token, locations: locations, now: clock(place.node), into: &actions)
     }
 

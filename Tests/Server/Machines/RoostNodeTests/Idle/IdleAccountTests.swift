@@ -14,8 +14,8 @@ struct IdleAccountTests {
         let bob: UserName
         private var sent: StreamNumber = 0
 
-        init(nodes: Int = 1, inside: Int = 1000, evicts: Bool = true) throws {
-            var cluster = try ShardCluster(nodes: nodes)
+        init(nodes: Int = 1, inside: Int = 1000, evicts: Bool = true, slots: SlotCount = .standard) throws {
+            var cluster = try ShardCluster(nodes: nodes, slots: slots)
             var policy = CachePolicy(accountsMax: 0, idleTime: .milliseconds(100))
             policy.insideBytesMax = inside
             if evicts { cluster.setCache(policy) }

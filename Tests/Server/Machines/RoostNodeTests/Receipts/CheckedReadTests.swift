@@ -5,6 +5,26 @@ import Testing
 
 /// A `read` of a message from an earlier connection counts after the owners have checked it.
 @Suite struct CheckedReadTests {
+    @Test func `a read counts although only a slow owner knows its message`() throws {
+        var cluster = try ShardCluster(nodes: 3, shards: 1)
+        for name in ["alice", "bob"] { try cluster.register(name) }
+        let (key, bob) = (StreamKey(device: ShardCluster.onlyDevice, stream: 1), try #require(Address("bob")))
+        let mark = ReplicaRecord.watermark(
+            .init(
+                user: bob, by: .device(ShardCluster.onlyDevice), key: key, sender: try #require(Address("alice")),
+                upTo: 1))
+        try cluster.replay(mark, of: bob, node: 2)
+        cluster.begin()
+        cluster.setSlow(2, true)
+        let reader = try cluster.connect("bob", node: 0)
+        cluster.say(.read(from: "alice", key, upTo: 1), reader)
+        cluster.pass(.seconds(1))
+        cluster.setSlow(2, false)
+        cluster.pass(.seconds(3))
+        #expect(cluster.errors(reader).isEmpty)
+        #expect(cluster.receipts(try cluster.connect("alice", node: 0)).last?.readUpTo == 1)
+    }
+
     @Test func `a read whose check times out is checked again`() throws {
         var cluster = try ShardCluster(nodes: 3, shards: 1)
         for name in ["alice", "bob"] { try cluster.register(name) }

@@ -64,6 +64,8 @@ struct GroupRound: Sendable {
     enum Step: Sendable {
         case readingOrder
         case readingList
+        /// The sequence is from before a rewind. The round ends after its ``GroupRewind``.
+        case rewinding
         /// Asking the group's owners for waiting messages.
         case collecting
         /// Some owners have an older member list: deciding it again, so that they learn of it. Leads to `collecting`.
@@ -99,6 +101,7 @@ struct GroupRound: Sendable {
     /// Owners that have answered in this step, one bit each.
     private var answered: UInt8 = 0
     private var orderRead = GroupOrder()
+    private var rewind: GroupRewind?
     /// The sequence and the list; `nil` until both are known, and once the list is changed.
     var snapshot: Snapshot?
     /// Whether the snapshot is from an earlier round.
@@ -145,8 +148,16 @@ struct GroupRound: Sendable {
         case .readingOrder:
             guard let order = GroupOrder(stored: value) else { return end(.failed, into: &actions) }
             orderRead = order
-            enter(.readingList)
+            if let lost = ring.rewind, lost.outdates(order) { rewind = GroupRewind(of: group, after: lost) }
+            enter(rewind == nil ? .readingList : .rewinding)
             actions.append(.read(group))
+        case .rewinding:
+            switch rewind?.answered(value) {
+            case .read(let key): actions.append(.read(key))
+            case .propose(let change, let key): actions.append(.propose(change, at: key))
+            case .done: end(.outdated, into: &actions)
+            case .failed, nil: end(.failed, into: &actions)
+            }
         case .readingList, .republishingList:
             // Another sequencer has published changes that this one still considers new.
             guard let list = Group(stored: value), list.publishedVersion <= orderRead.version else {
@@ -218,7 +229,8 @@ struct GroupRound: Sendable {
             fetchNext(now: now, into: &actions)
         case .fanningOut:
             sendFanOuts(into: &actions)
-        case .readingOrder, .readingList, .republishingList, .assigning, .publishingChanges, .closing, .over:
+        case .readingOrder, .readingList, .rewinding, .republishingList, .assigning, .publishingChanges, .closing,
+            .over:
             break
         }
     }

@@ -99,9 +99,7 @@ struct GroupSequencer: Sendable {
         if now >= nextDeadline { tick(gateway: &gateway, replica: &replica, now: now) }
         for group in replica.takeUnsequencedGroups() {
             let rank = gateway.rank(for: group)
-            if groups[group] == nil, let version = ring.restoration?.groupVersion, let list = replica.list(of: group),
-                list.version == version, list.hasUnpublishedChanges, replica.queue(of: group).messages == 0
-            {
+            if groups[group] == nil, replica.awaitsOnlyRestoration(group) {
                 restored.add(group, isOwn: rank == 0)
             } else {
                 start(group, rank: rank, replica: &replica, now: now)
@@ -147,7 +145,7 @@ struct GroupSequencer: Sendable {
     private mutating func start(_ group: Address, rank: Int?, replica: inout ReplicaMachine, now: Instant) {
         guard let rank else { return forget(group) }
         if groups[group] == nil {
-            guard replica.hasPendingWork(group) else { return }
+            guard replica.hasPendingWork(group) || replica.isIdle(group: group) else { return }
             groups[group] = Work()
             if rank > 0 { waitForOthers(in: group, rank: rank, generation: replica.generation(of: group), now: now) }
         }
@@ -182,7 +180,10 @@ struct GroupSequencer: Sendable {
                 forget(group)
             }
         }
-        for group in restored.takeTurns(besideRounds: rounds.count, hasWork: { replica.hasPendingWork($0) }) {
+        let turns: [Address] = restored.takeTurns(besideRounds: rounds.count) {
+            replica.hasPendingWork($0) || replica.isIdle(group: $0)
+        }
+        for group in turns {
             start(group, rank: gateway.rank(for: group), replica: &replica, now: now)
         }
     }

@@ -69,7 +69,8 @@ struct GroupAccess: Sendable {
     {
         guard others.count < membersMax else { throw ResourceError(Group.Refusal.full) }
         let id = passwords.randomNumber()
-        let now = now
+        // A sequencer tells by this time that the group is newer than a rewind.
+        let now: WallTime = max(now, await registers.restoredAt ?? 0)
         func group(with members: [UserName]) throws(ResourceError) -> Group {
             let made = Group.create(
                 by: Address(author), name: name, with: members.map { Address($0) }, id: id, at: now)

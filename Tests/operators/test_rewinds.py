@@ -1,0 +1,87 @@
+"""People go on in their group after all owners that had its last changes have lost them."""
+
+import json
+import os
+import signal
+
+import pytest
+
+from harness.operating import admin_request
+from harness.waiting import wait_for
+from operators.damage import segments
+from operators.damage.servers import eventually
+from operators.test_losses import losses, operate, start
+
+NOTICE = "messages of the time since may be missing"
+
+
+class CutLogs:
+    """Each log loses what was written after this point."""
+
+    def __init__(self, nodes):
+        self.nodes = nodes
+        self.sizes = {path: path.stat().st_size for node in nodes for path in segments.paths(node.folder / "data")}
+
+    def strike(self):
+        for node in self.nodes:
+            node.kill()
+        for path, size in self.sizes.items():
+            os.truncate(path, size)
+        for node in self.nodes:
+            node.start()
+        for node in self.nodes:
+            node.wait_until_ready()
+        wait_for("the end of the repairs", lambda: losses(self.nodes[0])["isComplete"], pause=0.3)
+        operate(self.nodes[0], "losses", "accept", "--all")
+
+
+class StaleSurvivor:
+    """The first node stops at this point, and later the others are lost."""
+
+    def __init__(self, nodes):
+        self.nodes = nodes
+        nodes[0].kill(signal.SIGTERM)
+
+    def strike(self):
+        survivor, *others = self.nodes
+        for node in others:
+            node.kill()
+        survivor.start()
+        survivor.wait_until_ready("/livez")
+        eventually(operate, survivor, "forget", "n1", "n2", "--accept-loss", "--yes")
+
+
+@pytest.mark.parametrize("size, loss", [(1, CutLogs), (3, CutLogs), (3, StaleSurvivor)])
+def test_a_group_goes_on_without_the_member_whose_removal_was_lost(start_cluster, person, size, loss):
+    nodes = start_cluster(size, slots=8).nodes
+    alice, bob, carol = chats = [person(name, nodes[0]) for name in ("alice", "bob", "carol")]
+    for chat in chats:
+        chat.enter("/groups")
+        chat.prints("no group")
+    alice.enter("/group club bob carol", "welcome")
+    for chat in bob, carol:
+        chat.prints("welcome")
+
+    point = loss(nodes)
+    alice.enter("second")
+    carol.prints("second")
+    alice.enter("/remove carol")
+    bob.prints("removed carol")
+    alice.enter("third", "fourth")
+    bob.prints("fourth")
+    point.strike()
+
+    for chat in alice, bob:
+        chat.prints(NOTICE)
+    wait_for("the repeated removal", lambda: bob.output.read_text().count("removed carol") == 2)
+    alice.enter("we go on")
+    bob.prints("we go on")
+    bob.enter("/to club", "so we do")
+    alice.prints("so we do")
+    assert not any(text in carol.output.read_text() for text in ("we go on", "so we do"))
+
+    nodes[0].kill()
+    start(nodes[0])
+    alice.enter("/group later bob", "a new group")
+    bob.prints("a new group")
+    assert json.loads(admin_request(nodes[0], "/admin/v1/overview")).get("backup") is None, "a rewind is no backup"
