@@ -174,6 +174,7 @@ def test_an_account_that_was_given_back_and_deleted_leaves_and_keeps_its_name(cl
     restore_without(cluster, LOST)
     give_back(node, LOST)
     operate(node, "user", "delete", LOST, "--yes")
+    assert "see roost losses" in operate(node, "user", "release", LOST, "--yes", code=1)
     operate(node, "losses", "accept", "--all")
     assert members(alice, group) == {"alice": True}
     assert sign_up(node, LOST) == "NAME_TAKEN"

@@ -54,4 +54,10 @@ import Testing
         #expect(Retention(last: 1, weekly: 1).staying(of: backups) == [5: .recent, 3: .weekly, 1: .unread])
         #expect(Retention(last: 1).staying(of: backups) == [5: .recent])
     }
+
+    @Test func `one under another key may be the last one with files`() {
+        var backups = [backup(2, day: 2), Retention.Backup(number: 1, time: nil)]
+        backups[0].isWithoutMedia = true
+        #expect(Retention(last: 1).staying(of: backups) == [2: .recent, 1: .unread])
+    }
 }

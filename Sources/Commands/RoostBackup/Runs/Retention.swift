@@ -55,7 +55,7 @@ public struct Retention: Encodable, Equatable, Sendable {
         case monthly
         /// Each newer one lacks something.
         case lastWhole
-        /// It needs another key or release, so it may be a weekly or a monthly one.
+        /// It needs another key or release, so it may be a weekly or a monthly one, or the last one with files.
         case unread
         /// Nothing may be deleted now.
         case held
@@ -99,12 +99,13 @@ public struct Retention: Encodable, Equatable, Sendable {
     /// The backups that stay, by their numbers. Give the newest first.
     public func staying(of backups: [Backup]) -> [Int: Reason] {
         let dated: [Backup] = backups.filter { $0.time != nil }
+        let mayNeedUnread: Bool = weekly + monthly > 0 || dated.allSatisfy(\.isWithoutMedia)
         let choices: [(Reason, [Backup])] = [
             (.recent, Array(backups.prefix(max(1, last)))),
             (.weekly, Self.firsts(of: dated, count: weekly) { ($0 + 3) / 7 }),
             (.monthly, Self.firsts(of: dated, count: monthly, period: Self.month)),
             (.lastWhole, Self.anchors(of: dated)),
-            (.unread, backups.filter { weekly + monthly > 0 && $0.time == nil && !$0.isDamaged }),
+            (.unread, backups.filter { mayNeedUnread && $0.time == nil && !$0.isDamaged }),
         ]
         let pairs: [(Int, Reason)] = choices.flatMap { reason, chosen in chosen.map { ($0.number, reason) } }
         return Dictionary(pairs) { first, _ in first }

@@ -53,8 +53,9 @@ extension FuzzFixture {
         _ = record.advanced(toward: target, hasMerged: { slot, _ in slot.index.isMultiple(of: 2) })
         let first = record.members[0].id
         let changes: [RingChange] = [
-            .pause, .resume, .abort, .remove(first), .keep(first), .limit(bytesPerSecond: 7), .acceptLoss([first]),
-            .acceptLoss(record.members.dropFirst().map(\.id)),
+            .pause, .resume, .abort, .remove(first), .keep(first), .limit(bytesPerSecond: 7),
+            .acceptLoss([first], at: 1),
+            .acceptLoss(record.members.dropFirst().map(\.id), at: 1),
         ]
         for change in changes {
             do throws(RingChangeError) {

@@ -19,10 +19,15 @@ extension Simulation {
             return false
         }
         groupLoad.groups[group].order[message.number] = item
+        if case .event(_, .restored, let author, let named) = item,
+            groupLoad.groups[group].rewinds[message.number] == nil
+        {
+            groupLoad.groups[group].rewinds[message.number] = (now, named + [author])
+        }
         if case .message(let written) = item {
             let place: StreamNumber = groupLoad.groups[group].places[written] ?? message.number
             // After a rewind, the end of the run checks this.
-            if place != message.number, !hasRewound {
+            if place != message.number, epochs.allSatisfy({ $0.record?.restoration == nil }) {
                 violate(.groupOrder, "\(written) is at both \(place) and \(message.number) of group \(group)")
                 return false
             }
@@ -39,8 +44,6 @@ extension Simulation {
         groupLoad.groups[group].received[person, default: []].insert(message.number)
         return true
     }
-
-    private var hasRewound: Bool { epochs.contains { $0.record?.restoration != nil } }
 
     /// The first place in a group's sequence that a second device must get, as far as is known: the first message that
     /// was written, or change that was requested, after somebody learned that the device is linked. All later places
@@ -83,16 +86,46 @@ extension Simulation {
 
     // MARK: The end
 
-    /// The members of a group at the end of its sequence.
-    func membersInTheEnd(of index: Int) -> Set<Int> {
-        let group = groupLoad.groups[index]
-        var members = Set<Int>()
-        for place in group.order.keys.sorted() {
-            guard case .event(_, let kind, let author, let named) = group.order[place] else { continue }
-            apply(kind, by: author, named, founders: group.founders, to: &members)
-        }
-        return members
+    /// A place in a group's sequence, with the members before and after it.
+    private struct Place {
+        let number: StreamNumber
+        let item: GroupLoad.Item
+        let before: Set<Int>
+        let after: Set<Int>
+        let isRewind: Bool
+
+        var audience: Set<Int> { isRewind ? after : before.union(after) }
     }
+
+    private func places(of group: GroupLoad.SimulatedGroup) -> [Place] {
+        var members = Set<Int>()
+        return group.order.sorted { $0.key < $1.key }.map { number, item in
+            let before: Set<Int> = members
+            if case .event(_, let kind, let author, let named) = item {
+                apply(kind, by: author, named, founders: group.founders, to: &members)
+            }
+            return Place(
+                number: number, item: item, before: before, after: members, isRewind: group.rewinds[number] != nil)
+        }
+    }
+
+    /// The places that no rewind can have dropped. Places finish in order, so before a rewind they are those up to the
+    /// last message that has no further place.
+    private func finishedPlaces(of group: GroupLoad.SimulatedGroup) -> [Place] {
+        var isFinished: Bool = true
+        return places(of: group).reversed().filter { place in
+            if case .message(let message) = place.item, group.places[message] == place.number,
+                !isStray(message, after: place.number, in: group)
+            {
+                isFinished = true
+            }
+            defer { if place.isRewind { isFinished = false } }
+            return isFinished
+        }.reversed()
+    }
+
+    /// The members of a group at the end of its sequence.
+    func membersInTheEnd(of index: Int) -> Set<Int> { places(of: groupLoad.groups[index]).last?.after ?? [] }
 
     /// The first error in the groups; `nil` if there is none.
     var unfinishedGroup: String? {
@@ -109,22 +142,13 @@ extension Simulation {
         }
         let seconds = people.filter { $0.first != nil && $0.revocation == .none }
             .map { (device: $0.index, first: first(of: $0.index), from: owed(in: index, to: $0.index) ?? .highest) }
-        var members = Set<Int>()
-        for (place, item) in group.order.sorted(by: { $0.key < $1.key }) {
-            let isCutOff: Bool = hasRewound && group.rewind(after: place) != nil
-            let before = members
-            switch item {
-            case .event(_, let kind, let author, let named):
-                apply(kind, by: author, named, founders: group.founders, to: &members)
-                if isCutOff { continue }
-            case .message(let message):
-                if isCutOff, group.places[message] != place || isStray(message, after: place, in: group) { continue }
-            }
-            let isRestart: Bool = if case .event(_, .restored, _, _) = item { true } else { false }
-            guard place == 1 || isRestart || isCutOff || group.order[place.previous] != nil else {
+        for finished in finishedPlaces(of: group) {
+            let (place, item, audience): (StreamNumber, GroupLoad.Item, Set<Int>) = (
+                finished.number, finished.item, finished.audience
+            )
+            guard place == 1 || finished.isRewind || group.order[place.previous] != nil else {
                 return "nobody got \(place.previous) of group \(index)"
             }
-            let audience = isRestart ? members : before.union(members)
             for person in people.indices where audience.contains(person) {
                 guard group.received[person]?.contains(place) == true || place <= missedInGroup(index, by: person)
                 else {
@@ -144,12 +168,14 @@ extension Simulation {
         return nil
     }
 
-    /// Whether the list of a rewind behind this place lacks the message's author.
+    /// Whether a rewind behind this place, and after the message was written, lacks its author.
     private func isStray(_ message: GroupLoad.Message, after place: StreamNumber, in group: GroupLoad.SimulatedGroup)
         -> Bool
     {
-        guard hasRewound, let rewind = group.rewind(after: place) else { return false }
-        return !rewind.members.contains(people[message.author].user) || isStray(message, after: rewind.place, in: group)
+        group.rewinds.contains { number, rewind in
+            number > place && rewind.at > group.written[message] ?? .zero
+                && !rewind.members.contains(people[message.author].user)
+        }
     }
 
     /// Finds deliveries to non-members, and messages on the wrong side of a change.
@@ -165,9 +191,9 @@ extension Simulation {
         let group = groupLoad.groups[index]
         for message in group.refused {
             guard let place = group.places[message] else { continue }
-            let hasReturned = group.order.contains { earlier, item in
-                guard earlier < place, case .event(_, let kind, _, let named) = item else { return false }
-                return (kind == .added || kind == .restored) && named.contains(people[message.author].user)
+            let author: Int = first(of: message.author)
+            let hasReturned: Bool = places(of: group).dropFirst().contains {
+                $0.number < place && $0.after.contains(author) && !$0.before.contains(author)
             }
             if !hasReturned { violate(.groupOrder, "\(message) was refused, and is at \(place) of group \(index)") }
         }
@@ -175,23 +201,17 @@ extension Simulation {
 
     private mutating func checkAudience(of index: Int) {
         let group = groupLoad.groups[index]
-        var members = Set<Int>()
         var placed: Set<GroupLoad.Message> = []
-        for (place, item) in group.order.sorted(by: { $0.key < $1.key }) {
-            if case .event(_, .restored, _, _) = item { (members, placed) = ([], []) }
+        for place in places(of: group) {
+            let (number, item): (StreamNumber, GroupLoad.Item) = (place.number, place.item)
+            if place.isRewind { placed = [] }
             if case .message(let message) = item, !placed.insert(message).inserted {
-                return violate(.groupOrder, "\(message) has a second place, \(place), in group \(index)")
-            }
-            let before = members
-            if case .event(_, let kind, let author, let named) = item {
-                apply(kind, by: author, named, founders: group.founders, to: &members)
+                return violate(.groupOrder, "\(message) has a second place, \(number), in group \(index)")
             }
             for person in people.indices
-            where group.received[person]?.contains(place) == true
-                && !before.union(members).contains(first(of: person))
-            {
+            where group.received[person]?.contains(number) == true && !place.audience.contains(first(of: person)) {
                 return violate(
-                    .groupOrder, "\(people[person].name) got \(place) of group \(index) and was not in it: \(item)")
+                    .groupOrder, "\(people[person].name) got \(number) of group \(index) and was not in it: \(item)")
             }
         }
     }

@@ -106,9 +106,11 @@ extension Simulation {
     }
 
     mutating func rewind(_ index: Int, from old: Restoration?) {
-        // Groups take their numbers from the seconds since 2020, and the nodes' clocks begin in 1970.
-        ask(.rewind(Rewind(at: wallClock(index) + .days(20_000)), from: old), at: index)
+        ask(.rewind(Rewind(at: rewindTime(on: index)), from: old), at: index)
     }
+
+    /// Groups take their numbers from the seconds since 2020, and the nodes' clocks begin in 1970.
+    func rewindTime(on index: Int) -> WallTime { wallClock(index) + .days(20_000) }
 
     mutating func rewindWithoutLoss() {
         guard let index = operatorsNode(in: anyRegion()) else { return }

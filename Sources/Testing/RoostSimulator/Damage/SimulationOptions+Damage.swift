@@ -26,7 +26,7 @@ extension SimulationOptions {
     mutating func keepOnlyChats() {
         // The accounts on lost disks are lost.
         accountOperations = 0
-        // A group whose sequence is lost cannot continue.
+        // A group may lose its list, or go back to an earlier one.
         (groups, groupMessages, memberChanges) = (0, 0, 0)
         // The owners may lose the fact that there is another device, and which messages a device has missed.
         (devices, laggingMessages) = (0, 0)

@@ -45,6 +45,8 @@ struct GroupLoad: Sendable {
         var order: [StreamNumber: Item] = [:]
         /// The last place of each message. A rewind may give it a further one.
         var places: [Message: StreamNumber] = [:]
+        /// When somebody first got each event `restored`, and its members.
+        var rewinds: [StreamNumber: (at: Instant, members: [Address])] = [:]
         /// When each message was first written to a connection.
         var written: [Message: Instant] = [:]
         /// When each message was first reported as `sent`.
@@ -57,14 +59,6 @@ struct GroupLoad: Sendable {
         var changes: [GroupVersion: Int] = [:]
 
         var top: StreamNumber { order.keys.max() ?? 0 }
-
-        /// The first event `restored` behind a place, with its members.
-        func rewind(after place: StreamNumber) -> (place: StreamNumber, members: [Address])? {
-            for (later, item) in order.filter({ $0.key > place }).sorted(by: { $0.key < $1.key }) {
-                if case .event(_, .restored, let author, let named) = item { return (later, named + [author]) }
-            }
-            return nil
-        }
     }
 
     var groups: [SimulatedGroup] = []

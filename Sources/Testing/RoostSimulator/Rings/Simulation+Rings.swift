@@ -100,8 +100,8 @@ extension Simulation {
         if !isFaulty, ring.handoff.isPaused { return ask(.resume, at: index) }
         renewSeeds(in: ring, at: index)
         let dead = ring.members.map(\.id).filter(isLost)
-        if isMajorityLost(in: ring, with: dead) { return ask(.acceptLoss(dead, at: wallClock(index)), at: index) }
-        if ring.voters.allSatisfy(isGone) { return ask(.acceptLoss(ring.voters, at: wallClock(index)), at: index) }
+        if isMajorityLost(in: ring, with: dead) { return ask(.acceptLoss(dead, at: rewindTime(on: index)), at: index) }
+        if ring.voters.allSatisfy(isGone) { return ask(.acceptLoss(ring.voters, at: rewindTime(on: index)), at: index) }
         guard let lost = ring.members.first(where: { $0.standing != .leaving && isGone($0.id) }),
             !isFaulty || random.below(2) == 0
         else { return }

@@ -51,7 +51,7 @@ import Testing
     /// A ring in which all slots have lost two owners, and only this node is left.
     private func ring(leftWith node: Int) throws -> RingTable {
         let first = try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: cluster.ring.members)
-        return RingTable(try first.changed(.acceptLoss(cluster.ids.filter { $0 != cluster.ids[node] })))
+        return RingTable(try first.changed(.acceptLoss(cluster.ids.filter { $0 != cluster.ids[node] }, at: 1)))
     }
 
     @Test func `subscriptions follow links and rings in portions, and events do not add up`() throws {

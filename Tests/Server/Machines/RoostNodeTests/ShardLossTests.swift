@@ -41,7 +41,7 @@ struct ShardLossTests {
 
     /// The ring after the other two owners' disks were given up.
     private func loss() throws -> RingTable {
-        RingTable(try three.changed(.acceptLoss([UniqueID(high: 2, low: 2), UniqueID(high: 3, low: 3)])))
+        RingTable(try three.changed(.acceptLoss([UniqueID(high: 2, low: 2), UniqueID(high: 3, low: 3)], at: 1)))
     }
 
     private mutating func adopt(_ table: RingTable) -> [ShardAction] {

@@ -166,7 +166,7 @@ import Testing
     @Test func `an accepted loss changes only slots without a majority`() throws {
         let first = try EpochRecord.first(clusterID: EpochRecordTests.cluster, members: members(5), slotCount: thousand)
         let lost = [member(1).id, member(2).id]
-        let record = try first.changed(.acceptLoss(lost))
+        let record = try first.changed(.acceptLoss(lost, at: 1))
         let (before, after) = (RingTable(first), RingTable(record))
         for index in 0..<thousand.value {
             let owners = before.owners(of: Slot(index)).current
@@ -179,7 +179,7 @@ import Testing
         #expect(last.members.count == 3 && last.isAtRest)
         #expect(last.slots.map(\.lossVersion) == record.slots.map(\.lossVersion), "later records keep it")
         #expect(try EpochRecord(decoding: last.encode()) == last)
-        #expect(throws: RingChangeError.nothingLost) { try first.changed(.acceptLoss([member(1).id])) }
+        #expect(throws: RingChangeError.nothingLost) { try first.changed(.acceptLoss([member(1).id], at: 1)) }
     }
 
     @Test func `an accepted loss rewinds in the same record, and fences every slot`() throws {
@@ -213,13 +213,13 @@ import Testing
         #expect(last != lowest && first.rescuers(without: voters) == [lowest])
         #expect(first.rescuers(without: first.members.map(\.id)) == [])
 
-        let usual = try first.changed(.acceptLoss(Array(voters[..<2])))
+        let usual = try first.changed(.acceptLoss(Array(voters[..<2]), at: 1))
         #expect(usual.rescue == .none)
-        let rescued = try first.changed(.acceptLoss(Array(voters[..<3])))
+        let rescued = try first.changed(.acceptLoss(Array(voters[..<3]), at: 1))
         #expect(rescued.rescue.count == 1 && rescued.rescue > usual.rescue)
         #expect(try EpochRecord(decoding: rescued.encode()) == rescued)
         #expect(try rescued.changed(.pause).rescue == rescued.rescue, "later records keep it")
-        let otherwise = try first.changed(.acceptLoss(Array(voters[2...])))
+        let otherwise = try first.changed(.acceptLoss(Array(voters[2...]), at: 1))
         #expect(otherwise.rescue.count == 1 && otherwise.rescue != rescued.rescue, "two rescues are never equal")
     }
 
@@ -260,13 +260,13 @@ import Testing
         #expect(leaving.voters == [member(3).id])
         #expect(leaving.needsRescue(without: [member(3).id]))
         #expect(leaving.rescuers(without: [member(3).id]) == [member(1).id])
-        let saved = try leaving.changed(.acceptLoss([member(3).id]))
+        let saved = try leaving.changed(.acceptLoss([member(3).id], at: 1))
         #expect(saved.voters.count == 1 && saved.voters != leaving.voters)
         #expect(saved.members.filter { $0.standing == .member }.map(\.id) == [member(1).id, member(2).id])
         #expect(saved.slots.allSatisfy { $0.next.isEmpty && $0.lossVersion == 0 }, "the member had no data to lose")
         #expect(saved.follows(leaving))
         #expect(throws: RingChangeError.wouldBeEmpty) {
-            try leaving.changed(.acceptLoss([member(1).id, member(2).id, member(3).id]))
+            try leaving.changed(.acceptLoss([member(1).id, member(2).id, member(3).id], at: 1))
         }
     }
 

@@ -15,7 +15,7 @@ public enum RingRequest: Equatable, Sendable {
     /// Remove a dead member.
     case forget(String)
     /// Accept that these dead members' disks are lost, including data that only they had.
-    case acceptLoss([String], at: WallTime = 0)
+    case acceptLoss([String], at: WallTime)
     /// Tell of lost time, unless somebody else has changed the restoration.
     case rewind(Rewind, from: Restoration?)
     /// Start no further moves.

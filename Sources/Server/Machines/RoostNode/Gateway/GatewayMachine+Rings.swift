@@ -41,10 +41,10 @@ extension GatewayMachine {
         let known: [Restoration?] = [old.restoration] + old.regionSlots.map(\.restoration)
         let all: [Restoration?] = [ring.restoration] + ring.regionSlots.map(\.restoration)
         let news: [Restoration?] = all.filter { $0?.isRewind == true && !known.contains($0) }
-        // Sessions that are being dismissed come back anyway.
-        guard !news.isEmpty, dismissals.isEmpty else { return }
+        guard !news.isEmpty else { return }
+        // These take the place of those that are being dismissed.
         let tokens: [GatewayToken] = sessions.keys.filter { token in
-            sessions.user(of: token).map { news.contains(restoration(of: $0)) } == true
+            !dismissals.isEmpty || sessions.user(of: token).map { news.contains(restoration(of: $0)) } == true
         }
         dismiss(tokens, saying: ("the cluster has lost data: connect again", 2000), now: now, into: &actions)
     }

@@ -24,6 +24,19 @@ extension GatewayMachine {
         exchange(&registers.sequencerAnswers, with: [])
     }
 
+    /// Changes a list, unless the group has yet to begin again after a rewind. That would drop the change's event, and
+    /// could hide a lost removal from the admins' devices.
+    mutating func edit(
+        _ group: Address, _ change: StoredChange, token: UInt64, order: RegisterAnswer, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
+        guard case .value(let value) = order else { return actions.append(.registerAnswer(token: token, .unavailable)) }
+        if let lost = restoration(of: group), lost.isRewind, GroupOrder(stored: value).map(lost.outdates) == true {
+            return actions.append(.registerAnswer(token: token, .refused(reason: Group.Refusal.busy.rawValue)))
+        }
+        propose(change, key: group, for: .request(token), now: now, into: &actions)
+    }
+
     /// Continues after a group's member list was read, either to open a stream to the group or to answer a query about
     /// one.
     mutating func listRead(

@@ -105,6 +105,7 @@ extension GatewayMachine {
     private mutating func visited(
         _ account: Account, by device: DeviceID, now: Instant, into actions: inout [ShardAction]
     ) -> Account {
+        guard deviceIdleDays > 0 else { return account }
         var visited = account
         let time: WallTime = visitTime(now: now)
         let lost: Restoration? = restoration(of: Address(account.name))

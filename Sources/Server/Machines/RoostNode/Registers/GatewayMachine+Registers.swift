@@ -24,6 +24,9 @@ extension GatewayMachine {
         case .locate(let name):
             locate(name.whole, token: token, now: now, into: &actions)
         case .change(let name, let change):
+            if case .group(.edit) = change, ring?.knowsRewind == true {
+                return read(name.part(GroupOrder.part), for: .edit(token, of: name, change), now: now, into: &actions)
+            }
             var caller = RegisterOperations.Caller.request(token)
             if case .keys(let keys) = change, case .restart = keys.edit {
                 caller = .identity(token, of: Address(keys.user))
@@ -262,6 +265,8 @@ extension GatewayMachine {
             removalRead(of: former, answer, now: now, into: &actions)
         case .identity(let token, let user):
             identityChanged(of: user, answer, token: token, now: now, into: &actions)
+        case .edit(let token, let group, let change):
+            edit(group, change, token: token, order: answer, now: now, into: &actions)
         case .search(let question, let isOfMark):
             searchRead(answer, for: question, isOfMark: isOfMark, now: now, into: &actions)
         case .claim(let round):

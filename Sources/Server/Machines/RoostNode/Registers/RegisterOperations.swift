@@ -31,6 +31,8 @@ struct RegisterOperations: Sendable {
         case formerMember(GatewayMachine.FormerMember)
         /// The shell, which begins a new identity of this user.
         case identity(UInt64, of: Address)
+        /// The shell, whose change of this group's list must wait for the group's rewind.
+        indirect case edit(UInt64, of: Address, StoredChange)
         /// A deletion check that found different versions of this user's account.
         case deletionCheck(Address)
         /// The search for a home, which reads an address's register, or the mark behind a refusal.

@@ -23,7 +23,7 @@ public enum RingChange: Equatable, Sendable {
     case abort
     /// Gives up the disks of these members for good. Slots that lost a majority of their owners continue with the
     /// remaining data, and data that only those disks had is lost. That includes a ``Rewind`` at this time.
-    case acceptLoss([NodeID], at: WallTime = 0)
+    case acceptLoss([NodeID], at: WallTime)
     /// Tells of lost time, unless somebody else has changed the restoration.
     case rewind(Rewind, from: Restoration?)
     /// Raises the cluster's version. Programs that do not support it cannot be members from then on.

@@ -44,6 +44,9 @@ public struct RingTable: Equatable, Sendable {
     /// The restoration, if it comes from a ``Rewind``.
     public var rewind: Restoration? { restoration?.isRewind == true ? restoration : nil }
 
+    /// Whether this region or another one has a ``rewind``.
+    public var knowsRewind: Bool { rewind != nil || regionSlots.contains { $0.restoration?.isRewind == true } }
+
     /// This table, followed by the slots of the other regions. ``nobody`` owns those of a region without a ring.
     public func extended(by rings: [ClusterID: RingTable]) -> RingTable {
         var table: RingTable = self

@@ -82,7 +82,7 @@ struct RestorationResources: Sendable {
             return
         }
         if current.stage == .finished {
-            // A single node that has lost all its accounts has a restoration too.
+            // A cluster that has lost all its accounts has a restoration too.
             let isSame: Bool = current.hasBackup(of: wanted)
             guard !isSame, record.regions.isEmpty, try await isEmpty() else {
                 throw AdminRefusal.restored(fromSameBackup: isSame)

@@ -66,6 +66,12 @@ public struct AdmissionAdminResources: Sendable {
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
         let release = NameRelease(name: name, access: admission.access)
         try await release.check()
+        guard await !admission.isLost(name) else {
+            throw ResourceError(
+                .conflict, .nameTaken,
+                "a loss may have put \(name) back into groups, which the next holder would inherit: first see roost losses"
+            )
+        }
         try await members.allowRelease(of: name)
         let count: Int = try await forgetAbroad(name) + release.run(among: try await directory.names())
         return try .uncached(Released(user: name.text, formerContacts: count), request, context)

@@ -69,7 +69,8 @@ import Testing
 
     @Test func `no voter completes a rescue by itself`() throws {
         let ring = try SingleControl.ring()
-        var control = started(ring, vote: accepted(try ring.changed(.acceptLoss(Array(SingleControl.ids[1...2])))))
+        var control = started(
+            ring, vote: accepted(try ring.changed(.acceptLoss(Array(SingleControl.ids[1...2]), at: 1))))
         #expect(!proposes(&control, afterSeconds: 20))
     }
 }

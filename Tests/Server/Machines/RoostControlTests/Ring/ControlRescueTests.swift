@@ -25,7 +25,7 @@ import Testing
 
     @Test func `the last remaining voter decides a rescue alone`() throws {
         var cluster = try cluster(members: 3, dead: [1, 2])
-        cluster.change(.acceptLoss(ids(cluster, [1, 2])), on: 0, token: 1)
+        cluster.change(.acceptLoss(ids(cluster, [1, 2]), at: 1), on: 0, token: 1)
         cluster.run(milliseconds: 5000)
         guard case .made(let record) = cluster.answers[1] else {
             Issue.record("\(String(describing: cluster.answers[1]))")
@@ -44,7 +44,7 @@ import Testing
     @Test func `if no voter remains, the remaining member with the lowest id decides`() throws {
         var cluster = try cluster(members: 6, dead: [0, 1, 2, 3, 4])
         #expect(cluster.latest?.voters == ids(cluster, [0, 1, 2, 3, 4]))
-        cluster.change(.acceptLoss(ids(cluster, [0, 1, 2, 3, 4])), on: 5, token: 1)
+        cluster.change(.acceptLoss(ids(cluster, [0, 1, 2, 3, 4]), at: 1), on: 5, token: 1)
         cluster.run(milliseconds: 5000)
         #expect(cluster.latest?.members.map(\.name) == ["n5"])
         #expect(cluster.violations == [])
@@ -53,14 +53,14 @@ import Testing
     @Test func `a rescue needs all remaining voters`() throws {
         // Of five voters, n0 and n1 remain, and one of them is unreachable without being given up.
         var cluster = try cluster(members: 6, dead: [1, 2, 3, 4])
-        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4])), on: 0, token: 1)
+        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4]), at: 1), on: 0, token: 1)
         cluster.run(milliseconds: 35_000)
         #expect(
             cluster.answers[1] == .unavailable(answered: ids(cluster, [0]), silent: ids(cluster, [1, 2, 3, 4])))
         #expect(cluster.latest?.number == 1)
         cluster.comeBack(1)
         cluster.run(milliseconds: 5000)
-        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4])), on: 5, token: 2)
+        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4]), at: 1), on: 5, token: 2)
         cluster.run(milliseconds: 5000)
         #expect(cluster.latest?.rescue.count == 1)
         #expect(cluster.latest?.voters == ids(cluster, [0, 1, 5]))
@@ -92,8 +92,8 @@ import Testing
 
     @Test func `two operators who accept the same loss make one record`() throws {
         var cluster = try cluster(members: 6, dead: [2, 3, 4])
-        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4])), on: 0, token: 1)
-        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4])), on: 5, token: 2)
+        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4]), at: 1), on: 0, token: 1)
+        cluster.change(.acceptLoss(ids(cluster, [2, 3, 4]), at: 1), on: 5, token: 2)
         let isDone = cluster.run(secondsMax: 60) { $0.answers.count == 2 && $0.hasConverged }
         #expect(isDone, "\(cluster.answers)")
         #expect(cluster.latest?.rescue.count == 1)
@@ -103,7 +103,7 @@ import Testing
 
     @Test func `lost members that return learn that they are removed, and stop`() throws {
         var cluster = try cluster(members: 3, dead: [1, 2])
-        cluster.change(.acceptLoss(ids(cluster, [1, 2])), on: 0, token: 1)
+        cluster.change(.acceptLoss(ids(cluster, [1, 2]), at: 1), on: 0, token: 1)
         cluster.run(milliseconds: 3000)
         cluster.comeBack(1)
         cluster.comeBack(2)
@@ -128,7 +128,7 @@ import Testing
             _ = control.after { $0.timerFired(now: $1, into: &$2) }
         }
         #expect(control.machine.deadMembers == lost)
-        var queue = control.after { $0.changeRequested(token: 1, .acceptLoss(lost), now: $1, into: &$2) }
+        var queue = control.after { $0.changeRequested(token: 1, .acceptLoss(lost, at: 1), now: $1, into: &$2) }
         var adopted: [EpochRecord] = []
         for _ in 0..<1000 where !queue.isEmpty || control.machine.record?.rescue.count == 0 {
             guard !queue.isEmpty else {
@@ -156,7 +156,7 @@ import Testing
         let ring = try SingleControl.ring()
         return (
             ring, try ring.changed(.pause).changed(.resume),
-            try ring.changed(.acceptLoss([SingleControl.ids[1], SingleControl.ids[2]]))
+            try ring.changed(.acceptLoss([SingleControl.ids[1], SingleControl.ids[2]], at: 1))
         )
     }
 
@@ -188,8 +188,8 @@ import Testing
     @Test func `if both sides gave up each other, one of them stops`() throws {
         let ring = try SingleControl.ring()
         let sides = [
-            try ring.changed(.acceptLoss([SingleControl.ids[1], SingleControl.ids[2]])),
-            try ring.changed(.acceptLoss([SingleControl.ids[0], SingleControl.ids[2]])),
+            try ring.changed(.acceptLoss([SingleControl.ids[1], SingleControl.ids[2]], at: 1)),
+            try ring.changed(.acceptLoss([SingleControl.ids[0], SingleControl.ids[2]], at: 1)),
         ]
         var outvoted = 0
         for (own, other) in [(0, 1), (1, 0)] {
@@ -203,7 +203,7 @@ import Testing
     @Test func `the plan of an accepted loss names the lost members and who decides`() throws {
         let ring = try SingleControl.ring()
         let lost = [SingleControl.ids[1], SingleControl.ids[2]]
-        let plan = try ChangePlan(.acceptLoss(lost), of: ring, dead: lost)
+        let plan = try ChangePlan(.acceptLoss(lost, at: 1), of: ring, dead: lost)
         #expect(
             plan.warnings.contains(.lossAccepted(slots: ring.slots.count, empty: 0, lost: ["n1", "n2"])))
         #expect(plan.warnings.contains(.rescue(lost: ["n1", "n2"], deciders: ["n0"])))

@@ -41,7 +41,7 @@ import Testing
         #expect(throws: RingRequestError.unknownNode("n9")) { try machine.change(for: .add("n9")) }
         #expect(throws: RingRequestError.notAMember("n4")) { try machine.change(for: .remove("n4")) }
         #expect(throws: RingRequestError.isAlive("n2")) { try machine.change(for: .forget("n2")) }
-        #expect(throws: RingRequestError.isAlive("n2")) { try machine.change(for: .acceptLoss(["n2"])) }
+        #expect(throws: RingRequestError.isAlive("n2")) { try machine.change(for: .acceptLoss(["n2"], at: 1)) }
         #expect(throws: RingRequestError.noRing) { try cluster.nodes[4].machine.change(for: .pause) }
     }
 
@@ -57,7 +57,7 @@ import Testing
         let ids = ids(cluster)
         #expect(machine.deadMembers == [ids[2]])
         #expect(try machine.change(for: .forget("n2")) == .remove(ids[2]))
-        #expect(try machine.change(for: .acceptLoss(["n2"])) == .acceptLoss([ids[2]]))
+        #expect(try machine.change(for: .acceptLoss(["n2"], at: 1)) == .acceptLoss([ids[2]], at: 1))
         #expect(throws: RingRequestError.isDead("n2")) { try machine.change(for: .remove("n2")) }
         #expect(throws: RingRequestError.isDead("n4")) { try machine.change(for: .add("n4")) }
     }

@@ -170,6 +170,22 @@ struct RewindTests {
         #expect(welcome.restoredAt > world.cluster.wallTime && welcome.backupAt < world.cluster.wallTime - .days(30))
     }
 
+    @Test mutating func `a change of the list waits until its group has begun again`() throws {
+        let leave = RegisterRequest.change(group, .group(.edit(.leave, by: Address(world.bob), id: 5, at: 1)))
+        try world.cluster.rewind()
+        #expect(world.cluster.ask(leave) == .refused(reason: Group.Refusal.busy.rawValue))
+        world.cluster.wait(milliseconds: 500)
+        _ = world.cluster.ask(leave)
+        #expect(try list().count == 1)
+    }
+
+    @Test mutating func `a second rewind still names the version before the first`() throws {
+        var list = try list()
+        for version in [1000, 2000] as [GroupVersion] { list.resume(at: version, time: 1) }
+        let event = try #require(list.events.first)
+        #expect(String(decoding: event.body(in: list), as: UTF8.self).firstMatch(of: /"savedVersion":1\b/) != nil)
+    }
+
     @Test mutating func `a signed invitation ends with the rewind`() throws {
         let invitation = GroupSignature(.init(repeating: 1, count: 64), device: 1, version: 2, isInvitation: true)
         let carol = Address(try world.cluster.createUser("carol", devices: [5]))

@@ -87,10 +87,8 @@ public struct LostNameRelease: Sendable {
 
     private func decide(_ remains: Remains, isLost: Bool) async throws -> Fate {
         if isLost {
-            var standIn = Account(name: remains.name, password: Self.mark)
-            standIn.close()
             do throws(ResourceError) {
-                try await access.change(remains.name, .create(standIn))
+                try await access.change(remains.name, .create(Self.standIn(for: remains.name)))
             } catch {
                 guard error == .nameTaken else { throw error }
             }
@@ -136,9 +134,14 @@ public struct LostNameRelease: Sendable {
                 + "name closed")
     }
 
+    private static func standIn(for name: UserName) -> Account {
+        var account = Account(name: name, password: mark)
+        account.close()
+        return account
+    }
+
     private func deleteStandIn(of name: UserName) async throws {
-        var standIn = Account(name: name, password: Self.mark)
-        standIn.close()
+        var standIn: Account = Self.standIn(for: name)
         let closed: [UInt8] = standIn.encode()
         _ = standIn.delete()
         standIn.password = Self.mark

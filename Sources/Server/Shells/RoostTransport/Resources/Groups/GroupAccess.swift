@@ -152,9 +152,12 @@ struct GroupAccess: Sendable {
     private func change(
         _ address: Address, _ change: GroupChange, version: (Group) -> GroupVersion
     ) async throws(ResourceError) -> Standing {
-        guard let group = try GroupAccess.group(in: await registers.carryOut(.change(address, .group(change)))) else {
-            throw .internalError
+        var answer: RegisterAnswer = await registers.carryOut(.change(address, .group(change)))
+        // After a rewind, the first change of an idle group wakes it up.
+        for pause in [100, 200, 400] where answer == .refused(reason: Group.Refusal.busy.rawValue) {
+            if await waited(pause) { answer = await registers.carryOut(.change(address, .group(change))) }
         }
+        guard let group = try GroupAccess.group(in: answer) else { throw .internalError }
         if group.isDissolved { await removeSettings(of: address) }
         let wanted = version(group)
         for look in 0...GroupAccess.pauses.count {
