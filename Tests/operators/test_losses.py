@@ -186,6 +186,19 @@ def test_a_member_that_records_no_losses_is_named_and_fails_nothing(start_cluste
     assert "Not checked: the losses of n2." in operate(first, "status")
 
 
+def test_a_second_loss_changes_the_id_although_it_lists_the_same(without_accounts):
+    node = without_accounts
+    first = open_loss(node)
+    run(build.ROOST, "user", "add", "alice", "--data", node.folder / "data", input="correct horse\n")
+    node.kill(signal.SIGTERM)
+    max(node.folder.glob("data/log/*.segment")).unlink()
+    start(node)
+    second = open_loss(node)
+    assert (second["key"], second["lost"]) == (first["key"], first["lost"])
+    assert second["lastFoundAtMs"] > first["lastFoundAtMs"]
+    assert "NO_SUCH_LOSS" in operate(node, "losses", "accept", first["id"], code=1)
+
+
 def test_only_an_operator_gives_out_a_lost_name(without_accounts):
     node = without_accounts
     open_loss(node)

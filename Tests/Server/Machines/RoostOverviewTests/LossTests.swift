@@ -30,6 +30,20 @@ struct LossTests {
         #expect(book.losses.map(\.summary) == ["1 account and at least 3 messages"])
     }
 
+    @Test func `further damage or a further change of the ring counts, although it lists the same`() {
+        var report = LostData()
+        report.unknownSlots = [1]
+        func revisions(_ reports: [(source: Loss.Source, second: UInt64)]) -> [UInt32] {
+            var loss = Loss(key: "a", cause: "c", node: "n", nodeID: "n", at: Scene.start)
+            return reports.map { source, second in
+                loss.add(report, from: source, at: Scene.start + .seconds(second))
+                return loss.revision
+            }
+        }
+        #expect(revisions([(.segments([3]), 0), (.segments([3]), 60), (.segments([4]), 61)]) == [1, 1, 2])
+        #expect(revisions([(.ring, 0), (.ring, 1), (.ring, 60)]) == [1, 1, 2])
+    }
+
     @Test func `nobody accepts more than they have seen`() {
         var (finder, other) = (LossBook(), LossBook())
         let seen: Loss = finder.find("a") { $0.accounts = ["alice"] }

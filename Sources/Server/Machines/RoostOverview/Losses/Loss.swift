@@ -6,6 +6,8 @@ package struct Loss: Codable, Equatable, Sendable {
     /// The cause of a loss whose own record is gone.
     package static let lostRecord: String = "lostRecord"
 
+    private static let segmentsMax: Int = 1000
+
     /// Random, and the same for all revisions.
     package let key: String
     /// Raised by the finder whenever it adds something.
@@ -23,6 +25,8 @@ package struct Loss: Codable, Equatable, Sendable {
     package private(set) var summary: String
     /// Empty once it is accepted, because names must not outlive their accounts.
     package private(set) var lost = LostData()
+    /// The finder's damaged segments. They tell further damage from a repeated report, even if both list the same.
+    private var segments: [UInt32]?
 
     package init(key: String, cause: String, node: String, nodeID: String, at time: WallTime) {
         (self.key, self.cause, self.node, self.nodeID) = (key, cause, node, nodeID)
@@ -35,15 +39,31 @@ package struct Loss: Codable, Equatable, Sendable {
     /// The higher one wins. So what the finder adds while another node accepts the loss opens it again.
     var version: UInt64 { 2 * UInt64(revision) + (isOpen ? 0 : 1) }
 
-    package mutating func add(_ report: LostData, at time: WallTime) {
-        let before: LostData = lost
+    /// Where a report comes from.
+    package enum Source: Sendable {
+        /// A start may report these damaged segments again.
+        case segments(Set<UInt32>)
+        /// A change of the ring, whose reports all come at once.
+        case ring
+    }
+
+    package mutating func add(_ report: LostData, from source: Source = .segments([]), at time: WallTime) {
+        let before: Loss = self
         lost.add(report)
-        guard lost != before else { return }
+        var isFurther: Bool = false
+        switch source {
+        case .segments(let damaged):
+            let all: [UInt32] = (segments ?? []) + damaged.subtracting(segments ?? []).sorted()
+            if !all.isEmpty { segments = Array(all.prefix(Self.segmentsMax)) }
+        case .ring:
+            isFurther = time.since(lastFoundAtMs) > .seconds(2)
+        }
+        guard isFurther || self != before else { return }
         revision = min(revision, .max - 1) + 1
         (id, lastFoundAtMs, summary) = ("\(key)-\(revision)", time, lost.summary)
     }
 
     package mutating func accept(at time: WallTime) {
-        (acceptedAtMs, lost) = (time, LostData())
+        (acceptedAtMs, lost, segments) = (time, LostData(), nil)
     }
 }

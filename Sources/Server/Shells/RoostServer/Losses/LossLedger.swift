@@ -94,7 +94,9 @@ final class LossLedger: Sendable {
     func note(_ loss: DataLoss, keeping paths: [String] = []) -> Report? {
         guard !loss.isEmpty else { return nil }
         let before: LossBook.Versions = book.versions
-        let entry: Loss = edit { $0.record(LostData(loss), in: newLoss(loss.cause.rawValue)) }
+        let isOfRing: Bool = loss.cause == .lostOwners && !loss.unknownSlots.isEmpty
+        let source: Loss.Source = isOfRing ? .ring : .segments(loss.segments)
+        let entry: Loss = edit { $0.record(LostData(loss), from: source, in: newLoss(loss.cause.rawValue)) }
         if before[entry.key] == nil {
             logger.error("data is lost: see roost losses", metadata: ["so-far": "\(entry.summary)"])
         }
