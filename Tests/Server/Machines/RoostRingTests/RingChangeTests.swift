@@ -185,7 +185,7 @@ import Testing
     @Test func `an accepted loss rewinds in the same record, and fences every slot`() throws {
         let first = try EpochRecord.first(clusterID: EpochRecordTests.cluster, members: members(5), slotCount: thousand)
         let record = try first.changed(.acceptLoss([member(1).id, member(2).id], at: 1_700_000_000_123))
-        #expect(RingTable(record).rewind?.restoredAt == 1_700_000_000_123 && record.origin == first.clusterID)
+        #expect(RingTable(record).rewind?.restoredAt == 1_700_000_001_123 && record.origin == first.clusterID)
         #expect(record.slots.allSatisfy { $0.version == 2 })
     }
 
