@@ -99,7 +99,7 @@ public struct Retention: Encodable, Equatable, Sendable {
     /// The backups that stay, by their numbers. Give the newest first.
     public func staying(of backups: [Backup]) -> [Int: Reason] {
         let dated: [Backup] = backups.filter { $0.time != nil }
-        let mayNeedUnread: Bool = weekly + monthly > 0 || dated.allSatisfy(\.isWithoutMedia)
+        let mayNeedUnread: Bool = weekly + monthly > 0 || dated.allSatisfy { $0.isWithoutMedia || !$0.isWhole }
         let choices: [(Reason, [Backup])] = [
             (.recent, Array(backups.prefix(max(1, last)))),
             (.weekly, Self.firsts(of: dated, count: weekly) { ($0 + 3) / 7 }),

@@ -41,7 +41,7 @@ struct LossTests {
             }
         }
         #expect(revisions([(.segments([3]), 0), (.segments([3]), 60), (.segments([4]), 61)]) == [1, 1, 2])
-        #expect(revisions([(.ring, 0), (.ring, 1), (.ring, 60)]) == [1, 1, 2])
+        #expect(revisions([(.ring, 60), (.ring, 0)]) == [1, 2])
     }
 
     @Test func `nobody accepts more than they have seen`() {

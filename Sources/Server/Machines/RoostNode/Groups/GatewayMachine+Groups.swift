@@ -32,6 +32,8 @@ extension GatewayMachine {
     ) {
         guard case .value(let value) = order else { return actions.append(.registerAnswer(token: token, .unavailable)) }
         if let lost = restoration(of: group), lost.isRewind, GroupOrder(stored: value).map(lost.outdates) == true {
+            // Deciding the list again gives the group the next turn at its owners.
+            propose(.keep, key: group, for: .nobody, now: now, into: &actions)
             return actions.append(.registerAnswer(token: token, .refused(reason: Group.Refusal.busy.rawValue)))
         }
         propose(change, key: group, for: .request(token), now: now, into: &actions)

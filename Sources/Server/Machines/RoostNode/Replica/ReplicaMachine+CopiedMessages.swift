@@ -1,3 +1,4 @@
+import OrderedCollections
 import RoostCore
 import RoostMailbox
 import RoostServerCore
@@ -104,7 +105,11 @@ extension ReplicaMachine {
                 isComplete = false
             default:
                 setLocation(copied.record, bodyBytes: copied.bodyBytes, at: location)
-                for key in copied.record.subjects { note(.inherited, ofRegister: key) }
+                for key in copied.record.subjects {
+                    note(.inherited, ofRegister: key)
+                    // No other owner may know that a message waits, or have had the list that lets it pass.
+                    if key.whole.isGroup { unsequencedGroups.append(key.whole) }
+                }
             }
             guard let name = copied.name else { continue }
             if copiedBodies.locations.count >= CopiedBodies.countMax { copiedBodies.locations = [:] }

@@ -17,8 +17,13 @@ package struct RestoredGroups: Sendable {
 
     package var isEmpty: Bool { own.isEmpty && others.isEmpty }
 
+    /// The group that was added last comes first, also if it was there before: somebody may wait for it.
     package mutating func add(_ group: Address, isOwn: Bool) {
-        if isOwn { own.append(group) } else { others.append(group) }
+        func put(into queue: inout OrderedSet<Address>) {
+            let index: Int = queue.append(group).index
+            queue.swapAt(index, queue.count - 1)
+        }
+        if isOwn { put(into: &own) } else { put(into: &others) }
     }
 
     /// Removes the groups whose turn it is. Own groups come first: by then, other nodes have mostly done theirs.

@@ -43,7 +43,7 @@ package struct Loss: Codable, Equatable, Sendable {
     package enum Source: Sendable {
         /// A start may report these damaged segments again.
         case segments(Set<UInt32>)
-        /// A change of the ring, whose reports all come at once.
+        /// A change of the ring, which is never reported again.
         case ring
     }
 
@@ -56,7 +56,7 @@ package struct Loss: Codable, Equatable, Sendable {
             let all: [UInt32] = (segments ?? []) + damaged.subtracting(segments ?? []).sorted()
             if !all.isEmpty { segments = Array(all.prefix(Self.segmentsMax)) }
         case .ring:
-            isFurther = time.since(lastFoundAtMs) > .seconds(2)
+            isFurther = true
         }
         guard isFurther || self != before else { return }
         revision = min(revision, .max - 1) + 1

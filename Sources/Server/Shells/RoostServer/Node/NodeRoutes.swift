@@ -36,6 +36,7 @@ struct NodeRoutes {
         admission.onCreated = accounts.noteCreation
         admission.hasRoom = { await control.hasRoomForAccounts() }
         admission.isLost = LostNames(losses).contains
+        admission.hasOpenLoss = { [losses] in await losses.openLosses().contains(where: \.lost.mayUndoChanges) }
         measuring = control.watchMemory(limitBytes: settings.memoryLimitBytes)
 
         let files = RegionalMedia(media, control: control)

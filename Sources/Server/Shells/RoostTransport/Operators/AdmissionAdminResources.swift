@@ -66,7 +66,7 @@ public struct AdmissionAdminResources: Sendable {
         guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
         let release = NameRelease(name: name, access: admission.access)
         try await release.check()
-        guard await !admission.isLost(name) else {
+        guard await !admission.hasOpenLoss(), await !admission.isLost(name) else {
             throw ResourceError(
                 .conflict, .nameTaken,
                 "a loss may have put \(name) back into groups, which the next holder would inherit: first see roost losses"

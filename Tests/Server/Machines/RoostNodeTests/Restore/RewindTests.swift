@@ -179,6 +179,36 @@ struct RewindTests {
         #expect(try list().count == 1)
     }
 
+    @Test mutating func `a refused change moves its group to the front`() throws {
+        let members = [Address(world.ann), Address(world.bob)]
+        for id in 100..<200 as Range<UInt64> {
+            let made = Group.create(by: members[0], name: "hens", with: [members[1]], id: 1, at: 1)
+            _ = world.cluster.ask(.change(Address(group: GroupID(id)), .group(.create(try made.get()))))
+        }
+        world.cluster.wait(milliseconds: 3000)
+        try world.cluster.rewind()
+        _ = world.cluster.ask(.change(group, .group(.edit(.leave, by: members[1], id: 5, at: 1))))
+        world.cluster.wait(milliseconds: 200)
+        #expect(try list().version > 1)
+    }
+
+    @Test func `a message is sequenced when a repair brings back the list that it needs`() throws {
+        var world = try IdleAccountTests.World(nodes: 2, evicts: false, slots: .least)
+        let group = try world.cluster.createGroup(7, of: [world.ann, world.bob])
+        try world.cluster.wipe(0)
+        let (slot, key, body) = (world.cluster.ring.slot(of: group), StreamKey(device: 1, stream: 1), [UInt8]([0, 1]))
+        let batch = ReplicaRequest.Replicate(
+            token: 0, recipient: group, sender: Address(world.ann), key: key,
+            messages: [.init(number: 1, bodyHash: SHA256.hash64(body), sentAt: 1, isRetry: true, body: body)],
+            listVersion: 1)
+        let request = ReplicaRequest(slot: slot, version: world.cluster.ring.version(of: slot), kind: .replicate(batch))
+        let id = world.cluster.ids[0]
+        world.cluster.act(at: 0) { $0.peerSent(.request(request), from: id, now: $1, into: &$2) }
+        world.cluster.link()
+        world.cluster.wait(milliseconds: 10_000)
+        #expect(world.cluster.messages(world.cluster.connect(world.bob, 3, at: 1)) == [1, 2])
+    }
+
     @Test mutating func `a second rewind still names the version before the first`() throws {
         var list = try list()
         for version in [1000, 2000] as [GroupVersion] { list.resume(at: version, time: 1) }

@@ -26,6 +26,13 @@ public final class LostNameSearch: Sendable {
         /// Those that are known without a search.
         var names: [String] { listed.filter { UserName($0).map(contains) == true } }
 
+        /// A group that has gone back to an earlier list may have a deleted member again, whatever slot that name has.
+        fileprivate func contains(_ name: UserName, listedBy holder: Address?) -> Bool {
+            if contains(name) { return true }
+            guard let holder, holder.isGroup, !exceptions.contains(where: { $0.contains(name) }) else { return false }
+            return SlotCount(slotCount).map { slots?.contains($0.slot(of: holder).index) == true } == true
+        }
+
         fileprivate func contains(_ name: UserName) -> Bool {
             // The acceptance erases this list, and no later search may find the name.
             if listed.contains(name.text) { return !exceptions.contains { $0.listed.contains(name.text) } }
@@ -105,7 +112,7 @@ public final class LostNameSearch: Sendable {
 
     private func mentions(of names: [UserName], by holder: Address?) async throws -> [Mention] {
         var found: [Mention] = []
-        for name in Set(names) where scope.contains(name) {
+        for name in Set(names) where scope.contains(name, listedBy: holder) {
             if try await !hasAccount(name) { found.append(Mention(name: name.text, holder: holder?.text)) }
         }
         return found

@@ -32,7 +32,7 @@ extension ResourceError {
         case .full: self.init(.conflict, .groupFull, "the group is full: remove a member first")
         case .busy:
             self.init(
-                .serviceUnavailable, .overloaded, "too many changes to the group are waiting: retry in 1 s",
+                .serviceUnavailable, .overloaded, "the group is busy with other changes: retry in 1 s",
                 headers: [.retryAfter: "1"])
         case .badLink:
             self.init(.forbidden, .badLink, "the group link is invalid or was revoked: ask an admin for a new one")

@@ -25,6 +25,8 @@ public struct Admission: Sendable {
     public var hasRoom: @Sendable () async -> Bool = { true }
     /// Whether a free name may have belonged to an account that is lost. Only operators give out such a name.
     public var isLost: @Sendable (UserName) async -> Bool = { _ in false }
+    /// Whether an open loss of this region may have undone changes.
+    public var hasOpenLoss: @Sendable () async -> Bool = { false }
 
     var registers: any RegisterService { access.registers }
 
