@@ -2,6 +2,7 @@ import Hummingbird
 import Logging
 import NIOCore
 import RoostCore
+import RoostOverview
 import RoostRing
 import RoostTransport
 
