@@ -2,7 +2,7 @@
 // controls only the paths below its own. The node appends the constant `release`.
 
 import { loadAccount } from "./account/account.js";
-import { fetchUnread } from "./session/background.js";
+import { fetchUnread } from "./worker/background.js";
 import { showUnread } from "./worker/notifications.js";
 import { answer, deleteOtherReleases, keepRelease, loadKeptLanguage } from "./worker/page-cache.js";
 import { answerPush } from "./worker/push.js";

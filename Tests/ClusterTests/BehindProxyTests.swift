@@ -69,7 +69,7 @@ extension ClusterProcessTests {
         /// The browser client arrives compressed, and browsers can still ask whether a file has changed.
         private func opensThePage(_ proxy: NodeAddress) async throws {
             let resources = NodeResources(proxy)
-            let module = "/screens/home.js"
+            let module = "/screens/home/home.js"
             let plain = try await resources.request(.GET, module)
             let packed = try await resources.request(.GET, module, headers: ["Accept-Encoding": "gzip"])
             #expect(packed.headers["Content-Encoding"] == ["gzip"] && packed.body.count < plain.body.count * 2 / 3)

@@ -1,7 +1,14 @@
 // The modules of the browser client form layers. This test reads files, so it runs only in Node.
 
-import { sourceFiles } from "./source-files.js";
+import { readFileSync } from "node:fs";
+import { root, sourceFiles } from "./source-files.js";
 import { holds, same, test } from "./suite.js";
+
+/** A module loads only from its own folder and from those before it. The last two are the pages. */
+const folders = [
+    "encryption", "languages", "typing", "api", "history", "account", "protocol", "device", "files", "session",
+    "recovery", "calls", "wording", "worker", "elements", "screens", "dashboard",
+];
 
 /** Statements and calls. A type in a comment loads nothing. */
 const importPattern = /\b(?:from|import)\s*\(?\s*["'`]([./][^"'`]*\.js)["'`]/g;
@@ -28,20 +35,47 @@ function findCycle(imports) {
     return [...imports.keys()].map((path) => visit(path, [])).find(({ length }) => length) ?? [];
 }
 
+/** @param {string} path @param {string} text @returns {string[]} How the module breaks the order of the folders. */
+function breachesOf(path, text) {
+    const rank = (/** @type {string} */ module) => folders.indexOf(module.split(/[/.]/)[1]);
+    if (rank(path) < 0) return [`${path} is in a folder without a place in the order`];
+    const upward = importsOf(path, text).filter((target) => rank(target) > rank(path));
+    const named = !path.startsWith("/screens/") && /["'`][./]*\/screens\//.test(text) ? ["the screens"] : [];
+    return [...upward, ...named].map((target) => `${path} imports ${target}`);
+}
+
+const worker = { path: "/worker.js", bytes: readFileSync(`${root}/worker.js`) };
+const modules = [...sourceFiles(), ...sourceFiles("/dashboard"), worker].filter(({ path }) => path.endsWith(".js"));
+
 test("the search for import cycles follows every form of import, but no type", () => {
-    const modules = Object.entries({
+    const texts = Object.entries({
         "/a.js": '/** @type {import("./a.js").A} */\nimport {\n    b,\n} from "./in/b.js";',
         "/in/b.js": 'export * from "../c.js";',
         "/c.js": 'import "/d.js";',
         "/d.js": 'await import("./in/b.js");',
     });
-    const imports = new Map(modules.map(([path, text]) => [path, importsOf(path, text)]));
+    const imports = new Map(texts.map(([path, text]) => [path, importsOf(path, text)]));
     same(findCycle(imports), ["/in/b.js", "/c.js", "/d.js", "/in/b.js"]);
 });
 
 test("no modules import each other in a circle", () => {
-    const modules = [...sourceFiles(), ...sourceFiles("/dashboard")].filter(({ path }) => path.endsWith(".js"));
     const imports = new Map(modules.map(({ path, bytes }) => [path, importsOf(path, `${bytes}`)]));
     holds(imports.get("/device/device.js")?.includes("/device/state.js"), "the imports were read");
     same(findCycle(imports), [], "Move what both sides need to a module of its own. The cycle");
+});
+
+test("the check of the order finds an import from above, a type of the screens, and an unknown folder", () => {
+    same([
+        breachesOf("/history/a.js", 'import { b } from "../session/b.js";\nimport { c } from "../api/c.js";'),
+        breachesOf("/dashboard/in/a.js", '/** @type {import("../../screens/b.js").B} */'),
+        breachesOf("/other/a.js", ""),
+    ].flat(), [
+        "/history/a.js imports /session/b.js", "/dashboard/in/a.js imports the screens",
+        "/other/a.js is in a folder without a place in the order",
+    ]);
+});
+
+test("no folder imports from one above it, and none from the screens", () => {
+    const breaches = modules.flatMap(({ path, bytes }) => breachesOf(path, `${bytes}`));
+    same(breaches, [], "Move what both sides need to a lower folder. The imports");
 });

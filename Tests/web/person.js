@@ -1,11 +1,11 @@
 // People for tests who need no browser.
 
-import { Api } from "../../Sources/Web/account/api.js";
-import { Commands } from "../../Sources/Web/account/commands.js";
+import { Api } from "../../Sources/Web/api/api.js";
 import { Device } from "../../Sources/Web/device/device.js";
 import { compose } from "../../Sources/Web/device/sending.js";
 import { noTrust } from "../../Sources/Web/device/trust.js";
 import { systemRandomness } from "../../Sources/Web/encryption/randomness.js";
+import { Commands } from "../../Sources/Web/session/commands.js";
 import { Connection } from "../../Sources/Web/session/connection.js";
 import { NodeSocket } from "./session/node-socket.js";
 

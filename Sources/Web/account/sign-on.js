@@ -1,6 +1,6 @@
-import { t } from "../languages/text.js";
+import { Api, Refusal } from "../api/api.js";
 import { toBase64Url } from "../encryption/bytes.js";
-import { Api, Refusal } from "./api.js";
+import { t } from "../languages/text.js";
 
 // A login at the server's provider. It yields a ticket, which stands for the password for some minutes. Only the tab
 // that began it has the secret that finishes it.

@@ -1,10 +1,11 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { ringMs } from "../history/calls.js";
 import { Capture } from "./capture.js";
 import { findPath, relayOf } from "./path.js";
 import { Peer } from "./peer.js";
 
 /** @typedef {import("../history/entry.js").Entry} Entry */
+/** @typedef {import("./path.js").Home} Home */
 
 const connectMs = 20_000;
 const reconnectMs = 30_000;
@@ -39,7 +40,7 @@ export class Call extends EventTarget {
     #entry;
 
     /**
-     * @param {import("../screens/home.js").Home} home
+     * @param {Home & { send: Home["client"]["send"] }} home
      * @param {string} chat
      * @param {boolean} isVideo
      * @param {Entry} [entry] The ring of the other person. Without it, this device calls.

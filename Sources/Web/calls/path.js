@@ -1,6 +1,6 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 
-/** @typedef {import("../screens/home.js").Home} Home */
+/** @typedef {{ api: import("../api/api.js").Api, client: import("../session/client.js").Client }} Home */
 
 /** @param {Home} home @returns {Promise<RTCIceServer[]>} */
 export async function relayOf({ api }) {

@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 
 // Requests to the admin port. The token is no cookie, because browsers send those to every port of a host.
 

@@ -1,5 +1,5 @@
-import { make, picture } from "../screens/make.js";
-import { field } from "../screens/parts.js";
+import { make, picture } from "../elements/make.js";
+import { field } from "../elements/parts.js";
 import { AdminRefusal, keepToken, post } from "./admin.js";
 import { prose } from "./parts.js";
 

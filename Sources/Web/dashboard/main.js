@@ -1,8 +1,8 @@
+import { openForm, toast } from "../elements/dialogs.js";
+import { make, refill, tool } from "../elements/make.js";
 import { pickLanguage } from "../languages/choice.js";
 import { useLanguage } from "../languages/text.js";
-import { openForm, toast } from "../screens/dialogs.js";
-import { make, refill, tool } from "../screens/make.js";
-import { explain } from "../screens/words.js";
+import { explain } from "../wording/words.js";
 import { hasToken, keepToken, request } from "./admin.js";
 import { Feed } from "./feed.js";
 import { logIn, loginPage, logo } from "./login.js";

@@ -1,12 +1,12 @@
-import { drawQrCode } from "../screens/codes.js";
-import { openDialog, toast } from "../screens/dialogs.js";
-import { icon, make, makeSvg, picture, refill } from "../screens/make.js";
-import { button } from "../screens/parts.js";
-import { explain } from "../screens/words.js";
+import { drawQrCode } from "../elements/codes.js";
+import { openDialog, toast } from "../elements/dialogs.js";
+import { icon, make, makeSvg, picture, refill } from "../elements/make.js";
+import { button } from "../elements/parts.js";
+import { explain } from "../wording/words.js";
 
 // Pieces that several pages have.
 
-/** @typedef {import("../screens/make.js").Child} Child */
+/** @typedef {import("../elements/make.js").Child} Child */
 
 const qrBytesMax = 134;
 

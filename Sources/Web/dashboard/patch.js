@@ -1,11 +1,11 @@
-import { make } from "../screens/make.js";
+import { make } from "../elements/make.js";
 
 /**
  * Gives an element these children, and touches only what differs. So live figures end no selection, focus or click.
  * An equal button stays with its old handler: its attributes must name all that the handler depends on.
  *
  * @param {Element} element
- * @param {import("../screens/make.js").Child[]} children
+ * @param {import("../elements/make.js").Child[]} children
  */
 export const patch = (element, children) => patchChildren(element, make("div", {}, children));
 

@@ -1,4 +1,4 @@
-import { clock, dayOf, listTime } from "../screens/words.js";
+import { clock, dayOf, listTime } from "../wording/words.js";
 
 // Figures as text. What is not known is a dash, never 0.
 

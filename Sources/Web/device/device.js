@@ -1,7 +1,7 @@
 import { createDevice } from "../encryption/device.js";
 import { withoutOldPrekeys } from "../encryption/prekey.js";
-import { ClientSession } from "../session/client-session.js";
-import { ticks } from "../session/outbound-stream.js";
+import { ticks } from "../history/ticks.js";
+import { ClientSession } from "../protocol/client-session.js";
 import { forgetOldCopies } from "./copies.js";
 import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
 import { announceDevices, takeFetchedGroup } from "./groups.js";
@@ -15,7 +15,7 @@ import { sealAgain, sealDrafts, sent } from "./sending.js";
 import { day, isGroup, Link, minute, queueOf, second, State } from "./state.js";
 import { trustOf } from "./trust.js";
 
-/** @typedef {import("../session/actions.js").Action} Action */
+/** @typedef {import("../protocol/actions.js").Action} Action */
 
 /** @type {import("./state.js").Takers} */
 const takers = {

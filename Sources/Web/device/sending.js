@@ -2,7 +2,7 @@ import { formats } from "../encryption/body.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { isControl, lifetimeOf, readContent } from "../encryption/content.js";
 import { isRenewalDue } from "../encryption/sessions.js";
-import { ticks } from "../session/outbound-stream.js";
+import { ticks } from "../history/ticks.js";
 import { keepCopy } from "./copies.js";
 import { write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
@@ -44,7 +44,7 @@ export function compose(state, to, content) {
  *
  * @param {State} state
  * @param {(to: string) => boolean} isPaused
- * @param {(draft: Draft, content: import("../session/outbound-stream.js").Content) => void} post
+ * @param {(draft: Draft, content: import("../protocol/outbound-stream.js").Content) => void} post
  */
 export async function sealDrafts(state, isPaused, post) {
     if (!state.link.isOnline || !state.isListed) return;

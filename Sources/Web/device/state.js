@@ -170,7 +170,7 @@ export class State {
     /** The output of the current step. */
     records = /** @type {Map<string, object | null>} */ (new Map());
     updates = /** @type {import("../history/changes.js").Update[]} */ ([]);
-    actions = /** @type {(import("../session/actions.js").Action | Request)[]} */ ([]);
+    actions = /** @type {(import("../protocol/actions.js").Action | Request)[]} */ ([]);
     /** Whether this account has written a message, or has read it on some device. The session knows. */
     isSeen = /** @type {(place: Place) => boolean} */ (() => false);
     #nextId;

@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { toBase64Url } from "../encryption/bytes.js";
 import { blobSource, hasId, openFile, storedLength } from "../encryption/file.js";
 import { Refused } from "../encryption/refused.js";
@@ -12,7 +12,7 @@ const wrongCopiesMax = 3;
  * Loads a file, checks it and opens it. `FILE_DAMAGED` passes: the nodes check a file after a download, and then repair
  * it or say that it is gone.
  *
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {import("../history/body.js").NamedFile} file
  * @returns {Promise<Blob>}
  */
@@ -36,7 +36,7 @@ export async function downloadFile(api, file) {
 }
 
 /**
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {Uint8Array} id
  * @param {number} length A longer answer is refused.
  * @param {{ headers?: Record<string, string>, signal?: AbortSignal }} [options]

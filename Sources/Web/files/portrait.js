@@ -8,7 +8,7 @@ import { uploadPlain } from "./upload.js";
 
 // See "Pictures of people and groups" on the page of the client protocol. They are not encrypted.
 
-/** @typedef {import("../account/api.js").Api} Api */
+/** @typedef {import("../api/api.js").Api} Api */
 
 const sideMax = 512;
 const bytesMax = 1024 * 1024;

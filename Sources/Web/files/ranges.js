@@ -3,6 +3,17 @@ import { chunkBytes, openChunk, storedLength, tagBytes } from "../encryption/fil
 import { fetchStored } from "./download.js";
 
 /**
+ * @typedef {object} Part
+ * @property {string} to The question, or `all`.
+ * @property {number} status
+ * @property {Record<string, string>} [headers]
+ * @property {Uint8Array} [bytes]
+ * @property {string} [rest] The range that follows the bytes in the same response.
+ */
+
+export const streamPrefix = "/stream/";
+
+/**
  * The bytes that a `Range` header asks for, without `end`; undefined if the file has none of them.
  *
  * @param {string} header
@@ -18,7 +29,7 @@ export function rangeOf(header, size) {
 /**
  * Loads and decrypts only the chunks that hold a range. Their tags are checked, but the id cannot be.
  *
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {import("../history/body.js").NamedFile} file
  * @param {{ start: number, end: number }} range
  * @param {AbortSignal} [signal]

@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { isSame } from "../encryption/bytes.js";
 import { blobSource, fileId, sealFile } from "../encryption/file.js";
 import { downloadFile } from "./download.js";
@@ -6,7 +6,7 @@ import { deleteFile, uploadFile } from "./upload.js";
 
 // Files that the nodes no longer have: see "A file that is gone" on the page of the client protocol.
 
-/** @typedef {import("../account/api.js").Api} Api */
+/** @typedef {import("../api/api.js").Api} Api */
 /** @typedef {import("../history/database.js").Database} Database */
 
 /** @param {Api} api @param {Blob} file @param {Uint8Array} [key] @param {number} [lifetimeS] */

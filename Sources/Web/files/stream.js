@@ -1,7 +1,6 @@
 import { chunkBytes } from "../encryption/file.js";
-import { streamPrefix } from "../worker/streams.js";
 import { safeType } from "./kinds.js";
-import { rangeOf, readRange } from "./ranges.js";
+import { rangeOf, readRange, streamPrefix } from "./ranges.js";
 import { isPassing } from "./upload.js";
 
 /** An answer is short after a jump, so that playing begins soon. It grows while the player reads on. */
@@ -17,7 +16,7 @@ const needsWholeRange = navigator.vendor.startsWith("Apple");
  * Gives a file an address from which a player can read any part. The service worker passes the player's requests to
  * this page, so the key is in no address.
  *
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {import("../history/body.js").NamedFile} file
  * @param {object} playback
  * @param {HTMLMediaElement} playback.player
@@ -27,8 +26,7 @@ const needsWholeRange = navigator.vendor.startsWith("Apple");
 export function openStream(api, file, { player, signal, fail }) {
     const address = streamPrefix + crypto.randomUUID();
     const channel = new BroadcastChannel(address);
-    const answer = (/** @type {import("../worker/streams.js").Part} */ part) =>
-        signal.aborted || channel.postMessage(part);
+    const answer = (/** @type {import("./ranges.js").Part} */ part) => signal.aborted || channel.postMessage(part);
     let [next, chunks, latest] = [-1, chunksMin, ""];
     channel.onmessage = async ({ data: { question, header, continues } }) => {
         if (!continues) latest = question;

@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { join, toBase64Url } from "../encryption/bytes.js";
 import { blobSource, fileId, sealFile, storedLength } from "../encryption/file.js";
 import { systemRandomness } from "../encryption/randomness.js";
@@ -20,7 +20,7 @@ export const isPassing = (error) => error instanceof Refusal && passing.includes
 /**
  * Encrypts a file, uploads it, and returns what its readers need.
  *
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {Blob} file
  * @param {object} options
  * @param {(part: number) => void} options.progress Gets the uploaded part, from 0 to 1.
@@ -67,7 +67,7 @@ export async function uploadFile(api, file, { progress, signal, key: oldKey, lif
 /**
  * Uploads a few bytes without encryption, for one day.
  *
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {Uint8Array} id
  * @param {Uint8Array} bytes
  */
@@ -79,7 +79,7 @@ export const uploadPlain = (api, id, bytes) => send(api, "POST", "media", new Ab
 /**
  * Ends this account's hold on a file. The nodes delete it, unless another account has uploaded it too.
  *
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {Uint8Array} id
  */
 export async function deleteFile(api, id) {
@@ -93,7 +93,7 @@ export async function deleteFile(api, id) {
 /**
  * Deletes what the nodes have of an upload, finished or not. If they cannot be reached, it ends by itself.
  *
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {Begun} begun
  */
 export async function abandonUpload(api, { id, path }) {
@@ -101,7 +101,7 @@ export async function abandonUpload(api, { id, path }) {
 }
 
 /**
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {import("../encryption/file.js").Source} source
  * @param {AbortSignal} signal
  */
@@ -140,13 +140,13 @@ async function* parts(chunks, offset) {
     if (size > 0) yield join(...held);
 }
 
-/** @param {import("../account/api.js").Api} api @param {string} path @param {AbortSignal} signal */
+/** @param {import("../api/api.js").Api} api @param {string} path @param {AbortSignal} signal */
 async function offsetOf(api, path, signal) {
     return Number((await send(api, "HEAD", path, signal, {})).headers.get("Upload-Offset"));
 }
 
 /**
- * @param {import("../account/api.js").Api} api
+ * @param {import("../api/api.js").Api} api
  * @param {string} method
  * @param {string} path
  * @param {AbortSignal} signal

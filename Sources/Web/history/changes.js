@@ -1,11 +1,11 @@
 import { toBase64 } from "../encryption/bytes.js";
 import { isControl, mayChange } from "../encryption/content.js";
-import { ticks } from "../session/outbound-stream.js";
 import { signalled } from "./calls.js";
 import { changed, entryOf } from "./entry.js";
 import { setLifetime, tellLifetimes } from "./lifetimes.js";
 import { Marks } from "./marks.js";
 import { Removals } from "./removals.js";
+import { ticks } from "./ticks.js";
 import { result } from "./transaction.js";
 import { answerLatest, goneKey, showsGap } from "./witness.js";
 import { isBarred, writersAfter } from "./writers.js";

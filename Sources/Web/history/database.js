@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { matcher } from "../typing/search.js";
 import { Changes } from "./changes.js";
 import { plainText } from "./entry.js";

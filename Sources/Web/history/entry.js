@@ -1,7 +1,7 @@
 import { toBase64 } from "../encryption/bytes.js";
 import { extrasOf, mayChange } from "../encryption/content.js";
-import { ticks } from "../session/outbound-stream.js";
 import { mentionedIn } from "./markup.js";
+import { ticks } from "./ticks.js";
 
 // What a conversation consists of, and how messages change it. Nothing here touches the database.
 

@@ -1,5 +1,5 @@
 import { states } from "../encryption/report.js";
-import { ticks } from "../session/outbound-stream.js";
+import { ticks } from "./ticks.js";
 
 /**
  * All that an author's device knows of a message that is `sent`. The mark follows from it.

@@ -1,6 +1,6 @@
 import { states } from "../encryption/report.js";
-import { ticks } from "../session/outbound-stream.js";
 import { markOf } from "./fate.js";
+import { ticks } from "./ticks.js";
 import { result, walk } from "./transaction.js";
 
 // Derives the marks of own messages from receipts and reports, which arrive in any order. The store `payloads` keeps:

@@ -1,5 +1,5 @@
-import { ticks } from "../session/outbound-stream.js";
 import { contentOf } from "./body.js";
+import { ticks } from "./ticks.js";
 import { result } from "./transaction.js";
 
 /** The steps from each version of the database to the next. */

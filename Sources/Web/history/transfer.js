@@ -1,8 +1,8 @@
 import { fromBase64, toBase64, utf8 } from "../encryption/bytes.js";
 import { readContent, writeContent } from "../encryption/content.js";
-import { ticks } from "../session/outbound-stream.js";
 import { contentOf } from "./body.js";
 import { entryOf } from "./entry.js";
+import { ticks } from "./ticks.js";
 
 // The history on its way to a new device: see section 10 of the page on encryption, and the page on recovery.
 

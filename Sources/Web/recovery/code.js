@@ -1,4 +1,4 @@
-import { Api, Refusal } from "../account/api.js";
+import { Api, Refusal } from "../api/api.js";
 import { fromBase64, join, Reader, text, toBase64, utf8 } from "../encryption/bytes.js";
 import { recoveryMark } from "../encryption/chain.js";
 import { createDevice } from "../encryption/device.js";

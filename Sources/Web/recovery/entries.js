@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { append, devicesMax, isRecoveryCode, makeEntry } from "../encryption/chain.js";
 import { keysOf } from "./code.js";
@@ -6,7 +6,7 @@ import { keysOf } from "./code.js";
 // The changes of the device chain that concern a recovery code.
 
 /** @typedef {import("../encryption/device.js").OwnDevice} OwnDevice */
-/** @typedef {{ api: import("../account/api.js").Api, client: import("../session/client.js").Client }} Home */
+/** @typedef {{ api: import("../api/api.js").Api, client: import("../session/client.js").Client }} Home */
 
 /**
  * Removes some devices and those that are logged out, and adds one, in one request. It can be repeated.

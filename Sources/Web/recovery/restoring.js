@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { fromBase64, isSame } from "../encryption/bytes.js";
 import { isSameDevice } from "../encryption/chain.js";
 import { readContent } from "../encryption/content.js";

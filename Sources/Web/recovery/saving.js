@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { inParts } from "../device/state.js";
 import { fromBase64, toBase64, toBase64Url, utf8 } from "../encryption/bytes.js";
 import { isRecoveryCode } from "../encryption/chain.js";
@@ -15,7 +15,7 @@ import { cut, sealHead } from "./format.js";
 
 // Writes this device's backup.
 
-/** @typedef {import("../account/api.js").Api} Api */
+/** @typedef {import("../api/api.js").Api} Api */
 /** @typedef {import("../session/client.js").Client} Client */
 /** @typedef {import("./format.js").Part} Part */
 

@@ -1,9 +1,9 @@
+import { icon, make, picture } from "../elements/make.js";
 import { t } from "../languages/text.js";
-import { icon, make, picture } from "./make.js";
 
 // The frame of the screens that come before the conversations.
 
-/** @typedef {import("./make.js").Child} Child */
+/** @typedef {import("../elements/make.js").Child} Child */
 
 let noteShown = () => {};
 /** @type {Promise<void>} */
@@ -26,7 +26,7 @@ export function show(screen) {
 /** Without HTTPS the browser could not keep the choice. */
 const languageButton = () => isSecureContext && make("button", {
     class: "text-btn small language", type: "button",
-    click: async () => (await import("./language.js")).chooseLanguage(),
+    click: async () => (await import("./settings/language.js")).chooseLanguage(),
 }, icon("globe", "s"), t("Language"));
 
 /** @param {HTMLElement} content */

@@ -1,12 +1,12 @@
+import { toast } from "../elements/dialogs.js";
+import { fill, icon, make, refill } from "../elements/make.js";
+import { button } from "../elements/parts.js";
 import { number, t, tParts } from "../languages/text.js";
-import { watchCalls } from "./calls.js";
-import { ChatList } from "./chat-list.js";
-import { toast } from "./dialogs.js";
-import { fill, icon, make, refill } from "./make.js";
+import { go, goInstead, pathTo, route } from "../wording/route.js";
+import { watchCalls } from "./calls/calls.js";
+import { ChatList } from "./list/chat-list.js";
 import { Pane } from "./pane.js";
 import { hasPanes, loadPanes, makePane } from "./panes.js";
-import { button } from "./parts.js";
-import { go, goInstead, pathTo, route } from "./route.js";
 import { lookForRelease, registration, watchReleases } from "./service-worker.js";
 
 /** The name of a user, a group or a page. */
@@ -129,7 +129,7 @@ export class House extends Pane {
      * @param {string} secret
      */
     async #join(group, secret) {
-        await (await import("./group-invitation.js")).joinByLink(this.home, group, secret);
+        await (await import("./details/group-invitation.js")).joinByLink(this.home, group, secret);
     }
 
     /** @param {"list" | "main" | "side"} place @param {string} key @param {() => HTMLElement} build */

@@ -1,5 +1,5 @@
-import { make } from "./make.js";
-import { explain } from "./words.js";
+import { make } from "../elements/make.js";
+import { explain } from "../wording/words.js";
 
 /** A part of the page that follows the state, until it is taken away. */
 export class Pane extends HTMLElement {
@@ -7,7 +7,7 @@ export class Pane extends HTMLElement {
     /** What has failed in this part. */
     alert = make("p", { class: "hint no alert", role: "alert", hidden: true });
 
-    /** @param {import("./home.js").Home} home */
+    /** @param {import("./home/home.js").Home} home */
     constructor(home) {
         super();
         this.home = home;

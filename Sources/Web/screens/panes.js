@@ -2,19 +2,19 @@ import { loadStyle } from "./styles.js";
 
 // The panes that the list of chats does not need. Each is loaded when the address first asks for it.
 
-/** @typedef {import("./home.js").Home} Home */
+/** @typedef {import("./home/home.js").Home} Home */
 /** @typedef {new (home: Home, name: string) => HTMLElement} PaneClass */
 
 /** @type {Record<string, () => Promise<PaneClass>>} */
 const sources = {
-    chat: async () => (await Promise.all([import("./room.js"), loadStyle("media")]))[0].Room,
-    details: async () => (await import("./details.js")).Details,
-    request: async () => (await import("./request.js")).Request,
-    search: async () => (await import("./search.js")).Search,
-    new: async () => (await import("./new-chat.js")).NewChat,
-    "new-group": async () => (await import("./new-chat.js")).NewGroup,
-    settings: async () => (await import("./settings.js")).Settings,
-    page: async () => (await import("./settings-page.js")).SettingsPage,
+    chat: async () => (await Promise.all([import("./chat/room.js"), loadStyle("media")]))[0].Room,
+    details: async () => (await import("./details/details.js")).Details,
+    request: async () => (await import("./chat/request.js")).Request,
+    search: async () => (await import("./list/search.js")).Search,
+    new: async () => (await import("./list/new-chat.js")).NewChat,
+    "new-group": async () => (await import("./list/new-chat.js")).NewGroup,
+    settings: async () => (await import("./settings/settings.js")).Settings,
+    page: async () => (await import("./settings/settings-page.js")).SettingsPage,
 };
 
 /** @type {Record<string, PaneClass>} */

@@ -1,19 +1,19 @@
 import { forgetAccount, keepAccount, loadAccount, retireAccount } from "../account/account.js";
 import { returnFromProvider } from "../account/sign-on.js";
+import { ask, toast } from "../elements/dialogs.js";
+import { button } from "../elements/parts.js";
 import { forgetFiles } from "../files/file-cache.js";
 import { DatabaseClosed } from "../history/database.js";
 import { deleteLocalStores } from "../history/local-store.js";
 import { t } from "../languages/text.js";
+import { dropLink, goInstead, linkValues, route } from "../wording/route.js";
 import { endSubscription } from "../worker/subscription.js";
-import { ask, toast } from "./dialogs.js";
 import { show, showDoorstep, showNotice } from "./doorstep.js";
-import { button } from "./parts.js";
 import { isIosBrowser } from "./platform.js";
-import { dropLink, goInstead, linkValues, route } from "./route.js";
 import { registration } from "./service-worker.js";
 
 /** @typedef {import("../account/account.js").Account} Account */
-/** @typedef {Partial<import("./gate.js").Credentials>} Known What a login is filled in with. */
+/** @typedef {Partial<import("./login/gate.js").Credentials>} Known What a login is filled in with. */
 
 /** Close codes of the protocol. */
 const codes = { unauthenticated: 4001, removed: 4007, disabled: 4008 };
@@ -44,9 +44,9 @@ const notices = {
         text: t("The people who run this server have closed it. Ask them.") },
 };
 
-/** @param {ConstructorParameters<typeof import("./gate.js").Gate>} options */
+/** @param {ConstructorParameters<typeof import("./login/gate.js").Gate>} options */
 async function showGate(...options) {
-    const { Gate } = await import("./gate.js");
+    const { Gate } = await import("./login/gate.js");
     showDoorstep(new Gate(...options));
 }
 
@@ -99,7 +99,7 @@ function tell(notice, known, other) {
 
 /** @param {Account} account @param {Known} known */
 async function tellRemoved({ user, device }, known) {
-    const { hasLostKeys } = await import("./home.js");
+    const { hasLostKeys } = await import("./home/home.js");
     const notice = hasLostKeys(device) ? "keyless" : "removed";
     tell(notice, { name: user, ...known }, button(t("Delete the chats"), async () => {
         const answer = await ask({
@@ -153,9 +153,9 @@ async function forget(user) {
 
 /** @param {Account} account @param {Known} known */
 async function open(account, known) {
-    const [{ Home }, { House }] = await Promise.all([import("./home.js"), import("./house.js")]);
+    const [{ Home }, { House }] = await Promise.all([import("./home/home.js"), import("./house.js")]);
     const ended = new AbortController();
-    /** @type {Promise<import("./home.js").Home>} */
+    /** @type {Promise<import("./home/home.js").Home>} */
     const opening = Home.open(account, async (code, text) => {
         // The end can come before the first screen.
         const home = await opening;
@@ -191,7 +191,7 @@ async function open(account, known) {
         if (isUnlinked === wasUnlinked) return;
         wasUnlinked = isUnlinked;
         if (!isUnlinked) return show(new House(home));
-        const { LinkThis } = await import("./link-this.js");
+        const { LinkThis } = await import("./login/link-this.js");
         if (wasUnlinked && !ended.signal.aborted) showDoorstep(new LinkThis(home));
     };
     home.addEventListener("change", arrange, { signal: ended.signal });

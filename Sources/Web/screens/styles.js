@@ -1,4 +1,4 @@
-import { make } from "./make.js";
+import { make } from "../elements/make.js";
 
 /** @type {Map<string, Promise<void>>} */
 const sheets = new Map();

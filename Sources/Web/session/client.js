@@ -1,11 +1,11 @@
 import { loadAccount } from "../account/account.js";
-import { Api, Refusal } from "../account/api.js";
-import { Commands } from "../account/commands.js";
+import { Api, Refusal } from "../api/api.js";
 import { noTrust } from "../device/trust.js";
 import { contentBytesMax, writeContent } from "../encryption/content.js";
 import { loadFile, uploadQuietly } from "../files/requests.js";
 import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
+import { Commands } from "./commands.js";
 import { lead } from "./leader.js";
 import { joinTabs } from "./tabs.js";
 
@@ -15,7 +15,7 @@ import { joinTabs } from "./tabs.js";
  * What the tabs get: actions of the session, changes of the conversations, and the state of the connection for a tab
  * that has just been opened. After `history`, conversations have older entries.
  *
- * @typedef {import("./actions.js").Action | ({ type: "changed" } & import("../history/changes.js").Changed) |
+ * @typedef {import("../protocol/actions.js").Action | ({ type: "changed" } & import("../history/changes.js").Changed) |
  *     { type: "status", isOnline: boolean } | { type: "history" } | { type: "keysLost" }} Event
  */
 

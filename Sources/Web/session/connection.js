@@ -1,8 +1,8 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { t } from "../languages/text.js";
-import { readFrame, writeFrame } from "./frames.js";
+import { readFrame, writeFrame } from "../protocol/frames.js";
 
-/** @typedef {import("./actions.js").Action} Action */
+/** @typedef {import("../protocol/actions.js").Action} Action */
 /** @typedef {import("../device/device.js").Device} Device */
 /** @typedef {import("../device/state.js").State} State */
 
@@ -31,7 +31,7 @@ export class Connection {
      * @param {Device} options.device
      * @param {(records: Map<string, object | null>, updates: State["updates"]) => Promise<void>} options.save Writes
      *     everything in one transaction, and resolves when it is on disk.
-     * @param {import("../account/api.js").Api} options.api
+     * @param {import("../api/api.js").Api} options.api
      * @param {string} options.node Such as `wss://chat.example.org`.
      * @param {(action: Action) => void} options.tell Gets every action that concerns the person.
      * @param {typeof WebSocket} [options.socket]
@@ -133,7 +133,7 @@ export class Connection {
 
     /** @param {string} data */
     #receive(data) {
-        /** @type {import("./frames.js").Frame} */
+        /** @type {import("../protocol/frames.js").Frame} */
         let frame;
         try {
             frame = readFrame(data);

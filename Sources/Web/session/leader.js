@@ -1,5 +1,4 @@
-import { Refusal } from "../account/api.js";
-import { Commands } from "../account/commands.js";
+import { Refusal } from "../api/api.js";
 import { Device } from "../device/device.js";
 import { forget } from "../device/repair.js";
 import { addToReport, readLimits } from "../device/reports.js";
@@ -9,6 +8,7 @@ import { states } from "../encryption/report.js";
 import { downloadFile } from "../files/download.js";
 import { answerFileRequest, releaseFile } from "../files/requests.js";
 import { deleteFile } from "../files/upload.js";
+import { Commands } from "./commands.js";
 import { Connection } from "./connection.js";
 import { ReaderCheck } from "./readers.js";
 
@@ -23,7 +23,7 @@ const askingPauseMs = 30_000;
  * @param {object} options
  * @param {import("../account/account.js").Account} options.account
  * @param {import("../history/database.js").Database} options.database
- * @param {import("../account/api.js").Api} options.api
+ * @param {import("../api/api.js").Api} options.api
  * @param {string} options.node
  * @param {(event: import("./client.js").Event) => void} options.share
  * @param {import("./tabs.js").Term} options.term

@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 
 /**
  * An open question about the account of a person whose messages the nodes have dropped.

@@ -1,4 +1,4 @@
-import { Refusal } from "../account/api.js";
+import { Refusal } from "../api/api.js";
 import { t } from "../languages/text.js";
 
 /**

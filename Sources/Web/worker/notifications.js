@@ -2,9 +2,9 @@ import { callLine } from "../calls/lines.js";
 import { isCall, isRinging } from "../history/calls.js";
 import { preferences } from "../history/local-store.js";
 import { t } from "../languages/text.js";
-import { Names } from "../screens/names.js";
-import { pathTo } from "../screens/route.js";
-import { fileName, newMessages } from "../screens/words.js";
+import { Names } from "../wording/names.js";
+import { pathTo } from "../wording/route.js";
+import { fileName, newMessages } from "../wording/words.js";
 
 /** @typedef {import("../history/entry.js").Entry} Entry */
 

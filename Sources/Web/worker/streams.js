@@ -1,16 +1,10 @@
+import { streamPrefix } from "../files/ranges.js";
+
 // Passes the requests of players to the page that has opened the stream: see files/stream.js. The worker keeps
 // nothing, because the browser may end it between two requests.
 
-/**
- * @typedef {object} Part
- * @property {string} to The question, or `all`.
- * @property {number} status
- * @property {Record<string, string>} [headers]
- * @property {Uint8Array} [bytes]
- * @property {string} [rest] The range that follows the bytes in the same response.
- */
+/** @typedef {import("../files/ranges.js").Part} Part */
 
-export const streamPrefix = "/stream/";
 /** A page that is gone never answers. */
 const answerWithinMs = 120_000;
 

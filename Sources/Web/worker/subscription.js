@@ -1,4 +1,4 @@
-import { Api, Refusal } from "../account/api.js";
+import { Api, Refusal } from "../api/api.js";
 import { toBase64Url } from "../encryption/bytes.js";
 import { preferences } from "../history/local-store.js";
 

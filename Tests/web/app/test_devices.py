@@ -30,7 +30,7 @@ def test_qr_codes_of_every_length(world):
     tab = world.visit("nobody")
     texts = ["".join(random.Random(length).choices(string.printable[:94], k=length)) for length in range(1, 135)]
     codes = tab.page.evaluate("""async (texts) => {
-        const { qrCode } = await import("/screens/qr-code.js");
+        const { qrCode } = await import("/elements/qr-code.js");
         return texts.map((text) => qrCode(text).map((row) => row.map(Number).join("")));
     }""", texts)
     for text, rows in zip(texts, codes):

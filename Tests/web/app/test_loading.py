@@ -26,7 +26,7 @@ def test_the_first_screen_is_small(world):
         loaded = mira.page.evaluate(LOADED)
         total, catalog = sum(loaded.values()), loaded[f"/languages/{largest.name}"]
         print(f"  {screen}: {total} bytes in {len(loaded)} files, of which {catalog} for {largest.name}")
-        assert catalog > 0 and "/screens/room.js" not in loaded, loaded
+        assert catalog > 0 and "/screens/chat/room.js" not in loaded, loaded
         # Only a node compresses.
         assert world.options.from_disk or total - (0 if with_catalog else catalog) <= FIRST_SCREEN_BYTES_MAX, loaded
 
@@ -51,7 +51,7 @@ def test_unseen_screens_and_languages_open_offline(world):
 
 def test_a_screen_that_cannot_be_loaded_says_so(world):
     mira = world.person("mira", script=HELD_WORKER, has_worker=True)
-    mira.context.route("**/screens/search.js", lambda route: route.abort())
+    mira.context.route("**/screens/list/search.js", lambda route: route.abort())
     mira.go("search")
     mira.see(".banner", "could not be loaded")
     mira.context.unroute_all()

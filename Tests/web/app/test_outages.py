@@ -61,10 +61,10 @@ def test_new_release_waits_for_the_person(world):
     mira = world.person("mira", url=world.serve(copy, world.nodes[0].url), has_worker=True)
     mira.wait_for_worker()
     # One file comes from another release, as during an upgrade: the worker must refuse them all.
-    mira.context.route("**/screens/room.js", lambda route: route.fulfill(body=""))
-    module = copy / "Sources/Web/screens/chat-list.js"
+    mira.context.route("**/screens/chat/room.js", lambda route: route.fulfill(body=""))
+    module = copy / "Sources/Web/screens/list/chat-list.js"
     module.write_text(module.read_text().replace("Nobody here yet", "A newer release"))
-    late = copy / "Sources/Web/screens/settings.js"
+    late = copy / "Sources/Web/screens/settings/settings.js"
     late.write_text(late.read_text().replace('t("Privacy")', '"Newer privacy"'))
     same(mira.until("""navigator.serviceWorker.ready.then((known) => known.update()).then(({ installing }) =>
         installing && new Promise((done) => installing.onstatechange = () => done(installing.state)))"""), "redundant")

@@ -1,7 +1,7 @@
 import { blobSource, fileId, sealFile } from "../../../Sources/Web/encryption/file.js";
 import { downloadFile } from "../../../Sources/Web/files/download.js";
 import { safeName } from "../../../Sources/Web/files/file-name.js";
-import { fileName } from "../../../Sources/Web/screens/words.js";
+import { fileName } from "../../../Sources/Web/wording/words.js";
 import { holds, refuses, same, test } from "../suite.js";
 
 test("the name of a file can neither hide its ending nor name a folder", () => {

@@ -4,7 +4,7 @@ import { describe, kindOf, safeType, unknownType, voiceType } from "../../../Sou
 import { rangeOf, readRange } from "../../../Sources/Web/files/ranges.js";
 import { columnsOf } from "../../../Sources/Web/files/waveform.js";
 import { withIndex } from "../../../Sources/Web/files/webm.js";
-import { joinAlbums } from "../../../Sources/Web/screens/albums.js";
+import { joinAlbums } from "../../../Sources/Web/screens/media/albums.js";
 import { holds, refuses, same, test } from "../suite.js";
 
 test("a file plays under each name of its type, and by its ending if it has none", () => {

@@ -1,11 +1,11 @@
 // Plays the files in Tests/Scenarios, which the Swift library must pass too. Node has no database, so this runs only in
 // browsers.
 
-import { Refusal } from "../../../Sources/Web/account/api.js";
+import { Refusal } from "../../../Sources/Web/api/api.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
 import { Database } from "../../../Sources/Web/history/database.js";
-import { ticks } from "../../../Sources/Web/session/outbound-stream.js";
+import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { askAboutReader } from "../../../Sources/Web/session/readers.js";
 import { same, test } from "../suite.js";
 

@@ -1,7 +1,7 @@
-import { Refusal } from "../../../Sources/Web/account/api.js";
+import { Refusal } from "../../../Sources/Web/api/api.js";
 import { pickLanguage } from "../../../Sources/Web/languages/choice.js";
 import { isolate, t, tCount, useLanguage } from "../../../Sources/Web/languages/text.js";
-import { explain, fullDate, list, size } from "../../../Sources/Web/screens/words.js";
+import { explain, fullDate, list, size } from "../../../Sources/Web/wording/words.js";
 import { same, test } from "../suite.js";
 
 /** @param {string} tag @param {Parameters<typeof useLanguage>[1]} catalog @param {() => void} check */

@@ -1,5 +1,5 @@
-import { clock, dayName, dayOf, listTime } from "../../../Sources/Web/screens/words.js";
 import { linksIn } from "../../../Sources/Web/typing/links.js";
+import { clock, dayName, dayOf, listTime } from "../../../Sources/Web/wording/words.js";
 import { holds, same, test } from "../suite.js";
 
 test("a link ends before its sentence does", () => {

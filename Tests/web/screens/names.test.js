@@ -1,4 +1,4 @@
-import { Names } from "../../../Sources/Web/screens/names.js";
+import { Names } from "../../../Sources/Web/wording/names.js";
 import { same, test } from "../suite.js";
 
 /** @param {Record<string, string>} people */

@@ -1,6 +1,6 @@
-import { Refusal } from "../../../Sources/Web/account/api.js";
+import { Refusal } from "../../../Sources/Web/api/api.js";
 import { markOf } from "../../../Sources/Web/history/fate.js";
-import { ticks } from "../../../Sources/Web/session/outbound-stream.js";
+import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { askAboutReader, ReaderCheck } from "../../../Sources/Web/session/readers.js";
 import { same, test } from "../suite.js";
 

@@ -1,12 +1,12 @@
 // The session as conversations: events and the actions that follow.
 
 import { utf8 } from "../../../Sources/Web/encryption/bytes.js";
-import { ClientSession, pingAfterMs, silenceMaxMs } from "../../../Sources/Web/session/client-session.js";
-import { readFrame, writeFrame } from "../../../Sources/Web/session/frames.js";
+import { ClientSession, pingAfterMs, silenceMaxMs } from "../../../Sources/Web/protocol/client-session.js";
+import { readFrame, writeFrame } from "../../../Sources/Web/protocol/frames.js";
 import { dice } from "../encryption/client.js";
 import { holds, same, test } from "../suite.js";
 
-/** @typedef {import("../../../Sources/Web/session/actions.js").Action} Action */
+/** @typedef {import("../../../Sources/Web/protocol/actions.js").Action} Action */
 
 const welcome = { welcome: { user: "alice", device: "7" } };
 const token = "alice.7.secret";

@@ -7,7 +7,7 @@ import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { openMessage, sealMessage } from "../../../Sources/Web/encryption/message.js";
 import { createPrekey } from "../../../Sources/Web/encryption/prekey.js";
 import { systemRandomness as random } from "../../../Sources/Web/encryption/randomness.js";
-import { ticks } from "../../../Sources/Web/session/outbound-stream.js";
+import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { holds, same, test } from "../suite.js";
 
 /** What the node has: connections, and the bodies of messages by stream. */

@@ -1,7 +1,7 @@
-import { openDialog, openForm, toast } from "../../screens/dialogs.js";
-import { make } from "../../screens/make.js";
-import { action, selection } from "../../screens/parts.js";
-import { list, span } from "../../screens/words.js";
+import { openDialog, openForm, toast } from "../../elements/dialogs.js";
+import { make } from "../../elements/make.js";
+import { action, selection } from "../../elements/parts.js";
+import { list, span } from "../../wording/words.js";
 import { get, post } from "../admin.js";
 import { hint, into, load, prose, table } from "../parts.js";
 import { bytes, capital, number, plural } from "../units.js";

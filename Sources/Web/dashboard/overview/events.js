@@ -1,5 +1,5 @@
-import { make } from "../../screens/make.js";
-import { list } from "../../screens/words.js";
+import { make } from "../../elements/make.js";
+import { list } from "../../wording/words.js";
 import { badge, facts, hint, panel } from "../parts.js";
 import { moment } from "../units.js";
 

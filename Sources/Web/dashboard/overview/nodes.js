@@ -1,5 +1,5 @@
-import { make, tool } from "../../screens/make.js";
-import { list } from "../../screens/words.js";
+import { make, tool } from "../../elements/make.js";
+import { list } from "../../wording/words.js";
 import { badge, facts, hint, meter, panel, table } from "../parts.js";
 import { bytes, capital, duration, milliseconds, moment, number, plural, unknown } from "../units.js";
 import { addNodes, openNode } from "./actions.js";

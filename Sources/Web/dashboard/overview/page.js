@@ -1,4 +1,4 @@
-import { make } from "../../screens/make.js";
+import { make } from "../../elements/make.js";
 import { hint } from "../parts.js";
 import { patch } from "../patch.js";
 import { changesPanel, servicesPanel } from "./events.js";

@@ -1,4 +1,4 @@
-import { make, makeSvg } from "../../screens/make.js";
+import { make, makeSvg } from "../../elements/make.js";
 import { duration } from "../units.js";
 
 /** @typedef {import("../overview").Point} Point */

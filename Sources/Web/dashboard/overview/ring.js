@@ -1,5 +1,5 @@
-import { make, makeSvg } from "../../screens/make.js";
-import { button } from "../../screens/parts.js";
+import { make, makeSvg } from "../../elements/make.js";
+import { button } from "../../elements/parts.js";
 import { badge, facts, hint, meter, panel } from "../parts.js";
 import { bytes, duration, number, plural } from "../units.js";
 import { limitMove, pauseMove } from "./actions.js";

@@ -1,4 +1,4 @@
-import { make } from "../../screens/make.js";
+import { make } from "../../elements/make.js";
 import { badge, facts, meter, panel } from "../parts.js";
 import { duration, milliseconds, number, unknown } from "../units.js";
 

@@ -1,4 +1,4 @@
-import { make, makeSvg } from "../../screens/make.js";
+import { make, makeSvg } from "../../elements/make.js";
 import { badge, copyButton, hint, prose } from "../parts.js";
 import { capital, duration } from "../units.js";
 

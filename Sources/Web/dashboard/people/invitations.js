@@ -1,7 +1,7 @@
-import { openForm } from "../../screens/dialogs.js";
-import { icon, make } from "../../screens/make.js";
-import { action, button, choice, field, selection } from "../../screens/parts.js";
-import { list, span } from "../../screens/words.js";
+import { openForm } from "../../elements/dialogs.js";
+import { icon, make } from "../../elements/make.js";
+import { action, button, choice, field, selection } from "../../elements/parts.js";
+import { list, span } from "../../wording/words.js";
 import { get, post } from "../admin.js";
 import { hint, into, load, nothing, sheet, showLink } from "../parts.js";
 import { moment } from "../units.js";

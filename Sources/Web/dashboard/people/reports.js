@@ -1,6 +1,6 @@
-import { openForm } from "../../screens/dialogs.js";
-import { make } from "../../screens/make.js";
-import { button, selection } from "../../screens/parts.js";
+import { openForm } from "../../elements/dialogs.js";
+import { make } from "../../elements/make.js";
+import { button, selection } from "../../elements/parts.js";
 import { get, post } from "../admin.js";
 import { hint, into, load, nothing, sheet } from "../parts.js";
 import { moment, number } from "../units.js";

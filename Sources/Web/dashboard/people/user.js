@@ -1,6 +1,6 @@
-import { openDialog, openForm, toast } from "../../screens/dialogs.js";
-import { make } from "../../screens/make.js";
-import { action, field } from "../../screens/parts.js";
+import { openDialog, openForm, toast } from "../../elements/dialogs.js";
+import { make } from "../../elements/make.js";
+import { action, field } from "../../elements/parts.js";
 import { AdminRefusal, get, post } from "../admin.js";
 import { facts, load, showLink } from "../parts.js";
 import { capital, moment, number } from "../units.js";

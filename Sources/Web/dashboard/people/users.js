@@ -1,6 +1,6 @@
-import { fillIn } from "../../screens/dialogs.js";
-import { egg, icon, make, refill } from "../../screens/make.js";
-import { button } from "../../screens/parts.js";
+import { fillIn } from "../../elements/dialogs.js";
+import { egg, icon, make, refill } from "../../elements/make.js";
+import { button } from "../../elements/parts.js";
 import { AdminRefusal, get, post } from "../admin.js";
 import { badge, hint, load, nothing, sheet, showLink } from "../parts.js";
 import { capital, plural } from "../units.js";

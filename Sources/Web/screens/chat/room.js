@@ -1,0 +1,419 @@
+import { toast } from "../../elements/dialogs.js";
+import { egg, fill, follow, icon, make, refill, tool } from "../../elements/make.js";
+import { isolate, number, t, tCount } from "../../languages/text.js";
+import { pathTo, route } from "../../wording/route.js";
+import { lastSeen, list, span } from "../../wording/words.js";
+import { callButtons } from "../calls/calls.js";
+import { agreeToErase } from "../details/chat-removal.js";
+import { compareSafetyNumber, drawHold, holdOf } from "../details/safety.js";
+import { isGroup } from "../home/home.js";
+import { preview, typingSentence } from "../home/sentences.js";
+import { drawAlbum, drawFile, withAlbums } from "../media/attachments.js";
+import { Pane } from "../pane.js";
+import { barrierSentence, drawBarrier } from "./barrier.js";
+import { Composer, hasFinger } from "./composer.js";
+import { MessageMenu } from "./message-menu.js";
+import { drawItem, itemsOf } from "./message.js";
+import { makePoll } from "./polls.js";
+
+/** @typedef {import("../../history/entry.js").Entry} Entry */
+
+const pageSize = 60;
+const firstPageMax = 500;
+/** Drawing more than this at once would stop the page for seconds. */
+const revealedMax = 2000;
+/** The end counts as visible within this distance. */
+const nearEndPx = 60;
+/** The head names the members of smaller groups. */
+const namedMax = 20;
+/** Screen readers get one sentence in this time. */
+const newsPauseMs = 2000;
+
+/** One conversation. */
+export class Room extends Pane {
+    /**
+     * Oldest first.
+     *
+     * @type {Entry[]}
+     */
+    #entries = [];
+    /**
+     * Messages that others answer, and that are not among the entries.
+     *
+     * @type {Map<string, Entry | null>}
+     */
+    #answered = new Map();
+    /** @type {{ key: number, count: number } | null} */
+    #fresh = null;
+    #isLoaded = false;
+    #isLoadingOlder = false;
+    #hasOlder = true;
+    /** What the server was last told about what the person has seen. */
+    #seen = "";
+    /** Messages that came while the end was out of sight. */
+    #missed = 0;
+    /** @type {string[]} */
+    #news = [];
+    #newsAtMs = 0;
+    #messages = make("ol");
+    #log = make("div", { class: "scroll log", tabindex: 0, role: "region" }, this.#messages);
+    #jump = make("button", { class: "jump", type: "button", hidden: true });
+    #head = make("div", { class: "bar" });
+    #headState = "";
+    #hold = make("div");
+    #drop = make("p", { class: "drop", hidden: true }, icon("image"), t("Let go to attach"));
+
+    /** @param {import("../home/home.js").Home} home @param {string} name */
+    constructor(home, name) {
+        super(home);
+        this.name = name;
+    }
+
+    begin() {
+        const { home, name } = this;
+        this.composer = new Composer(home, name, () => this.#editLast());
+        this.menu = new MessageMenu(home, this.composer, (key) => this.#entries.find((entry) => entry.key === key));
+        fill(this, { class: "pane room", role: "region" }, this.#head, this.#log, this.#drop,
+            make("div", { class: "foot" }, this.#jump, this.#hold, this.composer.element), this.menu.element);
+        this.#messages.classList.toggle("group", isGroup(name));
+        this.listen(home, "entries", ({ detail }) => this.#take(detail));
+        this.listen(this.#log, "scroll", () => this.#scrolled());
+        this.listen(this.#log, "keydown", (event) => this.#press(event));
+        // A tap beside the menu only closes it.
+        let closesMenu = false;
+        this.listen(this.#log, "pointerdown", () => (closesMenu = !!this.querySelector(":popover-open")));
+        this.listen(this.#log, "click", (event) => (closesMenu && event.detail > 0) || this.#click(event));
+        this.listen(this.#log, "contextmenu", (event) => {
+            const message = event.target.closest(".msg[data-key]");
+            if (!message || event.target.closest("a, img") || !getSelection()?.isCollapsed) return;
+            event.preventDefault();
+            this.menu?.open(message);
+        });
+        this.listen(this.#log, "pointerover", (event) => {
+            const message = event.pointerType === "mouse" && event.target.closest?.(".msg[data-key]");
+            if (message && this.menu && this.menu.hand.parentElement !== message) message.append(this.menu.hand);
+        });
+        this.listen(this, "dragover", (event) => {
+            this.#drop.hidden = !event.dataTransfer.types.includes("Files") || this.#hold.hasChildNodes();
+            if (!this.#drop.hidden) event.preventDefault();
+        });
+        this.listen(this, "dragleave", ({ relatedTarget }) => (this.#drop.hidden ||= !this.contains(relatedTarget)));
+        this.listen(this, "drop", (event) => {
+            if (this.#drop.hidden) return;
+            event.preventDefault();
+            this.#drop.hidden = true;
+            this.composer?.attach([...event.dataTransfer.files]);
+        });
+        // A keyboard or a growing composer must not cover the latest message.
+        new ResizeObserver(() => this.#jump.hidden && this.#toEnd()).observe(this.#log);
+        this.listen(this.#jump, "click", () => this.#toEnd("smooth"));
+        this.listen(document, "visibilitychange", () => this.#look());
+        this.listen(home, t("online"), () => {
+            // The previous connection, or another tab that had it, may have lost the last word.
+            this.#seen = "";
+            this.#look();
+        });
+        this.listen(window, "focus", () => this.#look());
+        this.listen(window, "hashchange", () => this.#revealFound());
+        this.listen(home, "history", () => {
+            this.#hasOlder = true;
+            void this.#loadOlder();
+        });
+        void this.#load().then(() => this.#revealFound());
+        if (!hasFinger()) this.composer.focus();
+    }
+
+    disconnectedCallback() {
+        super.disconnectedCallback();
+        this.composer?.leave();
+    }
+
+    async #load() {
+        const unread = this.home.chats.get(this.name)?.unread ?? 0;
+        const count = Math.min(firstPageMax, Math.max(pageSize, unread + 10));
+        const entries = await this.home.client.entries(this.name, count);
+        this.#hasOlder = entries.length === count;
+        const first = entries.find(({ unread }) => unread);
+        if (first) this.#fresh = { key: first.key, count: entries.filter(({ unread }) => unread).length };
+        const known = new Set(entries.map(({ key }) => key));
+        // What arrived meanwhile is newer.
+        this.#entries = [...entries, ...this.#entries.filter(({ key }) => !known.has(key))];
+        this.#isLoaded = true;
+        this.draw();
+        const mark = this.#messages.querySelector("#new");
+        if (mark) mark.scrollIntoView({ block: "center" });
+        else this.#toEnd();
+        this.#scrolled();
+    }
+
+    /** The address can name a message that a search has found. */
+    #revealFound() {
+        const [, name, key] = route();
+        if (name === this.name && Number(key)) void this.#reveal(Number(key));
+        else this.#look();
+    }
+
+    /**
+     * Scrolls to a message, and marks it.
+     *
+     * @param {number} key
+     */
+    async #reveal(key) {
+        if (key < this.#entries[0]?.key) {
+            const older = await this.home.client.entries(this.name, revealedMax, this.#entries[0].key);
+            if (key < older[0]?.key) return toast(t("This message is far back. Scroll up to it."));
+            this.#prepend(older.filter((entry) => entry.key >= key));
+        }
+        /** @type {HTMLElement | null} */
+        const message = this.#messages.querySelector(`[data-key="${key}"]`);
+        message?.scrollIntoView({ block: "center" });
+        message?.classList.add("found");
+        message?.focus({ preventScroll: true });
+        this.#scrolled();
+    }
+
+    /** @param {Entry[]} older */
+    #prepend(older) {
+        const fromEnd = this.#log.scrollHeight - this.#log.scrollTop;
+        const first = this.#entries[0]?.key ?? Infinity;
+        this.#entries = [...older.filter(({ key }) => key < first), ...this.#entries];
+        this.draw();
+        this.#log.scrollTop = this.#log.scrollHeight - fromEnd;
+    }
+
+    async #loadOlder() {
+        if (this.#isLoadingOlder || !this.#hasOlder || !this.#isLoaded) return;
+        this.#isLoadingOlder = true;
+        const older = await this.home.client.entries(this.name, pageSize, this.#entries[0]?.key);
+        this.#hasOlder = older.length === pageSize;
+        this.#prepend(older);
+        this.#isLoadingOlder = false;
+    }
+
+    /** @param {import("../../history/changes.js").Changed} changed */
+    #take({ entries, gone }) {
+        const own = entries.filter(({ chat }) => chat === this.name);
+        const isGone = new Set(gone);
+        const last = this.#entries.at(-1)?.key ?? 0;
+        const known = new Map(this.#entries.filter(({ key }) => !isGone.has(key)).map((entry) => [entry.key, entry]));
+        const added = own.filter(({ key }) => key > last);
+        for (const entry of own) if (entry.key > last || known.has(entry.key)) known.set(entry.key, entry);
+        if (own.length === 0 && known.size === this.#entries.length) return;
+        const wasAtEnd = this.#isAtEnd;
+        this.#entries = [...known.values()].sort((a, b) => a.key - b.key);
+        if (!this.#isLoaded) return;
+        this.draw();
+        for (const { key } of added) this.#messages.querySelector(`[data-key="${key}"]`)?.classList.add("fresh");
+        const fromOthers = added.filter(({ author, type }) => author !== this.home.user && type !== "event");
+        if (wasAtEnd || added.some(({ author }) => author === this.home.user)) this.#toEnd();
+        else this.#missed += fromOthers.length;
+        this.#say(fromOthers);
+        this.#scrolled();
+    }
+
+    draw() {
+        this.#drawHead();
+        const wasAtEnd = this.#isAtEnd;
+        this.#drawHold();
+        if (!this.#isLoaded) return;
+        const items = itemsOf(this.home, this.#entries, { fresh: this.#fresh, find: (id) => this.#find(id) });
+        if (!this.#hasOlder) items.unshift({ key: "notice", type: "notice", ...this.#notice() });
+        const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name, true);
+        if (typing) items.push({ key: "typing", type: "typing", text: typing });
+        items.push(...this.home.uploads.itemsOf(this.name));
+        follow(this.#messages, withAlbums(items), (item) => this.#drawItem(item));
+        this.menu?.follow(this.#messages);
+        if (wasAtEnd) this.#toEnd();
+    }
+
+    /** @param {import("./message.js").Item} item @returns {HTMLElement} */
+    #drawItem(item) {
+        if (item.type === "album") return drawAlbum(item, (part) => this.#drawItem(part));
+        if (item.type === "upload") return this.home.uploads.draw(item);
+        return drawItem(item, (message) => drawFile(this.home, message));
+    }
+
+    #notice() {
+        const { home, name } = this;
+        if (isGroup(name)) return { text: t("Only the members of this group can read this.") };
+        const canCompare = !home.client.trust.verified.includes(name);
+        return { text: t("Only you and {name} can read this.", { name: home.titleOf(name) }), canCompare };
+    }
+
+    #drawHold() {
+        const reason = barrierSentence(this.home, this.name) + holdOf(this.home, this.name);
+        if (reason === this.#hold.dataset.reason) return;
+        this.#hold.dataset.reason = reason;
+        const hold = this.home.reaches(this.name) && drawHold(this.home, this.name);
+        refill(this.#hold, [hold || drawBarrier(this.home, this.name)]);
+        this.composer?.element.toggleAttribute("hidden", this.#hold.hasChildNodes());
+    }
+
+    #drawHead() {
+        const { home, name } = this;
+        const title = home.titleOf(name);
+        const { lifetimeS = 0 } = home.chats.get(name) ?? {};
+        // Letters of other scripts can look the same, so no comparison of names finds every imitation.
+        const user = isGroup(name) || title === name ? "" : isolate(`@${name}`);
+        const status = [user, this.#status()].filter(Boolean).join(" · ");
+        const isHome = home.presence.get(name)?.state === "ONLINE";
+        const canWrite = !home.barrierOf(name) && !holdOf(home, name);
+        const state = JSON.stringify([title, status, lifetimeS, isHome, canWrite]);
+        if (state === this.#headState) return;
+        this.#headState = state;
+        this.setAttribute("aria-label", title);
+        this.#log.setAttribute("aria-label",
+            isGroup(name) ? t("Messages in {title}", { title }) : t("Messages with {title}", { title }));
+        const hadFocus = this.#head.contains(document.activeElement);
+        const details = pathTo("chat", name, "details");
+        const label = t("{title}. Details", { title: status ? `${title}, ${status}` : title });
+        this.#head.replaceChildren();
+        fill(this.#head, {}, tool("back", t("Back to chats"), { href: "#/", class: "back", flip: true }),
+            make("h1", {}, make("a", { class: "row grow", href: details, "aria-label": label },
+                egg(name, title, isHome ? "s home" : "s"),
+                make("span", { class: "grow" }, make("span", { class: "name cut", dir: "auto" }, title),
+                    status && make("span", { class: "last" }, status)))),
+            canWrite && callButtons(home, name),
+            lifetimeS > 0
+                && tool("timer", t("Messages disappear after {time}", { time: span(lifetimeS) }), { href: details }),
+            canWrite && isGroup(name) && tool("poll", t("New poll"), { click: () => makePoll(home, name) }),
+            tool("search", t("Search"), { href: "#/search" }));
+        if (hadFocus) this.#head.querySelector("a")?.focus();
+    }
+
+    /** The second line of the head: the first that is true. */
+    #status() {
+        const { home, name } = this;
+        if (home.barrierOf(name) === "deleted") return t("Deleted account");
+        if (home.barrierOf(name) === "blocked") return t("Blocked");
+        const typing = typingSentence(home, name);
+        if (typing) return typing;
+        if (isGroup(name)) {
+            const members = home.membersOf(name);
+            if (members.length > namedMax) return tCount(members.length, "{count} member", "{count} members");
+            const others = members.filter(({ user }) => user !== home.user).map(({ user }) => home.titleOf(user));
+            return members.length > 0 ? list([...others.map(isolate), t("subject|you")]) : "";
+        }
+        const { state, lastSeenMs } = home.presence.get(name) ?? {};
+        if (state === "ONLINE") return t("online");
+        return state === "OFFLINE" && lastSeenMs ? lastSeen(Number(lastSeenMs), home.client.now()) : "";
+    }
+
+    /** @param {string} name The id of a message. */
+    #find(name) {
+        const near = this.#entries.find(({ message }) => message === name);
+        if (near || this.#answered.has(name)) return near ?? this.#answered.get(name) ?? undefined;
+        this.#answered.set(name, null);
+        void this.home.client.entry(name).then((entry) => {
+            // A message of another conversation is none of this one's business.
+            if (entry?.chat !== this.name) return;
+            this.#answered.set(name, entry);
+            this.draw();
+        });
+        return undefined;
+    }
+
+    get #isAtEnd() {
+        return this.#log.scrollHeight - this.#log.scrollTop - this.#log.clientHeight < nearEndPx;
+    }
+
+    /** @param {ScrollBehavior} [behavior] */
+    #toEnd(behavior = "auto") {
+        this.#log.scrollTo({ top: this.#log.scrollHeight, behavior });
+    }
+
+    #scrolled() {
+        if (this.#isAtEnd) this.#missed = 0;
+        this.#jump.hidden = this.#isAtEnd;
+        this.#jump.replaceChildren();
+        fill(this.#jump, {}, icon("down", "s"),
+            this.#missed > 0 && make("span", { class: "count" }, number(this.#missed)),
+            make("span", { class: "sr" }, t("Jump to the latest message")));
+        if (this.#log.scrollTop < this.#log.clientHeight) void this.#loadOlder();
+        this.#look();
+    }
+
+    /** Tells the server what the person sees: the messages down to the lower edge, if somebody is there to look. */
+    #look() {
+        if (this.isGone || !this.#isLoaded || document.visibilityState !== "visible" || !document.hasFocus()) return;
+        // On a phone, another pane may be in its place.
+        if (!this.offsetParent) return;
+        const edge = this.#log.getBoundingClientRect().bottom;
+        const shown = /** @type {HTMLElement[]} */ ([...this.#messages.querySelectorAll("[data-key]")]);
+        const lowest = shown.reverse().find((message) => message.getBoundingClientRect().top < edge);
+        const upTo = this.#isAtEnd ? (this.#entries.at(-1)?.key ?? 0) : Number(lowest?.dataset.key ?? 0);
+        const { stored = {}, seen = {}, unread = 0 } = this.home.chats.get(this.name) ?? {};
+        const isBehind = unread > 0 || Object.entries(stored).some(([stream, n]) => n > (seen[stream] ?? 0));
+        const state = `${upTo} ${Object.values(stored).join()}`;
+        if (!isBehind || state === this.#seen) return;
+        this.#seen = state;
+        this.home.client.see(this.name, upTo);
+    }
+
+    /**
+     * Screen readers hear new messages, not the whole list.
+     *
+     * @param {Entry[]} entries
+     */
+    #say(entries) {
+        if (entries.length === 0) return;
+        const sentence = (/** @type {Entry} */ entry) =>
+            `${this.home.shortName(entry.author)}: ${preview(this.home, entry)}`;
+        this.#news.push(...entries.map(sentence));
+        const tell = () => {
+            if (this.#news.length === 0) return;
+            const [first, ...others] = this.#news;
+            const sum = tCount(this.#news.length, "{count} new message in {title}", "{count} new messages in {title}",
+                { title: this.home.titleOf(this.name) });
+            /** @type {HTMLElement} */ (document.querySelector("#news")).textContent = others.length > 0 ? sum : first;
+            this.#news = [];
+            this.#newsAtMs = Date.now();
+        };
+        setTimeout(tell, Math.max(0, this.#newsAtMs + newsPauseMs - Date.now()));
+    }
+
+    #editLast() {
+        const entry = this.#entries.filter(({ author, type }) => author === this.home.user && type === "text").at(-1);
+        if (entry && this.menu?.canEdit(entry)) this.composer?.edit(entry);
+    }
+
+    /** @param {any} event */
+    #click({ target }) {
+        const entry = this.#entries.find(({ key }) => key === Number(target.closest("[data-key]")?.dataset.key));
+        const quote = target.closest("[data-to]");
+        const reaction = target.closest("[data-react]");
+        const option = target.closest("[data-vote]:enabled");
+        const { answer, line } = target.closest("[data-answer]")?.dataset ?? {};
+        if (entry && option) void this.menu?.vote(entry, Number(option.dataset.vote));
+        if (answer === "show") void this.home.client.amend(Number(line), { isFolded: false });
+        if (answer === "keep") void this.home.client.amend(Number(line), { isDeclined: true });
+        if (answer === "erase") void agreeToErase(this.home, this.name);
+        if (quote) void this.#reveal(Number(quote.dataset.to));
+        if (entry && reaction) void this.menu?.react(entry, reaction.dataset.react);
+        if (entry && target.closest("[data-readers]")) void this.menu?.readers(entry);
+        if (entry && target.closest("[data-again]")) void this.menu?.sendAgain(entry);
+        if (target.closest("[data-compare]")) void compareSafetyNumber(this.home, this.name);
+        // Safari on a phone has no event for a long press.
+        if (entry && hasFinger() && !target.closest("a, button, input")) this.menu?.open(target.closest(".msg"));
+    }
+
+    /** @param {KeyboardEvent} event */
+    #press(event) {
+        const target = /** @type {HTMLElement} */ (event.target);
+        const isMessage = target.matches(".msg");
+        if (!isMessage && target !== this.#log) return;
+        const messages = /** @type {HTMLElement[]} */ ([...this.#messages.querySelectorAll(".msg[data-key]")]);
+        const at = isMessage ? messages.indexOf(target) : messages.length;
+        /** @type {Record<string, number>} */
+        const steps = { ArrowUp: at - 1, ArrowDown: at + 1, Home: 0, End: messages.length - 1 };
+        if (event.key in steps) messages[Math.min(Math.max(steps[event.key], 0), messages.length - 1)]?.focus();
+        else if (event.key === "Enter" && isMessage) this.menu?.open(target);
+        else if (event.key === "r" && isMessage && !event.ctrlKey && !event.metaKey) this.menu?.reply(target);
+        else if (event.key === "Escape") this.composer?.focus();
+        else return;
+        event.preventDefault();
+        event.stopPropagation();
+    }
+}
+
+customElements.define("roost-room", Room);

@@ -1,0 +1,86 @@
+import { drawGroups, drawQrCode, scanner } from "../../elements/codes.js";
+import { openDialog, toast } from "../../elements/dialogs.js";
+import { make } from "../../elements/make.js";
+import { button } from "../../elements/parts.js";
+import { t } from "../../languages/text.js";
+import { pathTo } from "../../wording/route.js";
+import { explain, fullDate } from "../../wording/words.js";
+
+// What only the person can decide about encryption.
+
+/** @typedef {import("../home/home.js").Home} Home */
+
+/** @param {Home} home @param {string} user @returns {Promise<void>} */
+export async function compareSafetyNumber(home, user) {
+    const { client } = home;
+    const name = home.shortName(user);
+    const title = t("Safety number with {name}", { name });
+    const problem = make("p", { class: "hint no", role: "alert" });
+    const read = async () => (await client.safetyNumber(user)).replaceAll(" ", "");
+    const digits = await read().catch((error) => void (problem.textContent = explain(error)));
+    if (!digits) return void openDialog(title, problem);
+    const decide = async (/** @type {boolean} */ isSame) => {
+        // The mark must not go to an identity that has arrived while the dialog was open.
+        const isVerified = isSame && await read() === digits;
+        await client.verify(user, isVerified);
+        if (!isVerified) {
+            problem.textContent = t("The numbers differ, so somebody may be pretending to be {name}. Write nothing "
+                + "here that others must not read.", { name });
+            return;
+        }
+        dialog.close();
+        toast(t("Compared with {name}", { name }));
+    };
+    const answer = (/** @type {boolean} */ isSame) =>
+        decide(isSame).catch((error) => (problem.textContent = explain(error)));
+    const camera = scanner((text) => answer(text === digits));
+    const dialog = openDialog(title,
+        make("p", { class: "soft" },
+            t("Call {name} or sit down together. If you both see the same, nobody is listening in.", { name })),
+        camera?.view, drawQrCode(digits, t("Safety number as a code, the same as the digits below")),
+        drawGroups(digits, 5), problem,
+        make("div", { class: "btns" }, camera?.button, button(t("They differ"), () => answer(false)),
+            button(t("They are the same"), () => answer(true), "btn main")));
+}
+
+/** @param {Home} home @param {string} chat */
+export const holdOf = (home, chat) =>
+    (home.known.get(chat)?.hasNewHolder ? "newHolder" : home.client.trust.held.get(chat) ?? "");
+
+/**
+ * The question that takes the composer's place while messages to a chat are held; undefined if there is none.
+ *
+ * @param {Home} home
+ * @param {string} chat
+ */
+export function drawHold(home, chat) {
+    const name = home.shortName(chat);
+    const hold = holdOf(home, chat);
+    const known = home.known.get(chat);
+    const agree = () =>
+        (hold === "newHolder" ? home.learn(chat, { ...known, hasNewHolder: false }) : home.client.agree(chat));
+    /** @param {string} title @param {string} text @param {...HTMLElement} buttons */
+    const question = (title, text, ...buttons) => make("section", { class: "ask", "aria-labelledby": "hold-title" },
+        make("h2", { id: "hold-title" }, title), make("p", {}, text),
+        make("div", { class: "btns" }, buttons, button(t("Go on anyway"), agree)));
+    switch (hold) {
+        case "newHolder":
+            return question(t("This may be another person"), t("The account {name} was deleted, and its name was given "
+                + "out again on {date}.", { name: chat, date: fullDate(known.releasedAtMs) }));
+        case "newIdentity":
+            return question(t("Is this still {name}?", { name }),
+                t("You had compared your safety number, and it has changed. That "
+                + "happens when somebody loses all devices. It also happens when somebody pretends. Call or meet, and "
+                + "compare again. Messages wait until you decide."),
+            button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));
+        case "chainsDiffer":
+            return question(t("You and {name} see different devices", { name }),
+                t("The server hides a change, or has lost one. A "
+                + "device that was removed might read what you write. Your messages wait until you see the same."));
+        case "membersUnconfirmed":
+            return question(t("Are these the right people?"), t("No member has confirmed who is in this group yet. "
+                + "Everybody in the list will read what you write."),
+            make("a", { class: "btn main", href: pathTo("chat", chat, "details") }, t("See the members")));
+        default: return undefined;
+    }
+}

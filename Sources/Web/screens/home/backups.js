@@ -1,0 +1,93 @@
+import { t } from "../../languages/text.js";
+import { go } from "../../wording/route.js";
+import { explain } from "../../wording/words.js";
+
+const quietMs = 3000;
+const pauseMs = 30_000;
+const pauseMaxMs = 900_000;
+/** When the person has said "not now", in `localStorage`. */
+const declined = "roost recovery declined";
+const offerPauseMs = 30 * 24 * 3600_000;
+
+/** Saves the backup after changes, and offers a recovery code to those who have none. */
+export class Backups {
+    #home;
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    #timer;
+    #nextAtMs = 0;
+    #problem = "";
+
+    /** @param {import("./home.js").Home} home */
+    constructor(home) {
+        this.#home = home;
+        for (const type of ["entries", "online", "trust"]) home.addEventListener(type, () => this.#plan());
+        // A phone may not run the page again.
+        document.addEventListener("visibilitychange", () => document.hidden && this.#timer && this.#run());
+    }
+
+    #plan() {
+        this.#timer ??= setTimeout(() => this.#run(), Math.max(quietMs, this.#nextAtMs - performance.now()));
+    }
+
+    async #run() {
+        clearTimeout(this.#timer);
+        this.#timer = undefined;
+        const { isClosed, isAway, client } = this.#home;
+        if (isClosed || isAway || !client?.trust.code || client.trust.standing !== "listed") return;
+        await this.save().catch((error) => {
+            if (["BACKUP_FULL", "CODE_INCOMPLETE", "MEDIA_FULL", "MEDIA_QUOTA"].includes(error.code)) {
+                this.#problem = explain(error);
+                this.#nextAtMs += pauseMaxMs;
+                this.#home.note();
+            }
+            this.#plan();
+        });
+    }
+
+    async save() {
+        const beginMs = performance.now();
+        this.#nextAtMs = beginMs + pauseMs;
+        await (await import("../../recovery/saving.js")).backUp(this.#home);
+        // Each backup reads the whole history.
+        this.#nextAtMs += Math.min(10 * (performance.now() - beginMs), pauseMaxMs);
+        this.#dismiss();
+    }
+
+    #dismiss() {
+        this.#problem = "";
+        this.#home.note();
+    }
+
+    /** @returns {import("../list/cards.js").Card[]} */
+    get warnings() {
+        const { client } = this.#home;
+        /** @type {[string, () => void]} */
+        const yes = [t("Recovery"), () => go("settings", "recovery")];
+        if (client.trust.isCodeNew) {
+            return [{
+                key: t("Another device has made a recovery code"), yes, no: [t("It is mine"), () => client.knowCode()],
+                text: t("Whoever has the code can read your chats. If that was not you, replace it."),
+            }];
+        }
+        const text = this.#problem;
+        return text ? [{ key: t("Your chats are not being saved"), text, yes, no: [t("Close"), () => this.#dismiss()] }]
+            : [];
+    }
+
+    /** @returns {import("../list/cards.js").Card[]} */
+    get offers() {
+        const { client: { trust }, chats } = this.#home;
+        const hasTalked = [...chats.values()].some(({ last, seen }) =>
+            last?.type === "text" && Object.keys(seen).length);
+        const isDeclined = Date.now() < Number(localStorage.getItem(declined)) + offerPauseMs;
+        if (trust.code || trust.standing !== "listed" || !hasTalked || isDeclined) return [];
+        const decline = () => {
+            localStorage.setItem(declined, `${Date.now()}`);
+            this.#home.note();
+        };
+        return [{
+            key: t("Keep your chats if you lose this device"), text: t("A recovery code brings everything back."),
+            yes: [t("Make a code"), () => go("settings", "recovery")], no: [t("Later"), decline],
+        }];
+    }
+}

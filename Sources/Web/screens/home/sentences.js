@@ -1,0 +1,237 @@
+import { callLine } from "../../calls/lines.js";
+import { isCall } from "../../history/calls.js";
+import { withoutMarks } from "../../history/markup.js";
+import { readPoll } from "../../history/poll.js";
+import { ticks } from "../../history/ticks.js";
+import { isolate, t, tCount } from "../../languages/text.js";
+import { fileName, fullDate, list, reasonOf, span } from "../../wording/words.js";
+import { isGroup } from "./home.js";
+
+// Sentences about messages and events.
+
+/** @typedef {import("./home.js").Home} Home */
+/** @typedef {import("../../history/entry.js").Entry} Entry */
+
+const groupNotes = ["description", "adminsWrite", "allWrite"];
+
+/**
+ * Whether an entry is shown as an event. Anybody can send a note.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ */
+export function isLine(home, entry) {
+    const { type, chat, author, note = "" } = entry;
+    if (type === "event" || isCall(entry)) return true;
+    if (!isGroup(chat)) return note === "erase";
+    return groupNotes.includes(note) && (home.isAdmin(chat, author) || home.barrierOf(chat) === "left");
+}
+
+/**
+ * What was done in a conversation.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ */
+export function eventSentence(home, { chat, author, note, event = { event: note }, atMs }) {
+    const whom = (/** @type {string} */ user) => (user === home.user ? t("you") : isolate(home.titleOf(user)));
+    const isOwn = (event.by ?? author) === home.user;
+    const name = home.titleOf(event.by ?? author);
+    const members = list(Array.isArray(event.members) ? event.members.map(String).map(whom) : []);
+    const title = `${event.name}`;
+    // Some languages put "you" into the verb.
+    switch (!isOwn && `${event.members}` === home.user && event.event) {
+        case "added": return t("{name} added you", { name });
+        case "removed": return t("{name} removed you", { name });
+        case "promoted": return t("{name} made you an admin", { name });
+        case "demoted": return t("{name} made you a plain member", { name });
+    }
+    switch (event.event) {
+        case "created": return isOwn ? t("You made this group") : t("{name} made this group", { name });
+        case "renamed":
+            return isOwn ? t("You named the group “{title}”", { title })
+                : t("{name} named the group “{title}”", { name, title });
+        case "avatarChanged":
+            return isOwn ? t("You changed the group’s picture") : t("{name} changed the group’s picture", { name });
+        case "description":
+            return isOwn ? t("You changed the description") : t("{name} changed the description", { name });
+        case "adminsWrite": return isOwn ? t("You let only admins write") : t("{name} let only admins write", { name });
+        case "allWrite": return isOwn ? t("You let all members write") : t("{name} let all members write", { name });
+        case "added":
+            return isOwn ? t("You added {members}", { members }) : t("{name} added {members}", { name, members });
+        case "joined": return isOwn ? t("You came in by the link") : t("{name} came in by the link", { name });
+        case "removed":
+            return isOwn ? t("You removed {members}", { members }) : t("{name} removed {members}", { name, members });
+        case "left": return isOwn ? t("You left") : t("{name} left", { name });
+        case "promoted":
+            return isOwn ? t("You made {members} an admin", { members })
+                : t("{name} made {members} an admin", { name, members });
+        case "demoted":
+            return isOwn ? t("You made {members} a plain member", { members })
+                : t("{name} made {members} a plain member", { name, members });
+        case "handedOver":
+            return isOwn ? t("You passed the admin’s role to {members}", { members })
+                : t("{name} passed the admin’s role to {members}", { name, members });
+        case "linkMade": return isOwn ? t("You made an invite link") : t("{name} made an invite link", { name });
+        case "linkRevoked":
+            return isOwn ? t("You switched the invite link off") : t("{name} switched the invite link off", { name });
+        case "dissolved": return isOwn ? t("You dissolved the group") : t("{name} dissolved the group", { name });
+        case "erased":
+            return isOwn ? t("You erased this chat for both") : t("{name} erased this chat for both", { name });
+        case "erase":
+        case "eraseAsked":
+            return isOwn ? t("You erased this chat and asked {name} to do the same", { name: home.titleOf(chat) })
+                : t("{name} asks you to erase this chat", { name });
+        case "lifetime": return lifetimeSentence(event.lifetimeS, name, isOwn);
+        case "expired": return t("A message disappeared or was left out before it came here");
+        case "lost":
+            return tCount(event.count, "{count} message was lost on the server",
+                "{count} messages were lost on the server");
+        case "newIdentity": {
+            const { releasedAtMs } = home.known.get(author) ?? {};
+            return releasedAtMs < atMs
+                ? t("The name {name} was given out again on {date}. This may be another person",
+                    { name: author, date: fullDate(releasedAtMs) })
+                : t("{name} began with a new identity, so the safety number has changed", { name });
+        }
+        case "chainsDiffer": return t("The server shows you and {name} different devices", { name });
+        case "backupOlder":
+            return t("The backup is older than your last message to {name}. The server has given you an older one, or "
+                + "the lost device had not saved yet", { name });
+        case "membersDiffer": return t("The server shows you and {name} different members", { name });
+        case "strangers": return t("No member has added {members}. They cannot read this group", { members });
+        case "returned": return t("A restore of the server has brought {members} back", { members });
+        case "missing": return t("A restore of the server has taken {members} out", { members });
+        case "unchanged": return t("Your change was not accepted. {reason}", { reason: reasonOf(event.code) });
+        default: return t("Something happened that this version of Roost does not know");
+    }
+}
+
+/** @param {number} seconds @param {string} name @param {boolean} isOwn */
+function lifetimeSentence(seconds, name, isOwn) {
+    if (!seconds) {
+        return isOwn ? t("You let messages stay from now on") : t("{name} let messages stay from now on", { name });
+    }
+    return isOwn ? t("You let messages disappear after {time}", { time: span(seconds) })
+        : t("{name} let messages disappear after {time}", { name, time: span(seconds) });
+}
+
+/**
+ * The first line of an entry, for lists and quotes.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ */
+export function preview(home, entry) {
+    const isOwn = entry.author === home.user;
+    if (isCall(entry)) return callLine(entry, home.client.now());
+    if (isLine(home, entry)) return eventSentence(home, entry);
+    const name = home.titleOf(entry.author);
+    if (entry.isFolded) return t("{name} wrote although only admins may", { name });
+    const poll = readPoll(entry.text);
+    if (poll) return t("Poll: {question}", { question: poll.question });
+    switch (entry.type) {
+        case "gone":
+            if (entry.loss && entry.lifetimeS) return t("This message has disappeared");
+            return isOwn ? t("You deleted this message") : t("{name} deleted this message", { name });
+        case "unknown": return t("This message was made by a newer app");
+        case "waiting": return t("Waiting for this message");
+        case "lost":
+            if (isOwn) return t("This message could not be read");
+            return t("This message could not be read. Ask {name} to send it again", { name });
+        default: return entry.file ? fileName(entry.file) : withoutMarks(entry.text);
+    }
+}
+
+/**
+ * Who is writing in a conversation; empty if nobody is.
+ *
+ * @param {Home} home
+ * @param {string} chat
+ */
+export function typingSentence(home, chat, isNamed = isGroup(chat)) {
+    const typing = home.typingIn(chat);
+    if (!typing) return "";
+    if (!isNamed) return typing.isRecording ? t("is recording…") : t("is writing…");
+    const name = home.titleOf(typing.from);
+    return typing.isRecording ? t("{name} is recording…", { name }) : t("{name} is writing…", { name });
+}
+
+/**
+ * The state of one's own message: the picture and what it says.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ * @returns {{ name: string, label: string } | null}
+ */
+export function tickOf(home, entry) {
+    if (entry.author !== home.user || isLine(home, entry)) return null;
+    if (entry.loss) return { name: "failed", label: t("Not delivered") };
+    if (entry.type === "gone") return null;
+    if (entry.refused) return { name: "failed", label: t("Not sent") };
+    const { tick = 0 } = entry;
+    if (tick === ticks.expired) return { name: "failed", label: t("Disappeared") };
+    const names = ["waiting", "accepted", "sent", "delivered", "read"];
+    const labels = [t("Waiting for the network"), t("Accepted"), t("Sent"), t("Delivered"), t("Read")];
+    return { name: names[tick], label: labels[tick] };
+}
+
+/**
+ * How many members have a message: the last step that covers its number tells.
+ *
+ * @param {any[] | undefined} steps
+ * @param {number} n
+ */
+const membersAt = (steps, n) => (steps ?? []).filter(({ upTo }) => Number(upTo) >= n).at(-1)?.members ?? 0;
+
+/**
+ * Below one's last message in a group: how many have read it.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ */
+export function readersOf(home, { chat, received, loss }) {
+    if (loss) return "";
+    const receipt = home.groupReceipts.get(chat);
+    // The author counts as well.
+    // With two members the tick says it.
+    const count = receipt && receipt.members > 2 && received ? membersAt(receipt.read, received[2]) - 1 : 0;
+    return count > 0 ? t("Read by {count} of {all}", { count, all: receipt.members - 1 }) : "";
+}
+
+/** @param {Home} home @param {import("../../history/fate.js").Loss} loss */
+function lossSentence(home, { reason, readers }) {
+    const names = list(readers.map((reader) => isolate(home.titleOf(reader))));
+    const isOne = readers.length === 1;
+    switch (reason) {
+        case "expired": return t("It disappeared before {names} had it", { names });
+        case "leftOut":
+            return isOne ? t("{names} has no room for more messages of groups", { names })
+                : t("{names} have no room for more messages of groups", { names });
+        case "accountDeleted": return t("The account of {names} was deleted", { names });
+        case "dropped": return t("It has not reached {names}", { names });
+        case "newIdentity":
+            return isOne ? t("{names} has a new identity", { names }) : t("{names} have a new identity", { names });
+        default: return t("{names} could not open it", { names });
+    }
+}
+
+/**
+ * Why a message has not reached its readers.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ */
+export function troubleOf(home, { refused, loss, tick = 0, chat }) {
+    if (loss) return t("Not delivered. {reason}", { reason: lossSentence(home, loss) });
+    if (refused) {
+        const reason = home.barrierOf(chat) === "deleted" ? t("This account was deleted.") : reasonOf(refused);
+        return t("Not sent. {reason}", { reason });
+    }
+    if (tick < ticks.sent && home.client.trust.held.get(chat) === "noKeys") {
+        return t("Goes out when {name} has opened Roost", { name: home.titleOf(chat) });
+    }
+    const delay = tick < ticks.sent && home.delays.get(chat);
+    if (delay) return reasonOf(delay);
+    return tick === ticks.expired ? t("Disappeared before {name} had it", { name: home.titleOf(chat) }) : "";
+}

@@ -1,0 +1,74 @@
+import { Refusal } from "../../api/api.js";
+import { t } from "../../languages/text.js";
+import { kindOf, readEmail, readMobile, readName } from "../../typing/people.js";
+import { list } from "../../wording/words.js";
+
+// Finds the people whom the person has typed, or says what is wrong.
+
+/** @typedef {import("../../api/api.js").Api} Api */
+
+/** Each lookup counts against a limit. */
+const lookupsMax = 20;
+
+/** @param {string} sentence `explain` shows it as it is. */
+const mistake = (sentence) => new Refusal("MISTYPED", sentence);
+
+/** @param {unknown} error */
+const isUnknown = (error) => error instanceof Refusal && error.code === "UNKNOWN_USER";
+
+/** @param {string} text */
+function typedName(text) {
+    const name = readName(text);
+    if (name) return name;
+    throw mistake(t("“{text}” is not a user name. It has letters from a to z, digits, and . _ -", { text }));
+}
+
+/** @param {string} text */
+export function typedEmail(text) {
+    const address = readEmail(text);
+    if (address) return address;
+    throw mistake(t("An e-mail address has one @, no spaces, and only Latin letters without accents."));
+}
+
+/** @param {string} text */
+export function typedMobile(text) {
+    const number = readMobile(text);
+    if (number) return number;
+    throw mistake(t("Begin with the country, such as {code}. A number has 7 to 15 digits.", { code: "+49" }));
+}
+
+/** @param {Api} api @param {string} text A user name, an e-mail address or a number. */
+export async function findPerson(api, text) {
+    const kind = kindOf(text);
+    if (kind === "name") return api.get(`users/${typedName(text)}`);
+    const handle = kind === "email" ? typedEmail(text) : typedMobile(text);
+    try {
+        return await api.get(`users?${kind}=${encodeURIComponent(handle)}`);
+    } catch (error) {
+        if (!isUnknown(error)) throw error;
+        throw mistake(kind === "email"
+            ? t("Nobody can be found by this address. People choose who may find them, so ask for the user name.")
+            : t("Nobody can be found by this number. People choose who may find them, so ask for the user name."));
+    }
+}
+
+/**
+ * Makes a change for several people. If some of them do not exist, the error says who.
+ *
+ * @template T
+ * @param {Api} api
+ * @param {string[]} names
+ * @param {(names: string[]) => Promise<T>} change
+ */
+export async function naming(api, names, change) {
+    try {
+        return await change(names.map(typedName));
+    } catch (error) {
+        if (!isUnknown(error)) throw error;
+        const areMissing = await Promise.all(names.slice(0, lookupsMax)
+            .map((name) => api.get(`users/${name}`).then(() => false, isUnknown)));
+        const missing = names.filter((_, i) => areMissing[i]);
+        if (missing.length === 0) throw error;
+        throw mistake(t("Not found: {names}. Check the spelling.", { names: list(missing) }));
+    }
+}

@@ -1,0 +1,112 @@
+import { egg, fill, follow, icon, make, picture, tool } from "../../elements/make.js";
+import { t } from "../../languages/text.js";
+import { fold, matcher, wordsOf } from "../../typing/search.js";
+import { pathTo } from "../../wording/route.js";
+import { listTime } from "../../wording/words.js";
+import { preview } from "../home/sentences.js";
+import { Pane } from "../pane.js";
+
+const pauseMs = 150;
+/** More words and spaces than a row can show. */
+const partsMax = 80;
+
+/** Searches what is on this device. */
+export class Search extends Pane {
+    /** @type {import("../../history/entry.js").Entry[]} */
+    #found = [];
+    #text = "";
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    #timer;
+    #field = make("input", { type: "search", autocomplete: "off" });
+    #chats = make("ul");
+    #messages = make("ul");
+    #results = make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": t("Results") },
+        make("div", { class: "rows" },
+            make("h2", { class: "over" }, t("People and groups")), this.#chats,
+            make("h2", { class: "over" }, t("Messages")), this.#messages,
+            make("p", { class: "hint foot-note" }, t("Searched on this device."))));
+    #title = make("h2");
+    #none = make("div", { class: "none", hidden: true }, picture("scene", "scene", "", "0 0 240 84"), this.#title,
+        make("p", {}, t("Roost searches what is on this device. Older messages may be on your others.")));
+
+    begin() {
+        fill(this, { class: "pane list", role: "search" }, make("h1", { class: "sr" }, t("Search")),
+            make("div", { class: "bar" }, tool("back", t("Back to chats"), { href: "#/", flip: true }),
+                make("label", { class: "find grow" }, icon("search", "s"),
+                    make("span", { class: "sr" }, t("Search chats and messages")), this.#field)),
+            this.#results, this.#none);
+        this.listen(this.#field, "input", () => {
+            clearTimeout(this.#timer);
+            this.#timer = setTimeout(() => this.#search(), pauseMs);
+        });
+        this.#field.focus();
+    }
+
+    async #search() {
+        const text = this.#field.value.trim();
+        const found = text ? await this.home.client.search(text) : [];
+        if (text !== this.#field.value.trim()) return;
+        this.#text = text;
+        this.#found = found;
+        this.draw();
+    }
+
+    draw() {
+        const { home } = this;
+        const [wanted, matches] = [this.#text, matcher(this.#text)];
+        const chats = home.list.map(({ name }) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
+            .filter(({ name, title }) => wanted && matches(`${title} ${name}`));
+        const messages = this.#found.map((entry) => ({
+            key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),
+            time: listTime(entry.atMs, home.client.now()),
+            speaker: entry.author === home.user ? t("You") : home.shortName(entry.author), text: preview(home, entry),
+        }));
+        follow(this.#chats, chats, (item) => this.#row(item));
+        follow(this.#messages, messages, (item) => this.#row(item));
+        for (const rows of [this.#chats, this.#messages]) {
+            /** @type {HTMLElement} */ (rows.previousElementSibling).hidden = rows.childElementCount === 0;
+        }
+        const isEmpty = Boolean(wanted) && chats.length + messages.length === 0;
+        this.#none.hidden = !isEmpty;
+        this.#results.hidden = isEmpty;
+        this.#title.textContent = t("No “{text}” here", { text: this.#text });
+    }
+
+    /** @param {{ key: string, name: string, title: string, time: string, text: string, speaker?: string }} item */
+    #row({ key, name, title, time, text, speaker }) {
+        /** @param {string} classes @param {string} text @param {HTMLElement} [time] */
+        const line = (classes, text, time) => make("span", { class: "line" },
+            make("span", { class: `${classes} cut`, dir: "auto" },
+                time ? [] : [make("bdi", {}, speaker), ": "], marked(text, this.#text)), time);
+        const href = text ? pathTo("chat", name, key) : pathTo("chat", name);
+        return make("li", {}, make("a", { class: "row", href }, egg(name, title),
+            make("span", { class: "grow" }, line("name", title, make("time", {}, time)), text && line("last", text))));
+    }
+}
+
+/**
+ * Marks the words in which the search has found something.
+ *
+ * @param {string} text
+ * @param {string} wanted
+ */
+function marked(text, wanted) {
+    const words = wordsOf(wanted);
+    const isFound = (/** @type {string} */ part) => words.some((word) => fold(part).includes(word));
+    const parts = text.split(/([\s。，、]+)/);
+    // A long message begins shortly before the place.
+    const first = Math.max(0, parts.findIndex(isFound));
+    const start = parts.slice(0, first).join("").length > 30 ? first - 2 : 0;
+    /** @type {(string | HTMLElement)[]} */
+    const shown = start > 0 ? ["…"] : [];
+    for (const part of parts.slice(start, start + partsMax)) {
+        // Found words with only a space between them share a mark.
+        const before = shown.at(-2);
+        if (!isFound(part)) shown.push(part);
+        else if (before instanceof HTMLElement) before.append(...shown.splice(-1), part);
+        else shown.push(make("mark", {}, part));
+    }
+    return shown;
+}
+
+customElements.define("roost-search", Search);

@@ -1,0 +1,90 @@
+import { icon, make, showBlob } from "../../elements/make.js";
+import { fileLabel } from "../../elements/parts.js";
+import { isRarePicture, isVisual, kindOf } from "../../files/kinds.js";
+import { t } from "../../languages/text.js";
+import { size } from "../../wording/words.js";
+import { joinAlbums } from "./albums.js";
+import { explainFile, keyOf, loadPicture, nameOf, previewBlob, save, Unreadable } from "./file-loading.js";
+import { drawSentSound } from "./sound.js";
+
+/** @typedef {import("../home/home.js").Home} Home */
+/** @typedef {import("../chat/message.js").Item} Item */
+/** @typedef {import("../../history/body.js").NamedFile} NamedFile */
+/** @typedef {(act: () => Promise<unknown>) => Promise<unknown>} Attempt Shows a failure in the message. */
+
+/** Larger pictures are loaded when somebody opens them. */
+const loadedBytesMax = 8_000_000;
+
+/** Pictures that this browser has failed to read. */
+const unreadable = /** @type {Set<string>} */ (new Set());
+
+/** @param {NamedFile} [file] */
+export const isTile = (file) => !!file && isVisual(file) && !unreadable.has(keyOf(file));
+
+/** @param {Item[]} items */
+export const withAlbums = (items) => joinAlbums(items, isTile);
+
+/**
+ * Each part stays a message, with its own menu, reactions and tick.
+ *
+ * @param {Item} album
+ * @param {(part: Item) => HTMLElement} draw
+ */
+export function drawAlbum(album, draw) {
+    const parts = /** @type {Item[]} */ (album.parts);
+    const [{ isMine, isFirst }] = parts;
+    const isOdd = parts.filter(({ file }) => file).length % 2 === 1;
+    const list = make("ol", { class: isOdd && "odd" }, parts.map(draw));
+    const above = list.querySelectorAll(":scope > :first-child > .bubble > :is(.who, .forwarded, .quote)");
+    return make("li", { class: `album ${isMine ? "mine" : ""} ${isFirst ? "first" : ""}` },
+        [...above], list, list.querySelector(".face"));
+}
+
+/**
+ * A file in a message.
+ *
+ * @param {Home} home
+ * @param {Item} item
+ */
+export function drawFile(home, item) {
+    const file = /** @type {NamedFile} */ (item.file);
+    const name = nameOf(file);
+    const problem = make("span", { class: "small problem", role: "alert" });
+    /** @type {Attempt} */
+    const attempt = (act) => {
+        problem.replaceChildren();
+        return act().catch((error) => problem.replaceChildren(explainFile(error)));
+    };
+    if (isTile(file)) return make("div", {}, drawTile(home, item, attempt), problem);
+    const click = () => attempt(() => save(home, file));
+    const kind = kindOf(file);
+    if (kind === "voice" || kind === "sound") return drawSentSound(home, item);
+    return make("div", { class: "file" },
+        make("button", { class: "dot", type: "button", "aria-label": t("Save {name}", { name }), click },
+            icon("download")),
+        make("div", { class: "grow" }, fileLabel(name),
+            (kind === "photo" || isRarePicture(file))
+                && make("span", { class: "small soft note" }, t("This picture cannot be shown here.")),
+            make("span", { class: "small soft num" }, size(file.size)), problem));
+}
+
+/** @param {Home} home @param {Item} item @param {Attempt} attempt */
+function drawTile(home, item, attempt) {
+    const file = /** @type {NamedFile} */ (item.file);
+    const name = nameOf(file);
+    const isVideo = kindOf(file) === "video";
+    const image = make("img", { alt: "", width: 800, height: 600, error: () => image.removeAttribute("src") });
+    if (file.preview) showBlob(image, previewBlob(file.preview));
+    const load = () => loadPicture(home, file).then((blob) => showBlob(image, blob), (error) => {
+        if (!(error instanceof Unreadable)) throw error;
+        unreadable.add(keyOf(file));
+        home.note();
+    });
+    const isLoaded = !isVideo && file.size <= loadedBytesMax;
+    if (isLoaded) void attempt(load);
+    const click = () => attempt(async () => (await import("./gallery.js")).openGallery(home, item.chat, +item.key));
+    const label = isVideo ? t("Play the video {name}", { name }) : t("Open the photo {name}", { name });
+    return make("button", { class: "tile", type: "button", "aria-label": label, click }, image,
+        !isLoaded && !file.preview && fileLabel(name),
+        !isLoaded && make("span", { class: "cue num" }, icon(isVideo ? "play" : "image"), size(file.size)));
+}

@@ -1,0 +1,64 @@
+import { make } from "../../elements/make.js";
+import { Refused } from "../../encryption/refused.js";
+import { safeName } from "../../files/file-name.js";
+import { unknownType } from "../../files/kinds.js";
+import { t } from "../../languages/text.js";
+import { explain, fileName } from "../../wording/words.js";
+
+/** @typedef {import("../home/home.js").Home} Home */
+/** @typedef {import("../../history/body.js").NamedFile} NamedFile */
+
+/** A browser needs some time to begin with saving. */
+const savingMs = 60_000;
+const loadedMax = 60;
+
+/**
+ * The latest pictures, so that a message that is drawn again does not decrypt its own again.
+ *
+ * @type {Map<string, Promise<Blob>>}
+ */
+const loaded = new Map();
+
+/** The file is whole, but the browser can neither show nor play it. */
+export class Unreadable extends Error {}
+
+/** @param {NamedFile} file */
+export const nameOf = (file) => safeName(file.name || fileName(file));
+
+/** @param {NamedFile} file */
+export const keyOf = (file) => `${file.id} ${file.key}`;
+
+/** @param {Uint8Array} preview */
+export const previewBlob = (preview) => new Blob([preview], { type: "image/jpeg" });
+
+/** @param {unknown} error */
+export function explainFile(error) {
+    if (error instanceof Unreadable) return t("This browser cannot open this file. Save it, and try another app.");
+    return error instanceof Refused ? t("This is not the file that its message describes.") : explain(error);
+}
+
+/** @param {Home} home @param {NamedFile} file */
+export function loadPicture(home, file) {
+    const key = keyOf(file);
+    const picture = loaded.get(key) ?? home.client.loadFile(file).then(checkPicture);
+    loaded.set(key, picture);
+    if (loaded.size > loadedMax) loaded.delete(loaded.keys().next().value);
+    // A later attempt may succeed.
+    picture.catch(() => loaded.delete(key));
+    return picture;
+}
+
+/** @param {Blob} blob @returns {Promise<Blob>} */
+export function checkPicture(blob) {
+    const src = URL.createObjectURL(blob);
+    return new Promise((resolve, reject) => {
+        make("img", { src, load: () => resolve(blob), error: () => reject(new Unreadable()) });
+    }).finally(() => URL.revokeObjectURL(src));
+}
+
+/** @param {Home} home @param {NamedFile} file */
+export async function save(home, file) {
+    const address = URL.createObjectURL(new Blob([await home.client.loadFile(file)], { type: unknownType }));
+    make("a", { href: address, download: nameOf(file) }).click();
+    setTimeout(() => URL.revokeObjectURL(address), savingMs);
+}

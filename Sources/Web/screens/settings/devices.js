@@ -1,0 +1,76 @@
+import { drawSteps, scanner } from "../../elements/codes.js";
+import { openForm, toast } from "../../elements/dialogs.js";
+import { icon, make } from "../../elements/make.js";
+import { button, choice, field, section } from "../../elements/parts.js";
+import { isRecoveryCode } from "../../encryption/chain.js";
+import { t, tParts } from "../../languages/text.js";
+import { deviceTitle, fullDate } from "../../wording/words.js";
+import { askPassword, codeInput } from "../login/proof.js";
+
+/** @typedef {import("../home/home.js").Home} Home */
+/** @typedef {{ device: string, name?: string, addedAtMs?: string, current?: boolean }} Device */
+
+/**
+ * The page of the account's devices. The signed chain says who reads; the server only adds names and dates.
+ *
+ * @param {Home} home
+ * @param {() => void} reload
+ */
+export async function devicesPage(home, reload) {
+    /** @type {{ devices: Device[] }} */
+    const { devices } = await home.api.get("devices");
+    const chain = home.client.trust.devices;
+    const reading = chain.map((device) => devices.find((known) => known.device === device) ?? { device });
+    const waiting = devices.filter(({ device }) => !chain.includes(device) && !isRecoveryCode(device));
+    const row = (/** @type {Device} */ device) => drawDevice(home, device, reload);
+    return [
+        section(t("These read your messages"), reading.map(row),
+            t("A device that stays away for a month is removed, so that nothing waits for it for ever.")),
+        waiting.length > 0 && section(t("These wait to be added"), waiting.map(row),
+            t("They can log in as you, so they could begin a new identity in your name. If one is not yours, change "
+            + "your password and remove it.")),
+        make("div", { class: "set" },
+            button([icon("plus", "s"), t("Add a device")], () => addDevice(home), "btn main")),
+    ];
+}
+
+/** @param {Home} home @param {Device} device @param {() => void} reload */
+function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
+    const title = deviceTitle(name);
+    const since = addedAtMs ? t("since {date}", { date: fullDate(Number(addedAtMs)) })
+        : t("The server does not list it. Remove it.");
+    const symbol = /phone|android|ipad/i.test(name) ? "phone" : /roost|terminal/i.test(name) ? "terminal" : "laptop";
+    const click = () => askPassword(home.api, {
+        title: t("Remove {name}?", { name: title }), deed: t("Remove"),
+        text: t("It is logged out for good, and cannot read what is written from now on."),
+        act: (password) => home.client.removeDevice(device, password).then(reload),
+    });
+    return make("div", { class: "row" }, icon(symbol),
+        make("span", { class: "grow" }, current ? t("This browser") : title,
+            make("span", { class: "hint" }, current && name ? `${title} · ${since}` : since)),
+        home.client.trust.newDevices.includes(device) && make("span", { class: "count" }, t("New")),
+        !current && make("button",
+            { class: "text-btn small", "aria-label": t("Remove {name}", { name: title }), click },
+            t("Remove")));
+}
+
+/** @param {Home} home */
+function addDevice(home) {
+    const code = codeInput();
+    let withHistory = true;
+    // A scan only fills in the field: the person reads the warning and decides.
+    const camera = scanner((text) => (code.value = text));
+    openForm({
+        title: t("Add a device"), deed: t("Add this device"), other: camera?.button,
+        content: [
+            drawSteps(tParts("Open {host} on the new device and log in", { host: make("b", {}, location.host) }),
+                [camera ? t("It shows a code. Scan it, or type it here") : t("It shows a code. Type it here")]),
+            camera?.view, field(t("Code of the new device"), code),
+            choice({ text: t("Bring my chats along"), isOn: withHistory, change: (isOn) => (withHistory = isOn) }),
+            make("p", { class: "hint" },
+                t("The new device will read all your messages. Add only one that is in your own "
+                + "hands. Nobody from Roost will ever ask you for this.")),
+        ],
+        save: () => home.client.addDevice(code.value, withHistory).then(() => toast(t("Device added"))),
+    });
+}

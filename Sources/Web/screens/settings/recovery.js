@@ -1,0 +1,154 @@
+import { drawGroups } from "../../elements/codes.js";
+import { openDialog, openForm, toast } from "../../elements/dialogs.js";
+import { icon, make } from "../../elements/make.js";
+import { action, button, choice, field, section } from "../../elements/parts.js";
+import { t, tCount } from "../../languages/text.js";
+import { createCode, setPassword } from "../../recovery/code.js";
+import { adoptCode } from "../../recovery/entries.js";
+import { recover } from "../../recovery/restoring.js";
+import { backupState } from "../../recovery/saving.js";
+import { clock, explain, fullDate, size } from "../../wording/words.js";
+import { askPassword, longCodeInput, passwordField, signOnOf } from "../login/proof.js";
+
+/** @typedef {import("../home/home.js").Home} Home */
+
+/** @param {Home} home @param {() => void} reload */
+export async function recoveryPage(home, reload) {
+    const { api, client } = home;
+    const { code } = client.trust;
+    const hint = t("If you lose all your devices, the code brings back your account, your chats and your photos. "
+        + "The server keeps them encrypted and cannot read them. Disappearing and deleted messages stay out.");
+    const password = (await signOnOf(api)).hasPassword && section(t("Password"),
+        [action({ symbol: "lock", text: t("I have forgotten my password"), act: () => choosePassword(home) })]);
+    const act = () => showNewCode(home, reload);
+    const renew = action({ symbol: "key", text: code ? t("Replace the code") : t("Make a code"), act });
+    if (!code) return [section(t("Recovery code"), [renew], hint), password];
+    const end = () => askPassword(api, {
+        title: t("Turn recovery off?"), deed: t("Turn it off"), act: (proof) => client.removeDevice(code, proof),
+        text: t("Your code stops working, and the server deletes your backup. The chats on your devices stay."),
+    });
+    return [
+        section(t("Recovery code"), [
+            renew,
+            action({ symbol: "trash", text: t("Turn recovery off"), isBad: true, act: end }),
+        ], hint),
+        await drawBackup(home, reload), password,
+    ];
+}
+
+/** @param {Home} home @param {() => void} reload */
+async function drawBackup(home, reload) {
+    const [{ savedAtMs, leftOut, code }, used] = [await backupState(home.client), await home.api.get("me/backup")];
+    const line = (/** @type {string} */ name, /** @type {string} */ value) => make("div", { class: "row" },
+        make("span", { class: "grow" }, name, make("span", { class: "hint" }, value)));
+    const saved = savedAtMs && code === home.client.trust.code
+        ? t("{date}, {time}", { date: fullDate(savedAtMs), time: clock(savedAtMs) }) : t("Nothing yet");
+    return section(t("Backup"), [
+        line(t("Last change saved"), saved),
+        line(t("Room on the server"), t("{used} of {all}", { used: size(used.bytes), all: size(used.bytesMax) })),
+        action({ symbol: "again", text: t("Back up now"), act: () => save(home, reload) }),
+    ], leftOut.length === 0 ? t("Roost saves by itself while it is open.")
+        : tCount(leftOut.length, "{count} file is not in the backup: it had expired, or there was no room.",
+            "{count} files are not in the backup: they had expired, or there was no room."));
+}
+
+/** @param {Home} home @param {() => void} reload */
+const save = (home, reload) =>
+    home.backups.save().then(() => t("Your chats are saved"), explain).then(toast).then(reload);
+
+/**
+ * The code counts only after the person has kept it, so closing the window loses nothing.
+ *
+ * @param {Home} home
+ * @param {() => void} reload
+ */
+async function showNewCode(home, reload) {
+    const code = await createCode();
+    const shown = code.replace(/.{4}(?=.)/g, "$& ");
+    const status = make("p", { class: "hint", role: "status" });
+    const copy = async () => {
+        status.textContent = await navigator.clipboard.writeText(shown).then(() => t("Copied"), explain);
+    };
+    const download = () => {
+        const href = URL.createObjectURL(new Blob([`${shown}\n`], { type: "text/plain" }));
+        make("a", { href, download: `roost-recovery-${home.user}.txt` }).click();
+        setTimeout(() => URL.revokeObjectURL(href), 60_000);
+    };
+    await askPassword(home.api, {
+        title: t("Your recovery code"), deed: t("Use this code"), isBad: false,
+        text: t("Keep it away from this device. Roost shows it once, and whoever has it can read your chats."),
+        more: [
+            drawGroups(code, 4),
+            make("div", { class: "btns" }, button([icon("copy", "s"), t("Copy")], copy),
+                button([icon("download", "s"), t("Save")], download)),
+            status,
+            home.client.trust.code && make("p", { class: "hint" },
+                t("Your old code stops working. Open Roost on your other devices, so that they save "
+                    + "their chats again.")),
+            make("label", { class: "row" }, make("input", { type: "checkbox", id: "kept", required: true }),
+                make("span", {}, t("I have written it down or saved it"))),
+        ],
+        act: async (password) => {
+            await adoptCode(home, code, password);
+            await save(home, reload);
+        },
+    });
+}
+
+/** @param {Home} home */
+function choosePassword({ api, client }) {
+    const next = passwordField(t("New password"), "password", "new-password");
+    openForm({
+        title: t("Choose a new password"), deed: t("Set the password"),
+        content: [next.element, client.trust.code && make("p", { class: "hint" },
+            t("For three days you can then neither change your recovery code nor delete your account."))],
+        save: async () => {
+            await setPassword(api, (await client.forBackup()).own, next.value());
+            toast(t("Password changed"));
+        },
+    });
+}
+
+/** @param {Home} home Of a device that is logged in, and not linked. */
+export function askForCode(home, typed = "") {
+    const code = longCodeInput();
+    code.value = typed;
+    const choices = { removesOthers: true, skipsDamage: false };
+    const option = (/** @type {keyof choices} */ name, /** @type {string} */ text, hint = "") =>
+        choice({ text, hint, isOn: choices[name], change: (isOn) => Object.assign(choices, { [name]: isOn }) });
+    const rest = option("skipsDamage", t("Bring back what is left"));
+    rest.hidden = true;
+    const status = make("p", { class: "hint", role: "status" });
+    openForm({
+        title: t("Bring back your chats"), deed: t("Bring them back"),
+        content: [
+            field(t("Recovery code"), /** @type {any} */ (code)),
+            option("removesOthers", t("Log out my other devices"),
+                t("Otherwise a lost one goes on getting your messages.")),
+            rest, status,
+        ],
+        save: async () => {
+            status.textContent = t("Loading your chats…");
+            try {
+                tellResult(await recover(home, code.value, choices));
+            } catch (error) {
+                if (/** @type {any} */ (error).code === "BACKUP_DAMAGED") rest.hidden = false;
+                status.textContent = "";
+                throw error;
+            }
+        },
+    });
+    if (!typed) code.focus();
+}
+
+/** @param {{ savedAtMs?: number, count: number }} result */
+function tellResult({ savedAtMs, count }) {
+    const lines = savedAtMs ? [
+        tCount(count, "{count} message is back.", "{count} messages are back."),
+        t("The backup is from {date}, {time}. If you chatted much later, the server has given you an older one.",
+            { date: fullDate(savedAtMs), time: clock(savedAtMs) }),
+    ] : [t("The server has no usable backup of your chats. Tell the people who run it.")];
+    lines.push(t("Messages that came meanwhile appear as soon as their senders are online."));
+    const dialog = openDialog(t("Your account is back"), ...lines.map((line) => make("p", { class: "soft" }, line)),
+        make("div", { class: "btns" }, button(t("Done"), () => dialog.close(), "btn main")));
+}

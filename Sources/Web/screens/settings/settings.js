@@ -1,0 +1,67 @@
+import { ask } from "../../elements/dialogs.js";
+import { fill, icon, make } from "../../elements/make.js";
+import { head } from "../../elements/parts.js";
+import { t } from "../../languages/text.js";
+import { go, pathTo, route } from "../../wording/route.js";
+import { Pane } from "../pane.js";
+import { chooseLanguage } from "./language.js";
+
+/** The pages of settings. `settings-page.js` has their content. */
+export const pages = [
+    { name: "profile", title: t("Profile"), symbol: "user" },
+    { name: "privacy", title: t("Privacy"), symbol: "eye" },
+    { name: "devices", title: t("Devices"), symbol: "laptop" },
+    { name: "recovery", title: t("Recovery"), symbol: "key" },
+    { name: "notifications", title: t("Notifications"), symbol: "bell" },
+    { name: "storage", title: t("Storage"), symbol: "store" },
+    { name: "blocked", title: t("Blocked people"), symbol: "block" },
+    { name: "invite", title: t("Invite somebody"), symbol: "invite" },
+];
+
+/** The list of settings. */
+export class Settings extends Pane {
+    #links = pages.map(({ name, title, symbol }) => make("a", { class: "row", href: pathTo("settings", name) },
+        icon(symbol), make("span", { class: "grow" }, title)));
+
+    begin() {
+        const language = make("button", { class: "row", type: "button", click: chooseLanguage },
+            icon("globe"), make("span", { class: "grow" }, t("Language")));
+        const leave = make("button", { class: "row", type: "button", click: () => this.#leave() },
+            icon("leave", "flip"), make("span", { class: "grow" }, t("Log out")));
+        fill(this, { class: "pane list", role: "navigation", "aria-label": t("Settings") },
+            head(t("Settings"), { href: "#/", label: t("Back to chats") }), this.alert,
+            make("div", { class: "scroll", tabindex: -1 },
+                make("ul", { class: "rows" }, [...this.#links, language, leave].map((row) => make("li", {}, row)))),
+            make("p", { class: "hint foot-note" },
+                t("You are {user} at {server}.", { user: this.home.user, server: location.host })));
+        this.listen(window, "hashchange", () => this.draw());
+    }
+
+    draw() {
+        const [, open = "profile"] = route();
+        for (const link of this.#links) {
+            link.parentElement?.toggleAttribute("hidden", link.hash === "#/settings/invite" && !this.home.mayInvite);
+            if (link.hash === pathTo("settings", open)) link.setAttribute("aria-current", "page");
+            else link.removeAttribute("aria-current");
+        }
+    }
+
+    async #leave() {
+        const answer = await ask(this.home.client.trust.devices.length > 1 ? {
+            title: t("Log out of this browser?"),
+            text: t("Your messages are deleted here. They stay on your other devices."),
+            keep: t("Stay"), choices: [{ value: "leave", text: t("Log out"), isBad: true }],
+        } : {
+            title: t("Log out of your only device?"), keep: t("Stay"),
+            text: this.home.client.trust.code
+                ? t("Your messages are deleted here. You need your recovery code to get them back.")
+                : t("Your messages are deleted for good. At your next login you begin with a new identity, and your "
+                + "contacts are told. To keep your identity, stay logged in or add another device first."),
+            choices: [{ value: "add", text: t("Add a device") }, { value: "leave", text: t("Log out"), isBad: true }],
+        });
+        if (answer === "add") go("settings", "devices");
+        if (answer === "leave") await this.attempt(() => this.home.logOut());
+    }
+}
+
+customElements.define("roost-settings", Settings);

@@ -1,0 +1,449 @@
+import { Refusal } from "../api/api.js";
+import { write } from "../device/drafts.js";
+import { fetchGroup, fetchKeys } from "../device/fetching.js";
+import { agreeToGroup } from "../device/groups.js";
+import { agreeToPerson, verifiedMarks } from "../device/keys.js";
+import { firstEntry, retire } from "../device/own-keys.js";
+import { preview } from "../device/receiving.js";
+import { forBackup, takeRecovery } from "../device/recovery.js";
+import { reporting } from "../device/reports.js";
+import { groupKeysForNewDevice } from "../device/sender-keys.js";
+import { groupOf, isGroup, minute } from "../device/state.js";
+import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
+import { headAfterAdding, isRecoveryCode, isSameDevice, makeEntry } from "../encryption/chain.js";
+import { createLinkCode, linkAnswer, linkRequest, readLinkCode } from "../encryption/linking.js";
+import { signInvitation, signMembers } from "../encryption/members.js";
+import { safetyNumber } from "../encryption/safety-number.js";
+import { entryOf } from "../history/entry.js";
+import { readFrame } from "../protocol/frames.js";
+
+/** @typedef {import("../device/state.js").State} State */
+
+/** How often a change is signed, if others change the same chain or group meanwhile. */
+const triesMax = 5;
+const addedMax = 32;
+const linkLifetimeMs = 10 * minute;
+
+/** @param {unknown} error @param {number} attempt */
+function passOnUnlessChanged(error, attempt) {
+    if (!(error instanceof Refusal && error.code === "CHANGED_MEANWHILE" && attempt < triesMax)) throw error;
+}
+
+/** @param {unknown} error Only a failure that may pass is worth another attempt. */
+function passOnUnlessFinal(error) {
+    const passing = ["OFFLINE", "UNAVAILABLE", "OVERLOADED", "RATE_LIMITED"];
+    if (!(error instanceof Refusal) || passing.includes(error.code)) throw error;
+}
+
+/** @param {State} state @param {bigint} device @param {import("../encryption/content.js").Content} content */
+function writeToNew(state, device, content) {
+    const { user, nowMs } = state;
+    write(state, user, content, { only: [{ user, device }], waitsUntilMs: nowMs + linkLifetimeMs });
+}
+
+/**
+ * What a person does with keys and waits for. It runs in the tab that has the connection. After an interruption the
+ * person can do the same again.
+ */
+export class Commands {
+    #connection;
+    #api;
+    /** The identities whose safety numbers were shown. The server could swap one while the person compares. */
+    #shown = /** @type {Map<string, string>} */ (new Map());
+
+    /** @param {import("./connection.js").Connection} connection @param {import("../api/api.js").Api} api */
+    constructor(connection, api) {
+        this.#connection = connection;
+        this.#api = api;
+    }
+
+    /** Resolves when the backlog is decrypted and saved. */
+    async catchUp() {
+        await this.#connection.until(({ link }) => link.drainedAtMs);
+    }
+
+    /** Resolves when no `ack` waits for a report. The nodes push again for what is not acknowledged. */
+    async finishReports() {
+        await this.#connection.until((state) => reporting(state).every((to) => state.link.full.has(to)));
+    }
+
+    /**
+     * Returns the code that this new device shows. It is the same one as long as that is valid. A device can be added
+     * only once: if that was not confirmed with its code, it logs out.
+     */
+    async startLinking() {
+        const own = await this.#own();
+        const isAdded = (await this.#chain(own.user)).devices.has(own.device);
+        const { code, endsAtMs } = await this.#do((state) => {
+            const { linking: known, standing } = state.self;
+            if (known && standing !== "forged" && state.nowMs < known.endsAtMs) return known;
+            const linking = { code: createLinkCode(state.random), endsAtMs: state.nowMs + linkLifetimeMs };
+            if (!isAdded) state.changeSelf({ linking });
+            else if (!state.isListed) retire(state, "the linking has failed: log in again");
+            return linking;
+        });
+        if (isAdded) return { code, endsAtMs };
+        const request = toBase64(await linkRequest(code, own.user, own.device, own.keys));
+        await this.#api.put("me/link", { keys: toBase64(join(own.keys.sign, own.keys.agree)), request });
+        return { code, endsAtMs };
+    }
+
+    /**
+     * Adds the device that shows this code. Warn the person first: it will read all messages.
+     *
+     * @param {string} typed
+     * @returns {Promise<string>} The id of the device.
+     */
+    async addDevice(typed) {
+        let code;
+        try {
+            code = readLinkCode(typed);
+        } catch {
+            throw new Refusal("BAD_CODE", "a code has 20 characters: letters, and the digits 2 to 7");
+        }
+        const link = await this.#api.get("me/link");
+        const [device, bytes] = [BigInt(link.device), fromBase64(link.keys, 64)];
+        const keys = { sign: bytes.slice(0, 32), agree: bytes.slice(32) };
+        const { user } = await this.#own();
+        if (!isSame(fromBase64(link.request), await linkRequest(code, user, device, keys))) {
+            throw new Refusal("WRONG_CODE", "the new device shows another code: compare it again");
+        }
+        await this.#removeLoggedOut();
+        const groupKeys = await this.#do(groupKeysForNewDevice);
+        const head = headAfterAdding(await this.#changeChain(device, keys), device);
+        await this.#do((state) => {
+            state.changeSelf({ newDevices: state.self.newDevices.filter((other) => other !== link.device) });
+            for (const content of [...groupKeys, ...verifiedMarks(state)]) writeToNew(state, device, content);
+        });
+        const answer = toBase64(await linkAnswer(code, /** @type {Uint8Array} */ (head)));
+        await this.#api.put("me/link", { device: link.device, answer });
+        return link.device;
+    }
+
+    /** @param {string} device One that was just added. @param {import("../history/body.js").NamedFile} file */
+    sendHistory(device, { id, key, size }) {
+        return this.#do((state) => writeToNew(state, BigInt(device), { type: "history", id, key, size: BigInt(size) }));
+    }
+
+    /** @param {string} id @param {string} password */
+    async removeDevice(id, password) {
+        const chain = await this.#changeChain(BigInt(id), undefined, password);
+        // A device that was never linked is not in the chain.
+        if (!chain.removed.has(BigInt(id))) await this.#api.delete(`devices/${id}`, { password });
+    }
+
+    /**
+     * Begins a new chain on a device that cannot be linked. This removes all other devices.
+     *
+     * @param {string} password
+     */
+    async newIdentity(password) {
+        if (await this.#do((state) => state.isListed)) throw new Refusal("BAD_KEYS", "this device is already linked");
+        await this.#api.post("me/identity", { password, entry: toBase64(await this.#do(firstEntry)) });
+        await this.#chain((await this.#own()).user);
+    }
+
+    /** The last device stays in the chain, so the next login needs a new identity. */
+    async logOut() {
+        const own = await this.#own();
+        const chain = await this.#chain(own.user);
+        if (chain.devices.size > 1 && chain.devices.has(own.device)) await this.#append(chain, own.device);
+        else await this.#api.delete("sessions");
+    }
+
+    /** The person has looked at the new devices of the account. */
+    knowDevices() {
+        return this.#do((state) => state.changeSelf({ newDevices: state.self.newDevices.filter(isRecoveryCode) }));
+    }
+
+    /** The person knows of the account's recovery code. */
+    knowCode() {
+        return this.#do((state) =>
+            state.changeSelf({ newDevices: state.self.newDevices.filter((id) => !isRecoveryCode(id)) }));
+    }
+
+    /** The chain of this account after a new request. */
+    async ownChain() {
+        return this.#chain((await this.#own()).user);
+    }
+
+    forBackup() {
+        return this.#do(forBackup);
+    }
+
+    /** @param {Parameters<typeof takeRecovery>[1]} recovery */
+    takeRecovery(recovery) {
+        return this.#do((state) => takeRecovery(state, recovery));
+    }
+
+    /** @param {string} user */
+    async safetyNumber(user) {
+        // Two people can compare their numbers without a network.
+        const isFetched = await this.#do(({ link, contacts }) => link.isOnline || !contacts.get(user));
+        const other = await (isFetched ? this.#chain(user) : this.#do((state) => state.chain(user)));
+        const own = await this.#do((state) => state.chain(state.user));
+        const announced = await this.#do((state) => state.people.get(user)?.newIdentity);
+        const identity = announced ? fromBase64(announced, 32) : other.heads[1];
+        if (!own.heads[1] || !identity) throw new Refusal("NO_KEYS", `${user} has no keys yet`);
+        this.#shown.set(user, toBase64(identity));
+        return safetyNumber(own.heads[1], identity);
+    }
+
+    /**
+     * The number that was shown last is the right one, or the person takes that back.
+     *
+     * @param {string} user
+     */
+    async verify(user, isVerified = true) {
+        const verified = isVerified ? this.#shown.get(user) : undefined;
+        const isDone = await this.#do(async (state) => {
+            const { newIdentity } = state.people.get(user) ?? {};
+            const known = (await state.chain(user)).heads[1];
+            if (isVerified && (!verified || verified !== (newIdentity ?? (known ? toBase64(known) : verified)))) {
+                return false;
+            }
+            if (newIdentity && isVerified) agreeToPerson(state, user);
+            // A number that differs is no reason to send the messages that wait.
+            if (isVerified || !newIdentity) state.people.change(user, { verified });
+            return true;
+        });
+        if (!isDone) throw new Refusal("CHANGED_MEANWHILE", "the safety number may have changed: compare it again");
+    }
+
+    /**
+     * The person wants to write in a conversation in spite of a warning.
+     *
+     * @param {string} chat
+     */
+    agree(chat) {
+        return this.#do((state) => (isGroup(chat) ? agreeToGroup : agreeToPerson)(state, chat));
+    }
+
+    /**
+     * Takes a message back. False if it may have left this browser.
+     *
+     * @param {number} id
+     */
+    withdraw(id) {
+        return this.#do((state) => {
+            const draft = state.drafts.get(id);
+            if (!draft || draft.posted) return false;
+            state.drafts.delete(id);
+            state.updates.push({ type: "withdrawn", id });
+            return true;
+        });
+    }
+
+    /** @param {string} name A person or a group. */
+    async acceptRequest(name) {
+        if (!isGroup(name)) await this.#do((state) => state.people.change(name, { isAccepted: true }));
+        return this.#api.put(`requests/${name}`);
+    }
+
+    /** @param {string} from @returns {Promise<import("../history/entry.js").Entry[]>} */
+    async previewRequest(from) {
+        const [{ first }] = await Promise.all([this.#api.get(`requests/${from}`), this.#chain(from)]);
+        const frames = first.map((/** @type {object} */ frame) => readFrame(JSON.stringify(frame)).message);
+        return this.#do(async (state) => (await preview(state, from, frames))
+            .filter(({ content }) => ["text", "file", "waiting", "unknown"].includes(content.type))
+            .map((message, key) => ({ ...entryOf(message, state.user, state.nowMs), key })));
+    }
+
+    /** @param {string} name @param {string[]} members */
+    async createGroup(name, members) {
+        const created = await this.#api.post("groups", { name, members: [] });
+        try {
+            return { ...created, ...(await this.addMembers(created.group, members)) };
+        } catch (error) {
+            // The person corrects the names and tries again: no empty group must be left.
+            const isMistyped = error instanceof Refusal && ["UNKNOWN_USER", "BAD_USER_NAME"].includes(error.code);
+            if (isMistyped) await this.#api.post(`groups/${created.group}/dissolve`);
+            throw error;
+        }
+    }
+
+    /** @param {string} group @param {string[]} names @returns {Promise<any>} The group, with everybody `invited`. */
+    async addMembers(group, names) {
+        const rest = new Set(names);
+        const invited = [];
+        let answer;
+        while (rest.size > 0) {
+            const added = [...rest].slice(0, addedMax);
+            answer = await this.#changeGroup(group, "members", added);
+            // If some were invited, nobody was added.
+            const invitedNow = new Set(answer.invited);
+            const asked = added.filter((user) => invitedNow.has(user));
+            invited.push(...asked);
+            for (const user of asked.length > 0 ? asked : added) rest.delete(user);
+        }
+        // The next message is for the new members too.
+        if (answer) await this.#list(group, Number(answer.version));
+        return { ...answer, invited };
+    }
+
+    /** @param {string} group @returns {Promise<{ secret: string, version: number }>} */
+    openLink(group) {
+        return this.#changeGroup(group, "link", []);
+    }
+
+    /**
+     * Resolves when this device encrypts without the member. The server's answer alone does not promise that.
+     *
+     * @param {string} group
+     * @param {string} user Somebody else.
+     */
+    async removeMember(group, user) {
+        const answer = await this.#api.delete(`groups/${group}/members/${user}`);
+        await this.#connection.until((state) => !groupOf(state, group)?.members.members.includes(user));
+        return answer;
+    }
+
+    /** @param {string} group */
+    async closeLink(group) {
+        await this.#api.delete(`groups/${group}/link`);
+        await this.#connection.until((state) => !groupOf(state, group)?.members.openLink);
+    }
+
+    /** @param {string} group @param {string} secret */
+    async joinGroup(group, secret) {
+        const answer = await this.#api.post(`groups/${group}/join`, { secret });
+        // The person has chosen to come back, so there is nothing to ask.
+        await this.#list(group, Number(answer.version)).then(() => this.agree(group), () => {});
+        return answer;
+    }
+
+    /** The person has read that the server was restored. */
+    knowRestore() {
+        return this.#do((state) => state.changeSelf({ isRestoreNew: false }));
+    }
+
+    /** As an admin, repeats the removals that a restore has undone. It adds nobody: a server can claim a restore. */
+    async repairGroups() {
+        for (const [group, { repair }] of await this.#do((state) => state.groups.entries)) {
+            if (!repair) continue;
+            await this.#repair(group, repair).catch(passOnUnlessFinal);
+            await this.#do((state) => state.groups.change(group, { repair: undefined }));
+        }
+    }
+
+    /** @param {string} group @param {NonNullable<import("../device/state.js").Group["repair"]>} repair */
+    async #repair(group, { known, version }) {
+        const own = await this.#own();
+        /** @type {{ members: { user: string, admin: boolean, since: string }[], version: string, hasLink: boolean }} */
+        const shown = await this.#api.get(`groups/${group}`);
+        const isAdmin = shown.members.some(({ user, admin }) => admin && user === own.user);
+        if (!isAdmin) return;
+        // In a later version the link may be a new one.
+        if (Number(shown.version) === version && shown.hasLink && !known.openLink) await this.closeLink(group);
+        for (const { user, since } of shown.members) {
+            if (Number(since) === version && !known.members.includes(user)) {
+                await this.removeMember(group, user).catch(passOnUnlessFinal);
+            }
+        }
+        await this.#list(group, Number((await this.#api.get(`groups/${group}`)).version));
+        await this.#do((state) => {
+            const list = groupOf(state, group)?.members;
+            const letsNobodyIn = list?.members.every((user) => known.members.includes(user));
+            if (!letsNobodyIn || (list?.openLink && !known.openLink)) return;
+            agreeToGroup(state, group);
+            // The view in this message confirms the list to the others.
+            write(state, group, { type: "answer" });
+        });
+    }
+
+    /** @template T @param {(state: State) => T | Promise<T>} act */
+    #do(act) {
+        return this.#connection.ask(({ state }) => act(state));
+    }
+
+    #own() {
+        return this.#do(({ own }) => own);
+    }
+
+    /**
+     * The chain of an account after a new request.
+     *
+     * @param {string} user
+     */
+    async #chain(user) {
+        await this.#connection.until(({ link }) => link.isOnline);
+        await this.#do((state) => fetchKeys(state, user));
+        await this.#connection.until(({ link }) => !link.fetching.has(user));
+        return this.#do((state) => state.chain(user));
+    }
+
+    /** The nodes cannot sign, so a device that a login has replaced keeps its place in the chain until this runs. */
+    async #removeLoggedOut() {
+        const own = await this.#own();
+        const chain = await this.#chain(own.user);
+        /** @type {{ devices: { device: string }[] }} */
+        const { devices } = await this.#api.get("devices");
+        for (const id of chain.devices.keys()) {
+            if (isRecoveryCode(id)) continue;
+            if (id !== own.device && !devices.some(({ device }) => device === `${id}`)) await this.#changeChain(id);
+        }
+    }
+
+    /**
+     * Adds a device if there are keys, else removes it. Returns the chain with the change.
+     *
+     * @param {bigint} device
+     * @param {import("../encryption/device.js").DeviceKeys} [keys]
+     * @param {string} [password]
+     */
+    async #changeChain(device, keys, password) {
+        for (let attempt = 0; attempt <= triesMax; attempt++) {
+            const chain = await this.#chain((await this.#own()).user);
+            const listed = chain.devices.get(device);
+            if (keys ? listed && isSameDevice(listed, keys) : !listed) return chain;
+            await this.#append(chain, device, keys, password).catch((error) => passOnUnlessChanged(error, attempt));
+        }
+        throw new Refusal("UNAVAILABLE", "the server does not show the change: try again");
+    }
+
+    /**
+     * @param {import("../encryption/chain.js").Chain} chain
+     * @param {bigint} device
+     * @param {import("../encryption/device.js").DeviceKeys} [keys]
+     * @param {string} [password]
+     */
+    async #append(chain, device, keys, password) {
+        const entry = await makeEntry(chain, await this.#own(), device, keys);
+        await this.#api.put(`me/keys/${chain.entries.length}`, { entries: [toBase64(entry)], password });
+    }
+
+    /**
+     * Waits until the member list has at least this version.
+     *
+     * @param {string} group
+     * @param {number} version
+     */
+    async #list(group, version) {
+        await this.catchUp();
+        await this.#do((state) => groupOf(state, group) ?? fetchGroup(state, group));
+        return this.#connection.until((state) => {
+            const members = groupOf(state, group)?.members;
+            return members && members.version >= version ? members : undefined;
+        });
+    }
+
+    /** @param {string} group @param {"members" | "link"} resource @param {string[]} added */
+    async #changeGroup(group, resource, added) {
+        const own = await this.#own();
+        for (let attempt = 0, version = 0; ; attempt++) {
+            const { members, openLink, agreed, ...list } = await this.#list(group, version);
+            if (!agreed) throw new Refusal("MEMBERS_UNCONFIRMED", "look at the members and agree to them first");
+            version = list.version + 1;
+            const isLink = resource === "link";
+            const signature = await signMembers(own, group, version, openLink || isLink, [...members, ...added]);
+            const invitations = await Promise.all(added.map((user) => signInvitation(own, group, version, user)));
+            const people = isLink ? {} : { members: added, invitations: invitations.map(toBase64) };
+            const change = { version: `${version}`, signature: toBase64(signature), ...people };
+            try {
+                return { version, ...await this.#api.post(`groups/${group}/${resource}`, change) };
+            } catch (error) {
+                passOnUnlessChanged(error, attempt);
+            }
+        }
+    }
+}
