@@ -1,6 +1,7 @@
 // The modules of the browser client form layers. This test reads files, so it runs only in Node.
 
 import { readFileSync } from "node:fs";
+import { currentTable, tablePath } from "./embed.js";
 import { root, sourceFiles } from "./source-files.js";
 import { holds, same, test } from "./suite.js";
 
@@ -78,4 +79,8 @@ test("the check of the order finds an import from above, a type of the screens, 
 test("no folder imports from one above it, and none from the screens", () => {
     const breaches = modules.flatMap(({ path, bytes }) => breachesOf(path, `${bytes}`));
     same(breaches, [], "Move what both sides need to a lower folder. The imports");
+});
+
+test("the program contains every file of the client", () => {
+    holds(readFileSync(tablePath, "utf8") === currentTable(), "Run node Tests/web/embed.js");
 });

@@ -22,7 +22,7 @@ import Testing
             var tags: Set<String> = []
             for path in paths {
                 let reply = try await server.ask("HEAD", path == "index.html" ? "/" : "/\(path)")
-                #expect(reply.status == 200, "add \(path) to Sources/Server/Shells/CWebFiles/web_files.c")
+                #expect(reply.status == 200, "\(path) is missing: run node Tests/web/embed.js")
                 #expect(reply.header("Content-Type") != "application/octet-stream", "\(path) has an unknown type")
                 tags.insert(try #require(reply.header("ETag")))
             }
