@@ -34,7 +34,7 @@ final class ReadToken: Sendable {
     }
 
     private static let fileName: String = "read-token"
-    private static let topic: String = "readToken"
+    private static let topic = Topic<Void, Bool>("readToken", .nothing, .flag(no: []))
     /// A node that has missed a change learns of it within this time.
     private static let pause: Duration = .seconds(10)
     private static let retryPause: Duration = .seconds(2)
@@ -60,16 +60,14 @@ final class ReadToken: Sendable {
     func start(
         _ router: Router<ResourceContext>, registers: ShardRegisters, questions: NodeQuestions
     ) -> Task<Void, any Error> {
-        questions.answer(Self.topic) { [self] _ in
-            await refresh(from: registers) ? [1] : []
-        }
+        questions.answer(Self.topic) { [self] in await refresh(from: registers) }
         router.post("/admin/v1/read-token") { [self] request, context -> Response in
             let wish = try await RoostTransport.RequestBody.decode(
                 Wish.self, request, context, empty: Wish(replace: nil))
             guard let members = await registers.control.record()?.members else { return AdminResources.refuse(.noRing) }
             let token: String = try await decide(replaces: wish.replace == true, in: registers)
-            let answers = await questions.ask(all: members.map(\.id), Self.topic)
-            let unreached: [String] = members.filter { answers[$0.id] != .answered([1]) }.map(\.name)
+            let answers = await questions.ask(all: members.map(\.id), Self.topic, ())
+            let unreached: [String] = members.filter { answers[$0.id]?.answer != true }.map(\.name)
             return AdminResources.json(ReadTokenAnswer(token: token, unreached: unreached.sorted()))
         }
         return Task {

@@ -1,4 +1,3 @@
-import Foundation
 import HTTPTypes
 import Hummingbird
 import RoostControl
@@ -9,7 +8,7 @@ import RoostTransport
 
 /// The admin resources that drain any node of the cluster.
 struct DrainResources: Sendable {
-    /// What one node asks of another. The answer is always a `DrainReport`.
+    /// What one node asks of another.
     private enum Order: Codable, Sendable {
         case report
         case begin(pace: DrainPace)
@@ -23,20 +22,22 @@ struct DrainResources: Sendable {
         let force: Bool?
     }
 
-    private static let topic: String = "drain"
+    private static let topic = Topic<Order, DrainReport>("drain", .json, .json)
+    private static let unreadable = AdminRefusal(
+        .serviceUnavailable, "OUTCOME_UNKNOWN", "cannot read a node's answer: ask one of the newest release")
 
     let drain: ClientDrain
     let control: ControlShell
     let questions: NodeQuestions
 
     func add(to router: Router<ResourceContext>) {
-        questions.answer(DrainResources.topic) { [drain] bytes in
-            switch try JSONDecoder().decode(Order.self, from: Data(bytes)) {
+        questions.answer(DrainResources.topic) { [drain] order in
+            switch order {
             case .report: break
             case .begin(let pace): try await drain.begin(pace)
             case .end: drain.end()
             }
-            return Array(try JSONEncoder().encode(drain.report))
+            return drain.report
         }
         router.get("/admin/v1/drain") { request, _ in
             await AdminResources.answer { () async throws(AdminRefusal) in
@@ -89,38 +90,23 @@ struct DrainResources: Sendable {
         NodeID
     > {
         var drained: Set<NodeID> = []
-        for (id, answer) in await questions.ask(all: nodes, topic, encode(.report)) {
-            if case .answered(let bytes) = answer, try !decode(bytes).isOpen { drained.insert(id) }
+        for (id, reply) in await questions.ask(all: nodes, topic, .report) {
+            if case .unreadable = reply { throw unreadable }
+            if reply.answer?.isOpen == false { drained.insert(id) }
         }
         return drained
     }
 
     private func send(_ order: Order, to node: Target) async throws(AdminRefusal) -> DrainReport {
-        switch await questions.ask(node.id, DrainResources.topic, DrainResources.encode(order)) {
-        case .answered(let bytes): return try DrainResources.decode(bytes)
+        switch await questions.ask(node.id, DrainResources.topic, order) {
+        case .answered(let report): return report
+        case .unreadable: throw DrainResources.unreadable
         case .unsupported: throw node.olderRelease
         case .silent:
             if case .report = order { throw node.silence }
             throw AdminRefusal(
                 .serviceUnavailable, "OUTCOME_UNKNOWN",
                 "\(node.name) has not answered, but may have obeyed: try again. A restart ends any drain")
-        }
-    }
-
-    private static func encode(_ order: Order) -> [UInt8] {
-        do {
-            return Array(try JSONEncoder().encode(order))
-        } catch {
-            preconditionFailure("whole numbers were not encodable as JSON: \(error)")
-        }
-    }
-
-    private static func decode(_ bytes: [UInt8]) throws(AdminRefusal) -> DrainReport {
-        do {
-            return try JSONDecoder().decode(DrainReport.self, from: Data(bytes))
-        } catch {
-            throw AdminRefusal(
-                .serviceUnavailable, "OUTCOME_UNKNOWN", "cannot read a node's answer: ask one of the newest release")
         }
     }
 

@@ -1,4 +1,3 @@
-import Foundation
 import HTTPTypes
 import NIOCore
 import RoostCore
@@ -11,21 +10,9 @@ import Synchronization
 /// A question has the ids of both clusters, a topic and a body. An answer has a flag for success, and then a body or a
 /// refusal. This layout never changes, so that any two releases can say why they do not fit.
 final class RegionCalls: Sendable {
-    /// A kind of question, with its types in JSON. Fields are only added, as optionals.
-    struct Topic<Question: Codable & Sendable, Answer: Codable & Sendable>: Sendable {
-        let name: String
-        var timeout: TimeAmount = .seconds(5)
-    }
-
-    /// A question or an answer without content.
-    struct Empty: Codable, Sendable {}
-
-    typealias Handler = @Sendable ([UInt8]) async throws -> [UInt8]
-
     private struct State {
         var own: ClusterID = RegionCalls.anyCluster
         var regions: [Region] = []
-        var handlers: [String: Handler] = [:]
         /// The seed to ask first, modulo their number.
         var turns: [ClusterID: Int] = [:]
     }
@@ -35,6 +22,7 @@ final class RegionCalls: Sendable {
 
     private let pool: RegionCallPool
     private let firstTurn: Int = .random(in: 0..<1 << 16)
+    private let handlers = TopicHandlers()
     private let state = Mutex(State())
 
     init(tls: PeerTLS?, loop: any EventLoop) { pool = RegionCallPool(tls: tls, loop: loop) }
@@ -52,15 +40,10 @@ final class RegionCalls: Sendable {
 
     // MARK: Answering
 
-    func answer(_ topic: String, with handler: @escaping Handler) { state.withLock { $0.handlers[topic] = handler } }
-
     func answer<Question, Answer>(
         _ topic: Topic<Question, Answer>, with handler: @escaping @Sendable (Question) async throws -> Answer
     ) {
-        answer(topic.name) { body in
-            Array(
-                try JSONEncoder().encode(try await handler(try JSONDecoder().decode(Question.self, from: Data(body)))))
-        }
+        handlers.add(topic, handler)
     }
 
     func reply(to question: [UInt8]) async -> [UInt8] {
@@ -82,26 +65,34 @@ final class RegionCalls: Sendable {
         var reader = ByteReader(question)
         let (caller, callee): (ClusterID, ClusterID) = (try reader.readUniqueID(), try reader.readUniqueID())
         let topic: String = try reader.readText(limit: Self.textBytesMax)
-        let (regions, handler): ([Region], Handler?) = state.withLock { ($0.regions, $0.handlers[topic]) }
         guard callee.isZero || callee == own else { throw AdminRefusal.retry("its address leads to another cluster") }
-        if let region = regions.first(where: { $0.id == caller && $0.isRetired }) {
+        if let region = state.withLock({ $0.regions }).first(where: { $0.id == caller && $0.isRetired }) {
             throw AdminRefusal(RegionPlan.Refusal.retired(region.name))
         }
-        guard let handler else { throw AdminRefusal.retry("its node is still starting, or has an older release") }
+        guard let handler = handlers[topic] else { throw AdminRefusal.retry("its node is still starting, or has an older release") }
         return try await handler(try reader.readRaw(reader.left))
     }
 
     // MARK: Asking
 
+    /// Asks one seed after the other, or this node for its own region. Throws an ``AdminRefusal``.
+    @discardableResult
     func ask<Question, Answer>(_ region: Region, _ topic: Topic<Question, Answer>, _ question: Question) async throws
         -> Answer
     {
-        let body = try await ask(region, topic.name, Array(try JSONEncoder().encode(question)), within: topic.timeout)
-        return try JSONDecoder().decode(Answer.self, from: Data(body))
+        try topic.answer.decode(try await ask(region, topic.name, topic.question.encode(question), within: topic.timeout))
     }
 
-    /// Asks one seed after the other, or this node for its own region. Throws an ``AdminRefusal``.
-    func ask(_ region: Region, _ topic: String, _ body: [UInt8], within time: TimeAmount) async throws -> [UInt8] {
+    /// Asks one node. Throws its ``AdminRefusal``, or a `RegionCallFailure`.
+    func ask<Question, Answer>(
+        node address: String, of cluster: ClusterID, _ topic: Topic<Question, Answer>, _ question: Question,
+        within time: TimeAmount? = nil
+    ) async throws -> Answer {
+        let (body, end): ([UInt8], NIODeadline) = (try topic.question.encode(question), .now() + (time ?? topic.timeout))
+        return try topic.answer.decode(try await ask(node: address, of: cluster, topic.name, body, by: end))
+    }
+
+    private func ask(_ region: Region, _ topic: String, _ body: [UInt8], within time: TimeAmount) async throws -> [UInt8] {
         if region.id == own { return try Self.body(of: await reply(to: question(topic, body, for: region.id))) }
         let end: NIODeadline = .now() + time * 2
         let first: Int = state.withLock { $0.turns[region.id] } ?? firstTurn
@@ -118,8 +109,7 @@ final class RegionCalls: Sendable {
         throw AdminRefusal(refusal.status, refusal.code, "region \(region.name): \(refusal.text)")
     }
 
-    /// Asks one node. Throws its ``AdminRefusal``, or a `RegionCallFailure`.
-    func ask(node address: String, of cluster: ClusterID, _ topic: String, _ body: [UInt8], by end: NIODeadline)
+    private func ask(node address: String, of cluster: ClusterID, _ topic: String, _ body: [UInt8], by end: NIODeadline)
         async throws -> [UInt8]
     {
         try Self.body(of: try await pool.ask(address, question(topic, body, for: cluster), by: end))

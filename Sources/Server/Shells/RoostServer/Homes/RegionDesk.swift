@@ -11,8 +11,6 @@ import RoostTransport
 
 /// This cluster's part when regions are linked and unlinked. Each answer may be asked for again.
 struct RegionDesk: Sendable {
-    typealias Topic = RegionCalls.Topic
-
     struct Adoption: Codable, Sendable {
         let regions: RegionList
         /// The VAPID keys of all regions.
@@ -29,18 +27,18 @@ struct RegionDesk: Sendable {
         var next: Int?
     }
 
-    static let describe = Topic<RegionCalls.Empty, RegionFacts>(name: "describe", timeout: .seconds(3))
+    static let describe = Topic<Void, RegionFacts>("describe", .emptyObject, .json, timeout: .seconds(3))
     /// Throws unless the cluster may be linked now.
-    static let check = Topic<RegionCalls.Empty, RegionCalls.Empty>(name: "check", timeout: .seconds(10))
+    static let check = Topic<Void, Void>("check", .emptyObject, .emptyObject, timeout: .seconds(10))
     /// Why each of these regions cannot be reached, by its id.
-    static let reach = Topic<RegionList, [String: String]>(name: "reach", timeout: .seconds(10))
-    static let users = Topic<Int, AccountDirectory.Page>(name: "users", timeout: .seconds(60))
-    static let drop = Topic<RegionsAnswer.Conflict, RegionCalls.Empty>(name: "drop", timeout: .seconds(30))
-    static let pushKeys = Topic<RegionCalls.Empty, [[UInt8]]>(name: "push-keys", timeout: .seconds(15))
-    static let adopt = Topic<Adoption, RegionCalls.Empty>(name: "adopt", timeout: .seconds(90))
+    static let reach = Topic<RegionList, [String: String]>("reach", .json, .json, timeout: .seconds(10))
+    static let users = Topic<Int, AccountDirectory.Page>("users", .json, .json, timeout: .seconds(60))
+    static let drop = Topic<RegionsAnswer.Conflict, Void>("drop", .json, .emptyObject, timeout: .seconds(30))
+    static let pushKeys = Topic<Void, [[UInt8]]>("push-keys", .emptyObject, .json, timeout: .seconds(15))
+    static let adopt = Topic<Adoption, Void>("adopt", .json, .emptyObject, timeout: .seconds(90))
     /// Two regions tell each other their own entries.
-    static let seeds = Topic<RegionList, RegionList>(name: "seeds")
-    static let forget = Topic<Forgetting, Forgotten>(name: "forget", timeout: .seconds(120))
+    static let seeds = Topic<RegionList, RegionList>("seeds", .json, .json, timeout: .seconds(5))
+    static let forget = Topic<Forgetting, Forgotten>("forget", .json, .json, timeout: .seconds(120))
 
     private static let seedsInterval: Duration = .seconds(30)
 
@@ -88,29 +86,27 @@ struct RegionDesk: Sendable {
             isRestoring: record.restoration?.isUnderWay == true)
     }
 
-    private func check() async throws -> RegionCalls.Empty {
+    private func check() async throws {
         if try await facts().isRestoring, try await registers.record(FilledMark.self) == nil {
             throw AdminRefusal(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
         }
-        return RegionCalls.Empty()
     }
 
     private func failures(among regions: [Region]) async -> [String: String] {
         var failures: [String: String] = [:]
-        let results = RegionCalls.each(regions) { try await calls.ask($0, Self.describe, .init()) }
+        let results = RegionCalls.each(regions) { try await calls.ask($0, Self.describe, ()) }
         for await case (let region, .failure(let refusal)) in results { failures["\(region.id)"] = refusal.text }
         return failures
     }
 
-    private func adopt(_ adoption: Adoption) async throws -> RegionCalls.Empty {
-        _ = try await check()
+    private func adopt(_ adoption: Adoption) async throws {
+        try await check()
         try await change(to: adoption.regions.entries)
         let record: EpochRecord = try await restoration.adopted()
         try await VAPIDKeys(registers).accept(adoption.pushKeys)
         let note: RegionNote? = record.otherRegions.isEmpty ? nil : record.region.map { RegionNote(name: $0.name) }
         try await registers.update(RegionNote.self) { $0 = note }
         if record.restoration?.isUnderWay == true { _ = try await restoration.finish(alone: false) }
-        return RegionCalls.Empty()
     }
 
     private func change(to list: [Region]) async throws(AdminRefusal) {
@@ -123,7 +119,7 @@ struct RegionDesk: Sendable {
 
     // MARK: Accounts
 
-    private func drop(_ conflict: RegionsAnswer.Conflict) async throws -> RegionCalls.Empty {
+    private func drop(_ conflict: RegionsAnswer.Conflict) async throws {
         guard let name = UserName(conflict.new.user), let home = ClusterID(conflict.existing.cluster) else {
             throw AdminRefusal.badRequest("the conflict names no user or no region")
         }
@@ -134,7 +130,7 @@ struct RegionDesk: Sendable {
             _ = try await registers.update(user.part(HomeMark.part)) {
                 HomeMark(version: HomeMark(stored: $0)?.version ?? 0, region: home, stage: .gone).encode()
             }
-            return RegionCalls.Empty()
+            return
         }
         let failure = AdminRefusal.retry("the account \(name) cannot be changed now: see roost status")
         guard case .account(let account) = AccountAnswer(await registers.perform(.read(user))) else { throw failure }
@@ -145,7 +141,6 @@ struct RegionDesk: Sendable {
                 guard answer != .unavailable, answer != .outcomeUnknown else { throw failure }
             }
         }
-        return RegionCalls.Empty()
     }
 
     private func forget(_ request: Forgetting) async throws -> Forgotten {

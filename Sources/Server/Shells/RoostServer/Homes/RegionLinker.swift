@@ -1,4 +1,3 @@
-import Foundation
 import HTTPTypes
 import NIOCore
 import RoostControl
@@ -25,7 +24,7 @@ struct RegionLinker: Sendable {
         let list: [Region] = try await desk.restoration.ring().regions
         var answer = RegionsAnswer(list, own: calls.own)
         let results = RegionCalls.each(list.active) { region in
-            let theirs: [Region] = try await calls.ask(region, RegionDesk.describe, .init()).regions.entries
+            let theirs: [Region] = try await calls.ask(region, RegionDesk.describe, ()).regions.entries
             guard theirs.continues(list), list.continues(theirs) else {
                 throw AdminRefusal.retry("region \(region.name) lists other regions: repeat the last link or unlink")
             }
@@ -48,9 +47,9 @@ struct RegionLinker: Sendable {
             throw AdminRefusal(
                 .conflict, "NAMES_IN_BOTH", "some names or addresses exist in two regions: the plan lists them")
         }
-        for conflict in conflicts { _ = try await calls.ask(link.new, RegionDesk.drop, conflict) }
+        for conflict in conflicts { try await calls.ask(link.new, RegionDesk.drop, conflict) }
         var keys: [[UInt8]] = []
-        for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, .init()) }
+        for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, ()) }
         try await spread(link.list, pushKeys: keys)
         return try await compare(
             Link(list: link.list, new: link.new, isRestored: false, hasBegun: true), dropsHandles: false)
@@ -99,17 +98,14 @@ struct RegionLinker: Sendable {
         let known: [Region] = try RegionPlan.merging(
             try RegionPlan.adding(here, to: own.regions.entries), theirs.regions.entries)
         let list: [Region] = try await merged(try RegionPlan.adding(new, to: known), fitting: theirs)
-        _ = try await calls.ask(new, RegionDesk.check, .init())
+        try await calls.ask(new, RegionDesk.check, ())
         try await checkReach(in: list, after: known)
         return Link(list: list, new: new, isRestored: theirs.isRestoring, hasBegun: known.count == list.count)
     }
 
     private func facts(at address: String) async throws -> RegionFacts {
         do {
-            let body: [UInt8] = try await calls.ask(
-                node: address, of: RegionCalls.anyCluster, RegionDesk.describe.name, Array("{}".utf8),
-                by: .now() + .seconds(5))
-            return try JSONDecoder().decode(RegionFacts.self, from: Data(body))
+            return try await calls.ask(node: address, of: RegionCalls.anyCluster, RegionDesk.describe, (), within: .seconds(5))
         } catch let refusal as AdminRefusal {
             throw AdminRefusal(refusal.status, refusal.code, "\(address) says: \(refusal.text)")
         } catch let failure as RegionCallFailure {
@@ -155,7 +151,7 @@ struct RegionLinker: Sendable {
     private func merged(_ wanted: [Region], fitting new: RegionFacts? = nil) async throws -> [Region] {
         var list: [Region] = wanted
         for region in wanted.active {
-            let facts: RegionFacts = try await calls.ask(region, RegionDesk.describe, .init())
+            let facts: RegionFacts = try await calls.ask(region, RegionDesk.describe, ())
             if let new {
                 try Self.checkVersion(of: facts, called: "region \(region.name)", with: new)
                 try Self.checkVersion(of: new, called: "the new region", with: facts)
@@ -220,7 +216,7 @@ struct RegionLinker: Sendable {
     private func spread(_ list: [Region], pushKeys: [[UInt8]]) async throws {
         let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys)
         do {
-            for region in RegionPlan.order(of: list) { _ = try await calls.ask(region, RegionDesk.adopt, adoption) }
+            for region in RegionPlan.order(of: list) { try await calls.ask(region, RegionDesk.adopt, adoption) }
         } catch let refusal as AdminRefusal where refusal.isTemporary {
             throw AdminRefusal.retry("\(refusal.text). Sign-ups may fail until the change is complete: run it again")
         }

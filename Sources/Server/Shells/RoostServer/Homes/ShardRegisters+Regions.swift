@@ -29,7 +29,7 @@ extension ShardRegisters {
     func restoreTime(of user: UserName) async -> WallTime? {
         do {
             guard let home = try await foreignHome(of: Address(user)) else { return await restoredAt }
-            return try await control.regionCalls.ask(home, RegionDesk.describe, .init()).restoredAt
+            return try await control.regionCalls.ask(home, RegionDesk.describe, ()).restoredAt
         } catch {
             // A restore only relaxes checks.
             return nil

@@ -1,4 +1,3 @@
-import Foundation
 import RoostControl
 import RoostCore
 import RoostMembership
@@ -8,7 +7,7 @@ import RoostRing
 /// Keeps the nodes' records of losses equal. It needs neither the log nor a majority, and no backup contains its data.
 actor LossExchange {
     /// A question and its answer. Each carries one entry that the other side lacks.
-    private struct Offer: Codable {
+    private struct Offer: Codable, Sendable {
         let versions: LossBook.Versions
         let news: Loss?
     }
@@ -24,7 +23,7 @@ actor LossExchange {
         case shared, silent, outdated
     }
 
-    private static let topic: String = "losses"
+    private static let topic = Topic<Offer, Offer>("losses", .json, .json)
     private static let roundsMax: Int = 256
     /// A node that joins must have the losses before the one that it replaces has left.
     private static let pause: Duration = .milliseconds(200)
@@ -37,15 +36,13 @@ actor LossExchange {
 
     init(ledger: LossLedger, control: ControlShell) {
         (self.ledger, self.control) = (ledger, control)
-        control.questions.answer(Self.topic) { body in
-            let theirs: Offer = try JSONDecoder().decode(Offer.self, from: Data(body))
+        control.questions.answer(Self.topic) { theirs in
             if let news = theirs.news {
                 ledger.edit { $0.take(news) }
                 await ledger.save()
             }
             let book: LossBook = ledger.book
-            return Array(
-                try JSONEncoder().encode(Offer(versions: book.versions, news: book.news(for: theirs.versions))))
+            return Offer(versions: book.versions, news: book.news(for: theirs.versions))
         }
     }
 
@@ -83,32 +80,31 @@ actor LossExchange {
     /// Exchanges entries with these nodes.
     @discardableResult
     func compare(with nodes: [NodeID]) async -> Untold {
-        let tasks: [(NodeID, Task<Outcome, any Error>)] = nodes.filter { $0 != control.local.id }.map { node in
-            (node, Task { try await exchange(with: node) })
+        let tasks: [(NodeID, Task<Outcome, Never>)] = nodes.filter { $0 != control.local.id }.map { node in
+            (node, Task { await exchange(with: node) })
         }
         var untold = Untold()
         for (node, task) in tasks {
-            switch await task.result {
-            case .success(.shared): break
-            case .success(.outdated): untold.outdated.append(node)
-            case .success(.silent), .failure: untold.silent.append(node)
+            switch await task.value {
+            case .shared: break
+            case .outdated: untold.outdated.append(node)
+            case .silent: untold.silent.append(node)
             }
         }
         return untold
     }
 
-    private func exchange(with node: NodeID) async throws -> Outcome {
+    private func exchange(with node: NodeID) async -> Outcome {
         var news: Loss?
         for _ in 0..<Self.roundsMax {
             let ours = Offer(versions: ledger.book.versions, news: news)
-            switch await control.questions.ask(node, Self.topic, Array(try JSONEncoder().encode(ours))) {
-            case .silent: return .silent
+            switch await control.questions.ask(node, Self.topic, ours) {
+            case .silent, .unreadable: return .silent
             case .unsupported:
                 // It is asked again by each survey, and gets the book that way after its upgrade.
                 shared[node] = ours.versions
                 return .outdated
-            case .answered(let body):
-                let theirs: Offer = try JSONDecoder().decode(Offer.self, from: Data(body))
+            case .answered(let theirs):
                 if let found = theirs.news { ledger.edit { $0.take(found) } }
                 let book: LossBook = ledger.book
                 news = book.news(for: theirs.versions)

@@ -11,8 +11,7 @@ struct LostAccounts: Sendable {
         let cursor: Int
     }
 
-    private static let topic = RegionCalls.Topic<Question, LostNameSearch.Page>(
-        name: "lost-accounts", timeout: .seconds(120))
+    private static let topic = Topic<Question, LostNameSearch.Page>("lost-accounts", .json, .json, timeout: .seconds(120))
 
     private let admission: Admission
     private let mailboxes: ShardMailboxes

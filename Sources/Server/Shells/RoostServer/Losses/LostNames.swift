@@ -5,7 +5,7 @@ import RoostRing
 
 /// Tells whether a free name may have belonged to a lost account, in this region or in another.
 struct LostNames: Sendable {
-    private static let topic = RegionCalls.Topic<String, Bool>(name: "lost-name", timeout: .seconds(2))
+    private static let topic = Topic<String, Bool>("lost-name", .json, .json, timeout: .seconds(2))
 
     private let exchange: LossExchange
 

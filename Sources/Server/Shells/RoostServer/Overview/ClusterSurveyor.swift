@@ -1,4 +1,3 @@
-import Foundation
 import RoostControl
 import RoostCore
 import RoostMembership
@@ -10,8 +9,8 @@ import RoostTransport
 
 /// Asks all nodes for their figures, and runs the `OverviewMachine`. All callers share one survey.
 actor ClusterSurveyor {
-    private static let figuresTopic: String = "figures"
-    private static let memoryTopic: String = "overviewMemory"
+    private static let figuresTopic = Topic<Void, NodeContribution>("figures", .nothing, .json)
+    private static let memoryTopic = Topic<Void, OverviewMachine.Memory>("overviewMemory", .nothing, .json)
 
     private let control: ControlShell
     private let meter: NodeMeter
@@ -32,13 +31,13 @@ actor ClusterSurveyor {
     }
 
     nonisolated func answerQuestions() {
-        control.questions.answer(Self.figuresTopic) { _ in Array(try JSONEncoder().encode(await self.contribution())) }
-        control.questions.answer(Self.memoryTopic) { _ in Array(try JSONEncoder().encode(await self.machine.memory)) }
+        control.questions.answer(Self.figuresTopic) { await self.contribution() }
+        control.questions.answer(Self.memoryTopic) { await self.machine.memory }
     }
 
     /// The figures of those nodes that give them.
     static func figures(of nodes: [NodeID], asking questions: NodeQuestions) async -> [NodeID: NodeFigures] {
-        await questions.ask(all: nodes, figuresTopic).compactMapValues { (decode($0) as NodeContribution?)?.figures }
+        await questions.ask(all: nodes, figuresTopic, ()).compactMapValues { $0.answer?.figures }
     }
 
     func overview(ageMax: TimeSpan) async -> Overview {
@@ -66,13 +65,13 @@ actor ClusterSurveyor {
         let (record, versions, known) = await control.read {
             ($0.record, $0.versions, $0.members.map(\.description.id))
         }
-        let asking = Task { await control.questions.ask(all: known.filter { $0 != own }, Self.figuresTopic) }
+        let asking = Task { await control.questions.ask(all: known.filter { $0 != own }, Self.figuresTopic, ()) }
         let statuses: [NodeStatus] = await control.statuses(isExact: false)
         // After the statuses, because a repair records its loss before it ends.
         let untold: LossExchange.Untold = await losses.compare(with: statuses.filter(\.isAnswer).map(\.id))
         var parts: [String: NodeContribution] = [:]
-        for (node, answer) in await asking.value {
-            if let part: NodeContribution = Self.decode(answer), part.isInRange { parts[node.description] = part }
+        for (node, reply) in await asking.value {
+            if let part = reply.answer, part.isInRange { parts[node.description] = part }
         }
         let ownPart: NodeContribution = await contribution()
         await inheritMemory(from: record?.members.map(\.id) ?? [], parts, uptimeMs: ownPart.figures.uptimeMs)
@@ -124,17 +123,6 @@ actor ClusterSurveyor {
         guard !hasMetMembers, let eldest = others.max(by: { $0.uptimeMs < $1.uptimeMs }) else { return }
         hasMetMembers = true
         guard eldest.uptimeMs > uptimeMs else { return }
-        let answer: NodeQuestions.Answer = await control.questions.ask(eldest.id, Self.memoryTopic)
-        if let memory: OverviewMachine.Memory = Self.decode(answer) { machine.memory = memory }
-    }
-
-    /// A node whose answer is unreadable appears like one of an older release.
-    private static func decode<Value: Decodable>(_ answer: NodeQuestions.Answer) -> Value? {
-        guard case .answered(let bytes) = answer else { return nil }
-        do {
-            return try JSONDecoder().decode(Value.self, from: Data(bytes))
-        } catch {
-            return nil
-        }
+        if let memory = await control.questions.ask(eldest.id, Self.memoryTopic, ()).answer { machine.memory = memory }
     }
 }

@@ -11,7 +11,7 @@ import RoostTransport
 /// The cluster is checked for accounts twice: before it closes, so that a mistake does not disturb one that is in use,
 /// and after all members have ended their changes, so that no sign-up slips in.
 struct RestorationResources: Sendable {
-    private static let topic = "restoration"
+    private static let topic = Topic<Void, Bool>("restoration", .nothing, .flag(no: [0]))
     /// Longer than a change of a register can take.
     private static let waitMax = Duration.seconds(20)
 
@@ -23,7 +23,7 @@ struct RestorationResources: Sendable {
 
     func add(to router: Router<ResourceContext>) {
         let gate: RestorationGate = control.health.gate
-        control.questions.answer(Self.topic) { _ in [gate.isQuiet ? 1 : 0] }
+        control.questions.answer(Self.topic) { gate.isQuiet }
         router.get("/admin/v1/backup/cluster") { _, _ in
             try await AdminResources.refusing { AdminResources.json(try await facts()) }
         }
@@ -104,12 +104,12 @@ struct RestorationResources: Sendable {
         let before: Restoration? = begun == nil ? record?.restoration : nil
         let closing: Restoration = begun ?? wanted.at(.closing)
         if begun == nil {
-            try await awaitMembers { try await answering { $0 != .silent } }
+            try await awaitMembers { try await answering { if case .silent = $0 { false } else { true } } }
             // The backup's list replaces theirs, so they would stay valid unseen.
             try await registers.revokeOperatorsInvitations()
             _ = try await admin.change(.restore(from: before, to: closing))
         }
-        try await awaitMembers { try await answering { $0 == .answered([1]) } }
+        try await awaitMembers { try await answering { $0.answer == true } }
         let isStillEmpty: Bool = try await isEmpty()
         _ = try await admin.change(.restore(from: closing, to: isStillEmpty ? wanted : before))
         guard !isStillEmpty else { return }
@@ -158,9 +158,9 @@ struct RestorationResources: Sendable {
         return record
     }
 
-    private func answering(_ isGood: (NodeQuestions.Answer) -> Bool) async throws -> [NodeID] {
+    private func answering(_ isGood: (NodeQuestions.Reply<Bool>) -> Bool) async throws -> [NodeID] {
         let members: [NodeID] = try await ring().members.map(\.id)
-        return await control.questions.ask(all: members, Self.topic).filter { isGood($0.value) }.map(\.key)
+        return await control.questions.ask(all: members, Self.topic, ()).filter { isGood($0.value) }.map(\.key)
     }
 
     /// Waits until `ready` returns all members.

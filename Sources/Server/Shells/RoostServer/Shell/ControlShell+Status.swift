@@ -25,7 +25,7 @@ extension ControlShell {
     private static let statusTimeout = TimeAmount.milliseconds(1000)
     /// How long to wait for this node's own shards. Shorter than ``statusTimeout``, because other nodes ask too.
     private static let shardTimeout = TimeAmount.milliseconds(500)
-    private static let statusTopic: String = "status"
+    private static let statusTopic = Topic<Void, NodeStatus>("status", .nothing, .withUsage)
 
     /// The current ring.
     func record() async -> EpochRecord? {
@@ -121,29 +121,18 @@ extension ControlShell {
 
     /// Gives other nodes a status that is cheap enough to ask for every few seconds.
     func answerStatusQuestions() {
-        questions.answer(ControlShell.statusTopic) { _ in
-            let status: NodeStatus = await withCheckedContinuation { continuation in
+        questions.answer(ControlShell.statusTopic) {
+            await withCheckedContinuation { continuation in
                 self.loop.execute { self.ownStatus(isExact: false) { continuation.resume(returning: $0) } }
             }
-            var writer = ByteWriter()
-            status.write(to: &writer)
-            status.usage?.write(to: &writer)
-            return writer.bytes
         }
     }
 
     private func askRoughly(_ peer: NodeID, token: UInt64) async {
-        switch await questions.ask(peer, ControlShell.statusTopic) {
-        case .answered(let bytes):
-            do {
-                var reader = ByteReader(bytes)
-                var status = try NodeStatus(from: &reader)
-                status.usage = try NodeUsage(from: &reader)
-                peerSent(.status(token: token, status), from: peer)
-            } catch {
-                send(.askStatus(token: token), to: peer)
-            }
-        case .unsupported:
+        switch await questions.ask(peer, ControlShell.statusTopic, ()) {
+        case .answered(let status):
+            peerSent(.status(token: token, status), from: peer)
+        case .unsupported, .unreadable:
             send(.askStatus(token: token), to: peer)
         case .silent:
             loop.execute { [self] in
@@ -204,4 +193,20 @@ extension ControlShell {
         }
         collection.finish(collection.statuses.values.sorted { ($0.name, $0.id) < ($1.name, $1.id) })
     }
+}
+
+extension Coding<NodeStatus> {
+    fileprivate static let withUsage = Coding(
+        encode: { status in
+            var writer = ByteWriter()
+            status.write(to: &writer)
+            status.usage?.write(to: &writer)
+            return writer.bytes
+        },
+        decode: { bytes in
+            var reader = ByteReader(bytes)
+            var status = try NodeStatus(from: &reader)
+            status.usage = try NodeUsage(from: &reader)
+            return status
+        })
 }

@@ -6,23 +6,23 @@ import Synchronization
 
 /// Lets the shells of the nodes ask each other. It needs no majority, and repeats nothing. Safe on any thread.
 final class NodeQuestions: Sendable {
-    enum Answer: Equatable, Sendable {
-        case answered([UInt8])
+    enum Reply<Answer: Sendable>: Sendable {
+        case answered(Answer)
+        /// The answer does not have the topic's coding.
+        case unreadable
         /// The node has an older release, or is still starting.
         case unsupported
         /// No answer came in time. The node may still have acted on the question.
         case silent
+
+        var answer: Answer? { if case .answered(let answer) = self { answer } else { nil } }
     }
 
-    typealias Handler = @Sendable ([UInt8]) async throws -> [UInt8]
-
     private struct State {
-        var handlers: [String: Handler] = [:]
-        var open: [UInt64: (peer: NodeID, waiter: CheckedContinuation<Answer, Never>)] = [:]
+        var open: [UInt64: (peer: NodeID, waiter: CheckedContinuation<Reply<[UInt8]>, Never>)] = [:]
         var running: [String: Int] = [:]
     }
 
-    private static let timeout = TimeAmount.seconds(1)
     /// For each topic, so that one that hangs blocks no other.
     private static let runningMax: Int = 256
 
@@ -30,6 +30,7 @@ final class NodeQuestions: Sendable {
     private let shards: [ShardShell]
     private let loop: any EventLoop
     private let isOffered: Bool
+    private let handlers = TopicHandlers()
     private let state = Mutex(State())
 
     /// Peers answer only if this node's hello offers questions.
@@ -37,28 +38,46 @@ final class NodeQuestions: Sendable {
         (self.node, self.shards, self.loop, self.isOffered) = (node, shards, loop, isOffered)
     }
 
-    func answer(_ topic: String, with handler: @escaping Handler) {
-        precondition(topic.utf8.count <= QuestionFrame.topicBytesMax, "the topic \(topic) is too long")
-        state.withLock { $0.handlers[topic] = handler }
+    func answer<Question, Answer>(
+        _ topic: Topic<Question, Answer>, with handler: @escaping @Sendable (Question) async throws -> Answer
+    ) {
+        precondition(topic.name.utf8.count <= QuestionFrame.topicBytesMax, "the topic \(topic.name) is too long")
+        handlers.add(topic, handler)
     }
 
-    /// Asks a node, or this one. Returns within a second.
-    func ask(_ peer: NodeID, _ topic: String, _ body: [UInt8] = []) async -> Answer {
+    /// Asks a node, or this one. Returns within the topic's timeout.
+    func ask<Question, Answer>(_ peer: NodeID, _ topic: Topic<Question, Answer>, _ question: Question) async
+        -> Reply<Answer>
+    {
+        do {
+            switch await ask(peer, topic.name, try topic.question.encode(question), within: topic.timeout) {
+            case .answered(let body): return .answered(try topic.answer.decode(body))
+            case .unsupported: return .unsupported
+            case .silent, .unreadable: return .silent
+            }
+        } catch {
+            return .unreadable
+        }
+    }
+
+    func ask<Question, Answer>(all peers: [NodeID], _ topic: Topic<Question, Answer>, _ question: Question) async
+        -> [NodeID: Reply<Answer>]
+    {
+        let tasks: [Task<Reply<Answer>, Never>] = peers.map { peer in Task { await self.ask(peer, topic, question) } }
+        var replies: [NodeID: Reply<Answer>] = [:]
+        for (peer, task) in zip(peers, tasks) { replies[peer] = await task.value }
+        return replies
+    }
+
+    private func ask(_ peer: NodeID, _ topic: String, _ body: [UInt8], within time: TimeAmount) async -> Reply<[UInt8]> {
         guard isOffered || peer == node, body.count <= QuestionFrame.bodyBytesMax else { return .unsupported }
         // Random, so that an answer to this node's earlier process fits no question.
         let token: UInt64 = SystemRandomNumberGenerator.seed()
         return await withCheckedContinuation { waiter in
             state.withLock { $0.open[token] = (peer, waiter) }
-            loop.scheduleTask(in: Self.timeout) { self.finish(token, of: peer, .silent) }
+            loop.scheduleTask(in: time) { self.finish(token, of: peer, .silent) }
             send(QuestionFrame(.question, token: token, topic: topic, body: body), to: peer)
         }
-    }
-
-    func ask(all peers: [NodeID], _ topic: String, _ body: [UInt8] = []) async -> [NodeID: Answer] {
-        let tasks: [Task<Answer, Never>] = peers.map { peer in Task { await self.ask(peer, topic, body) } }
-        var answers: [NodeID: Answer] = [:]
-        for (peer, task) in zip(peers, tasks) { answers[peer] = await task.value }
-        return answers
     }
 
     func received(_ frame: QuestionFrame, from peer: NodeID) {
@@ -71,7 +90,7 @@ final class NodeQuestions: Sendable {
     }
 
     private func reply(to question: QuestionFrame) async -> QuestionFrame {
-        guard let handler = state.withLock({ $0.handlers[question.topic] }) else {
+        guard let handler = handlers[question.topic] else {
             return QuestionFrame(.unknownTopic, token: question.token)
         }
         let running: Int = state.withLock { state in
@@ -100,8 +119,8 @@ final class NodeQuestions: Sendable {
         }
     }
 
-    private func finish(_ token: UInt64, of peer: NodeID, _ answer: Answer) {
+    private func finish(_ token: UInt64, of peer: NodeID, _ reply: Reply<[UInt8]>) {
         let open = state.withLock { $0.open[token]?.peer == peer ? $0.open.removeValue(forKey: token) : nil }
-        open?.waiter.resume(returning: answer)
+        open?.waiter.resume(returning: reply)
     }
 }

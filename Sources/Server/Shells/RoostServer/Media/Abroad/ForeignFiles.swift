@@ -14,7 +14,9 @@ struct ForeignFiles: Sendable {
         let record: StoredFile
     }
 
-    private static let topic: String = "media"
+    private static let topic = Topic<[UInt8], [UInt8]>("media", .bytes, .bytes, timeout: .seconds(3))
+    /// The same topic, with time for a part.
+    private static let reading = Topic<[UInt8], [UInt8]>(topic.name, .bytes, .bytes, timeout: .seconds(15))
 
     let local: MediaGateway
     private let bytesRead = Counter(label: "roost_media_region_bytes_total")
@@ -47,7 +49,7 @@ struct ForeignFiles: Sendable {
         var writer = ByteWriter()
         writer.writeCount(range.count)
         writer.writeRaw(Self.head(.read(file, offset: range.lowerBound, count: 1)))
-        let bytes = try await local.regionCalls.ask(region, Self.topic, writer.bytes, within: .seconds(15))
+        let bytes = try await local.regionCalls.ask(region, Self.reading, writer.bytes)
         bytesRead.increment(by: bytes.count)
         return bytes
     }
@@ -55,7 +57,7 @@ struct ForeignFiles: Sendable {
     /// Sends `find` or `delete` to all other regions. An empty answer means that the region lacks the file.
     func askAll(_ request: MediaRequest) -> some AsyncSequence<(Region, Result<[UInt8], AdminRefusal>), Never> {
         RegionCalls.each(local.regionCalls.others) {
-            try await local.regionCalls.ask($0, Self.topic, [0] + Self.head(request), within: .seconds(3))
+            try await local.regionCalls.ask($0, Self.topic, [0] + Self.head(request))
         }
     }
 

@@ -19,7 +19,7 @@ final class RegionalMedia: MediaService {
         let record: Data
     }
 
-    private static let fetch = RegionCalls.Topic<Order, RegionCalls.Empty>(name: "fetch", timeout: .seconds(10))
+    private static let fetch = Topic<Order, Void>("fetch", .json, .emptyObject, timeout: .seconds(10))
     /// A reader waits this long for the copy of a file up to this size.
     private static let (patience, awaitedBytesMax): (Duration, Int) = (.seconds(8), 64 << 20)
     private static let sourcesMax: Int = 4096
@@ -38,7 +38,6 @@ final class RegionalMedia: MediaService {
             if let region = local.regionCalls.others.first(where: { $0.name == order.region }) {
                 try await copyHere(.init(region: region, record: try StoredFile(decoding: Array(order.record))))
             }
-            return RegionCalls.Empty()
         }
     }
 
@@ -100,9 +99,7 @@ final class RegionalMedia: MediaService {
         guard let first = owners?.first, first.id != control.local.id else { return try await copyHere(source) }
         let order = Order(region: source.region.name, record: Data(source.record.encode()))
         do {
-            _ = try await local.regionCalls.ask(
-                node: first.address, of: local.regionCalls.own, Self.fetch.name, Array(try JSONEncoder().encode(order)),
-                by: .now() + Self.fetch.timeout)
+            try await local.regionCalls.ask(node: first.address, of: local.regionCalls.own, Self.fetch, order)
         } catch {
             try await copyHere(source)
         }
