@@ -33,15 +33,15 @@ struct LossTests {
     @Test func `further damage or a further change of the ring counts, although it lists the same`() {
         var report = LostData()
         report.unknownSlots = [1]
-        func revisions(_ reports: [(source: Loss.Source, second: UInt64)]) -> [UInt32] {
+        func revisions(_ reports: [(source: Set<UInt32>?, second: UInt64)]) -> [UInt32] {
             var loss = Loss(key: "a", cause: "c", node: "n", nodeID: "n", at: Scene.start)
             return reports.map { source, second in
                 loss.add(report, from: source, at: Scene.start + .seconds(second))
                 return loss.revision
             }
         }
-        #expect(revisions([(.segments([3]), 0), (.segments([3]), 60), (.segments([4]), 61)]) == [1, 1, 2])
-        #expect(revisions([(.ring, 60), (.ring, 0)]) == [1, 2])
+        #expect(revisions([([3], 0), ([3], 60), ([4], 61)]) == [1, 1, 2])
+        #expect(revisions([(nil, 60), (nil, 0)]) == [1, 2])
     }
 
     @Test func `nobody accepts more than they have seen`() {

@@ -39,26 +39,15 @@ package struct Loss: Codable, Equatable, Sendable {
     /// The higher one wins. So what the finder adds while another node accepts the loss opens it again.
     var version: UInt64 { 2 * UInt64(revision) + (isOpen ? 0 : 1) }
 
-    /// Where a report comes from.
-    package enum Source: Sendable {
-        /// A start may report these damaged segments again.
-        case segments(Set<UInt32>)
-        /// A change of the ring, which is never reported again.
-        case ring
-    }
-
-    package mutating func add(_ report: LostData, from source: Source = .segments([]), at time: WallTime) {
+    /// A start may report the `damaged` segments again. `nil` stands for a change of the ring, which is reported once.
+    package mutating func add(_ report: LostData, from damaged: Set<UInt32>? = [], at time: WallTime) {
         let before: Loss = self
         lost.add(report)
-        var isFurther: Bool = false
-        switch source {
-        case .segments(let damaged):
+        if let damaged {
             let all: [UInt32] = (segments ?? []) + damaged.subtracting(segments ?? []).sorted()
             if !all.isEmpty { segments = Array(all.prefix(Self.segmentsMax)) }
-        case .ring:
-            isFurther = true
         }
-        guard isFurther || self != before else { return }
+        guard damaged == nil || self != before else { return }
         revision = min(revision, .max - 1) + 1
         (id, lastFoundAtMs, summary) = ("\(key)-\(revision)", time, lost.summary)
     }

@@ -19,9 +19,9 @@ package struct LossBook: Codable, Equatable, Sendable {
 
     /// Adds a report to the open loss with the finder and the cause of `new`, or else to `new`. Returns that loss.
     @discardableResult
-    package mutating func record(_ report: LostData, from source: Loss.Source = .segments([]), in new: Loss) -> Loss {
+    package mutating func record(_ report: LostData, from damaged: Set<UInt32>? = [], in new: Loss) -> Loss {
         var loss: Loss = open.last { $0.nodeID == new.nodeID && $0.cause == new.cause } ?? new
-        loss.add(report, from: source, at: new.foundAtMs)
+        loss.add(report, from: damaged, at: new.foundAtMs)
         take(loss)
         return loss
     }

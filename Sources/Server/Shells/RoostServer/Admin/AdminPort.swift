@@ -9,7 +9,6 @@ import RoostServerCore
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle
-import Synchronization
 
 /// The admin port: a listener with its own event loop, which also runs its tasks. It opens first and closes last. It
 /// answers no matter what clients, disks, name servers and the rest of the node do.
@@ -19,7 +18,6 @@ final class AdminPort: Sendable {
     private let responder: AdminResponder
     private let service: ServiceGroup
     private let running: Task<Void, any Error>
-    private let refreshing = Mutex<Task<Void, any Error>?>(nil)
     private let hosts: [String]
 
     /// The limit for an answer. It is long because giving a name out again reads the contacts of every account.
@@ -109,28 +107,21 @@ final class AdminPort: Sendable {
     /// The record of the changes that operators ask for.
     var audit: AuditTrail { responder.audit }
 
-    /// Adds what needs the rest of the node: the cluster's read token, and the certificate of the client port.
-    func connect(
-        _ router: Router<ResourceContext>, registers: ShardRegisters, questions: NodeQuestions, tls: ClientPortTLS?
-    ) {
-        let task = responder.readToken.start(router, registers: registers, questions: questions)
-        refreshing.withLock { $0 = task }
+    var readToken: ReadToken { responder.readToken }
+
+    /// Starts to serve these resources, also with the certificate of the client port.
+    func serve(_ router: Router<ResourceContext>, tls: ClientPortTLS?) {
+        use(tls)
+        responder.serve(router.buildResponder())
+    }
+
+    private func use(_ tls: ClientPortTLS?) {
         responder.encryption.tls = tls
         guard let tls, let (host, port) = HostPort.split(address), host != "localhost",
             IPAddress(host)?.isLoopback != true,
             let name: String = hosts.first(where: tls.certificate.domains.contains) ?? hosts.first
         else { return }
         responder.door.advertise("https://\(HostPort.join(name, port))")
-    }
-
-    /// Call it before the shards stop.
-    func disconnect() {
-        refreshing.withLock { $0 }?.cancel()
-    }
-
-    /// Starts to serve these resources.
-    func serve(_ router: Router<ResourceContext>) {
-        responder.serve(router.buildResponder())
     }
 
     /// Answers open requests, then closes the port.

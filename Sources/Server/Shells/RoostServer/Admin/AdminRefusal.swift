@@ -1,6 +1,8 @@
 import HTTPTypes
+import Hummingbird
 import RoostControl
 import RoostRing
+import RoostTransport
 
 /// Why an operator's request fails: a code for programs and a sentence for people.
 struct AdminRefusal: Error {
@@ -14,10 +16,19 @@ struct AdminRefusal: Error {
         self.text = text
     }
 
+    var response: Response {
+        var response = Response.json(["error": ["code": code, "text": text]])
+        response.status = status
+        return response
+    }
+
     static func badRequest(_ text: String) -> AdminRefusal { AdminRefusal(.badRequest, "BAD_REQUEST", text) }
 
     static let noRing = AdminRefusal(
         .notFound, "NO_RING", "this node has no ring yet: run roost init, or add it to a cluster with roost add")
+
+    static let accountUnavailable = retry(
+        "this node cannot reach the account: retry, or check the nodes with roost status")
 
     init(_ error: RingRequestError) {
         self =
@@ -73,5 +84,18 @@ struct AdminRefusal: Error {
             case .invalid(let error):
                 AdminRefusal(.conflict, "IMPOSSIBLE", "the new ring would be invalid: \(error)")
             }
+    }
+}
+
+/// Answers with the refusal that a route throws.
+struct RefusalMiddleware: RouterMiddleware {
+    func handle(
+        _ request: Request, context: ResourceContext, next: (Request, ResourceContext) async throws -> Response
+    ) async throws -> Response {
+        do {
+            return try await next(request, context)
+        } catch let refusal as AdminRefusal {
+            return refusal.response
+        }
     }
 }

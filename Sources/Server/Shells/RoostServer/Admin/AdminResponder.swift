@@ -45,7 +45,7 @@ final class AdminResponder: HTTPResponder {
                 case .reader, .visitor: try await forward(Self.withoutNames(request), of: caller, context)
                 }
         } catch let refusal as AdminGuard.Refusal {
-            response = AdminResources.refuse(AdminRefusal(refusal))
+            response = AdminRefusal(refusal).response
         }
         response.headers[.cacheControl] = response.headers[.cacheControl] ?? "no-store"
         response.headers[.xContentTypeOptions] = "nosniff"
@@ -77,9 +77,9 @@ final class AdminResponder: HTTPResponder {
         do throws(AdminRefusal) {
             if let response = try await door.respond(to: request, of: caller, context) { return response }
         } catch {
-            return AdminResources.refuse(error)
+            return error.response
         }
-        guard let resources = resources.withLock({ $0 }) else { return AdminResources.refuse(.starting) }
+        guard let resources = resources.withLock({ $0 }) else { return AdminRefusal.starting.response }
         return try await resources.respond(to: request, context: context)
     }
 

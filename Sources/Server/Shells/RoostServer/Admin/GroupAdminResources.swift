@@ -6,15 +6,11 @@ import RoostRing
 import RoostTransport
 
 /// The admin resources for groups. Only the admin port serves them.
-struct GroupAdminResources: Sendable {
-    let registers: ShardRegisters
+struct GroupAdminResources: AdminFeature {
+    let control: any NodeControl
 
     func add(to router: Router<ResourceContext>) {
-        router.get("/admin/v1/group") { request, _ in
-            await AdminResources.answer { () async throws(AdminRefusal) in
-                AdminResources.json(try await group(try GroupAdminResources.address(in: request)))
-            }
-        }
+        router.answer(get: "/admin/v1/group") { try await group(try Self.address(in: $0)) }
     }
 
     private static func address(in request: Request) throws(AdminRefusal) -> Address {
@@ -27,7 +23,7 @@ struct GroupAdminResources: Sendable {
     }
 
     private func group(_ address: Address) async throws(AdminRefusal) -> GroupAnswer {
-        guard case .value(let value) = await registers.perform(.read(address)) else {
+        guard case .value(let value) = await control.registers.perform(.read(address)) else {
             throw AdminRefusal(
                 .serviceUnavailable, "UNAVAILABLE",
                 "this node cannot reach the group: retry, or check the nodes with roost status")
@@ -36,22 +32,11 @@ struct GroupAdminResources: Sendable {
         guard let group = Group(stored: value) else {
             throw AdminRefusal(.internalServerError, "UNREADABLE", "the member list of \(address) is damaged")
         }
-        guard let order = await registers.order(of: address) else {
+        guard let order = await control.registers.order(of: address) else {
             throw AdminRefusal(
                 .serviceUnavailable, "UNAVAILABLE",
                 "the sequence of \(address) cannot be read: check the nodes with roost status, then retry")
         }
-        return GroupAnswer(group, order: order, at: address, owners: try await registers.place(of: address))
-    }
-}
-
-extension ControlShell {
-    /// The names of the nodes that own an address; empty while there is no ring.
-    func owners(of address: Address) async -> [String] {
-        guard let record = await record() else { return [] }
-        let ring = RingTable(record)
-        return ring.owners(of: ring.slot(of: address)).current.map { owner in
-            record.members.first { $0.id == owner }?.name ?? "\(owner)"
-        }
+        return GroupAnswer(group, order: order, at: address, owners: try await control.place(of: address))
     }
 }

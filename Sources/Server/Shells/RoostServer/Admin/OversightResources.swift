@@ -1,7 +1,5 @@
 import HTTPTypes
 import Hummingbird
-import Logging
-import Metrics
 import RoostCore
 import RoostTransport
 
@@ -11,14 +9,11 @@ public struct ReportsAnswer: Codable, Sendable {
     public let reports: [MessageReport]
 }
 
-/// The resources with which operators look after people: the list of accounts, reports, and the record of changes.
-struct OversightResources: Sendable {
+/// The resources with which operators look after people: the list of accounts, imports and reports.
+struct OversightResources: AdminFeature {
     let registers: any RegisterService
     let directory: AccountDirectory
     let admission: Admission
-    let audit: AuditTrail
-    let limits: RequestLimits
-    let logger: Logger
 
     /// A report is closed if it meets all conditions that are given.
     private struct Closing: Decodable {
@@ -35,51 +30,34 @@ struct OversightResources: Sendable {
         }
     }
 
-    /// Adds the resources. Returns the task that stores the record of changes; cancel it before the shards stop.
-    func start(clients: Router<ResourceContext>, admin: Router<ResourceContext>) -> Task<Void, any Error> {
-        let store = AuditStore(registers: registers)
-        admin.get("/admin/v1/audit") { _, _ in
-            try await Self.longAnswer { await store.read(with: audit.unstored) }
-        }
-        admin.get("/admin/v1/users", use: users)
-        admin.post("/admin/v1/import", use: AccountImport(admission).respond)
-        addReports(clients: clients, admin: admin)
-        return Task { try await audit.forward(to: store) }
+    func add(to router: Router<ResourceContext>) {
+        router.get("/admin/v1/users", use: users)
+        router.post("/admin/v1/import", use: AccountImport(admission).respond)
+        addReports(to: router)
     }
 
     private func users(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let cursor: Int = Int(request.uri.queryParameters["cursor"] ?? "0") ?? -1
         let search: String = request.uri.queryParameters["search"]?.lowercased() ?? ""
-        return try await Self.longAnswer {
+        return try await Response.detached {
             var page: AccountDirectory.Page = try await directory.page(at: cursor)
             page.users.removeAll { !$0.contains(search) }
             return page
         }
     }
 
-    private func addReports(clients: Router<ResourceContext>, admin: Router<ResourceContext>) {
-        let (store, counter) = (ReportStore(registers: registers), Counter(label: "roost_reports_total"))
-        ReportResources(registers: registers, limits: limits) { report in
-            counter.increment()
-            logger.notice("somebody has reported a message: see roost reports", metadata: ["id": "\(report.id)"])
-        }.add(to: clients)
-        admin.get("/admin/v1/reports") { _, _ in
-            try await Self.longAnswer { ReportsAnswer(reports: try await store.all()) }
+    private func addReports(to router: Router<ResourceContext>) {
+        let store = ReportStore(registers: registers)
+        router.get("/admin/v1/reports") { _, _ in
+            try await Response.detached { ReportsAnswer(reports: try await store.all()) }
         }
-        admin.post("/admin/v1/reports/close") { request, context in
+        router.post("/admin/v1/reports/close") { request, context in
             let closing: Closing = try await RoostTransport.RequestBody.decode(Closing.self, request, context)
-            return try await Self.longAnswer {
+            return try await Response.detached {
                 let selected: [MessageReport] = try await store.all().filter(closing.selects)
                 try await store.close(selected)
                 return ReportsAnswer(reports: selected)
             }
         }
-    }
-
-    /// Makes an answer away from the event loop of the admin port.
-    private static func longAnswer<Value: Encodable & Sendable>(
-        _ make: @escaping @Sendable () async throws -> Value
-    ) async throws -> Response {
-        try await Task.detached { AdminResources.json(try await make()) }.value
     }
 }

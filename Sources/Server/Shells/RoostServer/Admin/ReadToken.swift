@@ -1,9 +1,9 @@
 import Hummingbird
-import RoostControl
 import RoostCore
 import RoostRing
 import RoostStorage
 import RoostTransport
+import ServiceLifecycle
 import Synchronization
 
 /// The answer of `POST /admin/v1/read-token`.
@@ -22,10 +22,6 @@ final class ReadToken: Sendable {
         let token: String
     }
 
-    private struct Wish: Decodable {
-        let replace: Bool?
-    }
-
     private struct Copy {
         var token: String?
         var saved: String?
@@ -34,10 +30,6 @@ final class ReadToken: Sendable {
     }
 
     private static let fileName: String = "read-token"
-    private static let topic = Topic<Void, Bool>("readToken", .nothing, .flag(no: []))
-    /// A node that has missed a change learns of it within this time.
-    private static let pause: Duration = .seconds(10)
-    private static let retryPause: Duration = .seconds(2)
 
     private let known: Mutex<Copy>
     private let files: AdminFiles
@@ -56,29 +48,7 @@ final class ReadToken: Sendable {
         token.map { constantTimeEqual(Array(shown.utf8), Array($0.utf8)) } ?? false
     }
 
-    /// Adds the resource. Returns the task that keeps the copy fresh; cancel it before the shards stop.
-    func start(
-        _ router: Router<ResourceContext>, registers: ShardRegisters, questions: NodeQuestions
-    ) -> Task<Void, any Error> {
-        questions.answer(Self.topic) { [self] in await refresh(from: registers) }
-        router.post("/admin/v1/read-token") { [self] request, context -> Response in
-            let wish = try await RoostTransport.RequestBody.decode(
-                Wish.self, request, context, empty: Wish(replace: nil))
-            guard let members = await registers.control.record()?.members else { return AdminResources.refuse(.noRing) }
-            let token: String = try await decide(replaces: wish.replace == true, in: registers)
-            let answers = await questions.ask(all: members.map(\.id), Self.topic, ())
-            let unreached: [String] = members.filter { answers[$0.id]?.answer != true }.map(\.name)
-            return AdminResources.json(ReadTokenAnswer(token: token, unreached: unreached.sorted()))
-        }
-        return Task {
-            while true {
-                let isFresh: Bool = await refresh(from: registers)
-                try await Task.sleep(for: isFresh ? Self.pause : Self.retryPause)
-            }
-        }
-    }
-
-    private func decide(replaces: Bool, in registers: ShardRegisters) async throws -> String {
+    fileprivate func decide(replaces: Bool, in registers: any RegisterService) async throws -> String {
         let kept: String? = replaces ? nil : token
         let proposed: String = kept ?? AdminCaller.readPrefix + AdminPort.newSecret()
         do {
@@ -93,7 +63,7 @@ final class ReadToken: Sendable {
     }
 
     /// Returns false if the register cannot be read now.
-    private func refresh(from registers: ShardRegisters) async -> Bool {
+    fileprivate func refresh(from registers: any RegisterService) async -> Bool {
         let begun: ContinuousClock.Instant = .now
         let record: Record?
         do {
@@ -112,5 +82,43 @@ final class ReadToken: Sendable {
             known.withLock { $0.saved = token }
         }
         return true
+    }
+}
+
+/// Gives out the read token, and keeps this node's copy fresh.
+struct ReadTokenResources: AdminFeature, Service {
+    private struct Wish: Decodable {
+        let replace: Bool?
+    }
+
+    private static let topic = Topic<Void, Bool>("readToken", .nothing, .flag(no: []))
+    /// A node that has missed a change learns of it within this time.
+    private static let pause: Duration = .seconds(10)
+    private static let retryPause: Duration = .seconds(2)
+
+    let copy: ReadToken
+    let control: any NodeControl
+
+    func add(to router: Router<ResourceContext>) {
+        control.questions.answer(Self.topic) { await copy.refresh(from: control.registers) }
+        router.post("/admin/v1/read-token") { request, context -> Response in
+            let wish = try await RoostTransport.RequestBody.decode(
+                Wish.self, request, context, empty: Wish(replace: nil))
+            let members: [Member] = try await control.ring().members
+            let token: String = try await copy.decide(replaces: wish.replace == true, in: control.registers)
+            let replies = await control.questions.ask(all: members.map(\.id), Self.topic, ())
+            let unreached: [String] = members.filter { replies[$0.id]?.answer != true }.map(\.name)
+            return .json(ReadTokenAnswer(token: token, unreached: unreached.sorted()))
+        }
+    }
+
+    func run() async throws {
+        let refreshing = Task {
+            while true {
+                let isFresh: Bool = await copy.refresh(from: control.registers)
+                try await Task.sleep(for: isFresh ? Self.pause : Self.retryPause)
+            }
+        }
+        try await keep([refreshing])
     }
 }

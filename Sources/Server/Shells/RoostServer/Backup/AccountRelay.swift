@@ -8,31 +8,28 @@ import RoostRing
 import RoostTransport
 
 /// Passes the calls of `roost backup` and `roost restore` on to the owners of a slot.
-struct AccountRelay: Sendable {
+struct AccountRelay: AdminFeature {
     let mailboxes: ShardMailboxes
     let control: ControlShell
 
     func add(to router: Router<ResourceContext>) {
         router.post("/admin/v1/backup/accounts") { request, _ in try await relay(request, isRestore: false) }
         router.post("/admin/v1/restore/accounts") { request, _ in try await relay(request, isRestore: true) }
-        router.get("/admin/v1/restore/ring") { _, _ -> Response in
-            guard let record = await control.record() else { return AdminResources.refuse(.noRing) }
-            return FileBackupResources.binary(ByteBuffer(bytes: record.encode()))
+        router.get("/admin/v1/restore/ring") { _, _ in
+            FileBackupResources.binary(ByteBuffer(bytes: try await control.ring().encode()))
         }
     }
 
     private func relay(_ request: Request, isRestore: Bool) async throws -> Response {
         // Half of a frame, so that whatever is taken fits on a link.
         let body = [UInt8](buffer: try await request.body.collect(upTo: Limits.peerFrameBytesMax / 2))
-        return await AdminResources.answer { () async throws(AdminRefusal) -> Response in
-            let call: BackupCall = try AccountRelay.call(in: body)
-            guard call.writes == isRestore else { throw .badRequest("this call belongs to the other resource") }
-            if isRestore, await control.record()?.restoration?.stage != .filling { throw .noRestoreBegun }
-            guard case .relayed(let answers) = await mailboxes.ask(.backup(call)) else {
-                throw AccountRelay.silence(after: call)
-            }
-            return FileBackupResources.binary(ByteBuffer(bytes: BackupCallCodec.encode(answers)))
+        let call: BackupCall = try AccountRelay.call(in: body)
+        guard call.writes == isRestore else { throw AdminRefusal.badRequest("this call belongs to the other resource") }
+        if isRestore, await control.record()?.restoration?.stage != .filling { throw AdminRefusal.noRestoreBegun }
+        guard case .relayed(let answers) = await mailboxes.ask(.backup(call)) else {
+            throw AccountRelay.silence(after: call)
         }
+        return FileBackupResources.binary(ByteBuffer(bytes: BackupCallCodec.encode(answers)))
     }
 
     private static func call(in body: [UInt8]) throws(AdminRefusal) -> BackupCall {

@@ -57,18 +57,18 @@ final class DashboardDoor: Sendable {
         case (.post, "/dashboard/login"):
             return try await logIn(request, context)
         case (.get, AdminCaller.sessionPath):
-            return AdminResources.json(Session(node: audit.node, readOnly: caller == .reader))
+            return Response.json(Session(node: audit.node, readOnly: caller == .reader))
         case (.delete, AdminCaller.sessionPath):
             guard let token = request.head.shownToken, holder(of: token) != nil else {
-                return AdminResources.json(["ended": 0])
+                return Response.json(["ended": 0])
             }
             let hash: String = hash(token)
             return try await end { $0.hash == hash }
         case (.post, "/admin/v1/dashboard/links"):
-            let terms = try await AdminResources.body(DashboardLink.Terms.self, of: request, context)
-            return AdminResources.json(try link(terms, by: AuditEntry.claimedName(in: request.head)))
+            let terms: DashboardLink.Terms = try await context.body(of: request)
+            return Response.json(try link(terms, by: AuditEntry.claimedName(in: request.head)))
         case (.post, "/admin/v1/dashboard/log-out"):
-            let terms = try await AdminResources.body(DashboardLink.Terms.self, of: request, context)
+            let terms: DashboardLink.Terms = try await context.body(of: request)
             let name: String? = terms.name?.excerpt(bytesMax: AuditEntry.nameBytesMax).lowercased()
             return try await end { name == nil || $0.name.lowercased() == name }
         default:
@@ -115,7 +115,7 @@ final class DashboardDoor: Sendable {
             AuditEntry(
                 request.head, by: grant.name, body: Data(), status: 200, from: context.clientAddress, node: audit.node))
         Task { _ = await save() }
-        return AdminResources.json(["token": token])
+        return Response.json(["token": token])
     }
 
     private func end(where isMeant: (DashboardLogins.Grant) -> Bool) async throws(AdminRefusal) -> Response {
@@ -126,7 +126,7 @@ final class DashboardDoor: Sendable {
                 "logged out only until the node restarts, because it cannot write to its disk: mend that, then run"
                     + " roost dashboard --log-out")
         }
-        return AdminResources.json(["ended": count])
+        return Response.json(["ended": count])
     }
 
     private func save() async -> Bool {

@@ -5,7 +5,7 @@ import RoostNode
 import Synchronization
 
 /// Runs the `DrainMachine` of this node. It touches only clients: the node keeps serving its slots.
-final class ClientDrain: Sendable {
+final class ClientDrain: Draining {
     private struct State {
         var machine: DrainMachine = DrainMachine()
         var task: Task<Void, any Error>?
@@ -31,7 +31,6 @@ final class ClientDrain: Sendable {
     /// How far the drain is. It never waits for a shard.
     var report: DrainReport { DrainReport(node: node, state.withLock { $0.machine }, now: Clock.now) }
 
-    /// Begins a drain, or gives it a new pace.
     func begin(_ pace: DrainPace) async throws {
         let clients: Int = try await countClients()
         change { state in
@@ -42,7 +41,6 @@ final class ClientDrain: Sendable {
         }
     }
 
-    /// Takes clients again.
     func end() {
         change { state in
             state.task?.cancel()

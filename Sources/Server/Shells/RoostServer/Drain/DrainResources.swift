@@ -6,8 +6,18 @@ import RoostMembership
 import RoostRing
 import RoostTransport
 
+/// Sends this node's clients to other nodes.
+protocol Draining: Sendable {
+    var report: DrainReport { get }
+
+    /// Begins a drain, or gives it a new pace.
+    func begin(_ pace: DrainPace) async throws
+    /// Takes clients again.
+    func end()
+}
+
 /// The admin resources that drain any node of the cluster.
-struct DrainResources: Sendable {
+struct DrainResources: AdminFeature {
     /// What one node asks of another.
     private enum Order: Codable, Sendable {
         case report
@@ -26,12 +36,11 @@ struct DrainResources: Sendable {
     private static let unreadable = AdminRefusal(
         .serviceUnavailable, "OUTCOME_UNKNOWN", "cannot read a node's answer: ask one of the newest release")
 
-    let drain: ClientDrain
-    let control: ControlShell
-    let questions: NodeQuestions
+    let drain: any Draining
+    let control: any NodeControl
 
     func add(to router: Router<ResourceContext>) {
-        questions.answer(DrainResources.topic) { [drain] order in
+        control.questions.answer(DrainResources.topic) { [drain] order in
             switch order {
             case .report: break
             case .begin(let pace): try await drain.begin(pace)
@@ -39,29 +48,13 @@ struct DrainResources: Sendable {
             }
             return drain.report
         }
-        router.get("/admin/v1/drain") { request, _ in
-            await AdminResources.answer { () async throws(AdminRefusal) in
-                AdminResources.json(try await send(.report, to: try await find(in: request)))
-            }
+        router.answer(get: "/admin/v1/drain") { try await send(.report, to: try await find(in: $0)) }
+        router.answer(get: "/admin/v1/drain/plan") { request in
+            let pace = try DrainPace(noticeS: number("noticeS", in: request), overS: number("overS", in: request))
+            return try await plan(for: try await find(in: request), pace)
         }
-        router.get("/admin/v1/drain/plan") { request, _ in
-            await AdminResources.answer { () async throws(AdminRefusal) in
-                let pace: DrainPace = try DrainPace(
-                    noticeS: number("noticeS", in: request), overS: number("overS", in: request))
-                return AdminResources.json(try await plan(for: try await find(in: request), pace))
-            }
-        }
-        router.post("/admin/v1/drain") { request, context in
-            await AdminResources.answer { () async throws(AdminRefusal) in
-                AdminResources.json(try await begin(try await AdminResources.body(Body.self, of: request, context)))
-            }
-        }
-        router.post("/admin/v1/undrain") { request, context in
-            await AdminResources.answer { () async throws(AdminRefusal) in
-                let body: Body = try await AdminResources.body(Body.self, of: request, context)
-                return AdminResources.json(try await send(.end, to: try await find(body.node)))
-            }
-        }
+        router.answer(post: "/admin/v1/drain") { (body: Body) in try await begin(body) }
+        router.answer(post: "/admin/v1/undrain") { (body: Body) in try await send(.end, to: try await find(body.node)) }
     }
 
     private func begin(_ body: Body) async throws(AdminRefusal) -> DrainReport {
@@ -75,11 +68,11 @@ struct DrainResources: Sendable {
 
     private func plan(for node: Target, _ pace: DrainPace) async throws(AdminRefusal) -> DrainPlan {
         let statuses: [NodeStatus] = await control.statuses()
-        let present: [NodeStatus] = statuses.filter { $0.state != .unreachable && $0.state != .stopped }
+        let present: [NodeStatus] = statuses.filter(\.isAnswer)
         guard let status = present.first(where: { $0.id == node.id }) else { throw node.silence }
         // This refuses a node of an older release.
         _ = try await send(.report, to: node)
-        let drained: Set<NodeID> = try await DrainResources.drained(among: present.map(\.id), asking: questions)
+        let drained: Set<NodeID> = try await DrainResources.drained(among: present.map(\.id), asking: control.questions)
         return DrainPlan(status, pace: pace, among: statuses, drained: drained)
     }
 
@@ -98,7 +91,7 @@ struct DrainResources: Sendable {
     }
 
     private func send(_ order: Order, to node: Target) async throws(AdminRefusal) -> DrainReport {
-        switch await questions.ask(node.id, DrainResources.topic, order) {
+        switch await control.questions.ask(node.id, DrainResources.topic, order) {
         case .answered(let report): return report
         case .unreadable: throw DrainResources.unreadable
         case .unsupported: throw node.olderRelease
@@ -126,8 +119,7 @@ struct DrainResources: Sendable {
     private func find(_ text: String) async throws(AdminRefusal) -> Target {
         let name: String = text.excerpt(bytesMax: 255).lowercased()
         guard name != control.local.name else { return Target(id: control.local.id, name: name) }
-        guard let record = await control.record() else { throw .noRing }
-        guard let member = record.members.first(where: { $0.name == name }) else {
+        guard let member = try await control.ring().members.first(where: { $0.name == name }) else {
             throw AdminRefusal(.notFound, "NO_SUCH_NODE", "no member is called \(name): roost status lists them")
         }
         return Target(id: member.id, name: name)

@@ -4,7 +4,7 @@ import RoostACME
 import RoostTransport
 
 /// The admin resources for the client port's certificate.
-struct CertificateResources: Sendable {
+struct CertificateResources: AdminFeature {
     private struct RenewBody: Decodable {
         let ifFailed: Bool?
     }
@@ -14,21 +14,18 @@ struct CertificateResources: Sendable {
     let plainPort: PlainPort?
 
     func add(to router: Router<ResourceContext>) {
-        router.get("/admin/v1/certificate") { _, _ in await report() }
-        router.post("/admin/v1/certificate/renew") { request, context in
-            await AdminResources.answer { () async throws(AdminRefusal) in
-                let body = try await AdminResources.body(RenewBody.self, of: request, context)
-                try await renew(ifFailed: body.ifFailed ?? false)
-                return await report()
-            }
+        router.answer(get: "/admin/v1/certificate") { _ in await report() }
+        router.answer(post: "/admin/v1/certificate/renew") { (body: RenewBody) in
+            try await renew(ifFailed: body.ifFailed ?? false)
+            return await report()
         }
     }
 
-    private func report() async -> Response {
+    private func report() async -> CertificateAnswer {
         var answer: CertificateAnswer =
             await keeper?.answer ?? CertificateAnswer(source: tls == nil ? .absent : .files, tls?.certificate)
         answer.httpFailure = plainPort?.failure
-        return AdminResources.json(answer)
+        return answer
     }
 
     private func renew(ifFailed: Bool) async throws(AdminRefusal) {

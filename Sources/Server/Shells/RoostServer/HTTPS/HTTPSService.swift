@@ -1,4 +1,3 @@
-import Hummingbird
 import Logging
 import NIOCore
 import NIOPosix
@@ -15,10 +14,10 @@ struct HTTPSService: Service {
     private var plainPort: PlainPort?
     private var executor: LoopExecutor?
 
-    /// Loads the stored certificate, and adds the resources for operators to `admin`.
+    /// Loads the stored certificate.
     init(
         _ settings: NodeSettings, keys: TransportKeys, registers: any RegisterService, directory: DataDirectory,
-        health: any HealthService, admin: Router<ResourceContext>, logger: Logger
+        health: any HealthService, logger: Logger
     ) throws {
         let acme = settings.acme
         if !acme.domains.isEmpty || !acme.httpListen.isEmpty {
@@ -38,21 +37,14 @@ struct HTTPSService: Service {
             }
         }
         tls = keeper?.tls ?? keys.clients
-        CertificateResources(tls: tls, keeper: keeper, plainPort: plainPort).add(to: admin)
     }
+
+    var resources: CertificateResources { CertificateResources(tls: tls, keeper: keeper, plainPort: plainPort) }
 
     func run() async throws {
         // A stop waits for neither: an authority or a silent connection must not delay it.
         let serving = Task<Void, any Error>.detached(executorPreference: executor) { try await plainPort?.run() }
         let keeping = Task<Void, any Error>.detached { try await keeper?.run() }
-        defer {
-            serving.cancel()
-            keeping.cancel()
-        }
-        do {
-            try await gracefulShutdown()
-        } catch is CancellationError {
-            // Another service has failed or was slow to stop, and decides how the node ends.
-        }
+        try await keep([serving, keeping])
     }
 }

@@ -69,7 +69,9 @@ final class RegionCalls: Sendable {
         if let region = state.withLock({ $0.regions }).first(where: { $0.id == caller && $0.isRetired }) {
             throw AdminRefusal(RegionPlan.Refusal.retired(region.name))
         }
-        guard let handler = handlers[topic] else { throw AdminRefusal.retry("its node is still starting, or has an older release") }
+        guard let handler = handlers[topic] else {
+            throw AdminRefusal.retry("its node is still starting, or has an older release")
+        }
         return try await handler(try reader.readRaw(reader.left))
     }
 
@@ -80,7 +82,8 @@ final class RegionCalls: Sendable {
     func ask<Question, Answer>(_ region: Region, _ topic: Topic<Question, Answer>, _ question: Question) async throws
         -> Answer
     {
-        try topic.answer.decode(try await ask(region, topic.name, topic.question.encode(question), within: topic.timeout))
+        try topic.answer.decode(
+            try await ask(region, topic.name, topic.question.encode(question), within: topic.timeout))
     }
 
     /// Asks one node. Throws its ``AdminRefusal``, or a `RegionCallFailure`.
@@ -88,11 +91,15 @@ final class RegionCalls: Sendable {
         node address: String, of cluster: ClusterID, _ topic: Topic<Question, Answer>, _ question: Question,
         within time: TimeAmount? = nil
     ) async throws -> Answer {
-        let (body, end): ([UInt8], NIODeadline) = (try topic.question.encode(question), .now() + (time ?? topic.timeout))
+        let (body, end): ([UInt8], NIODeadline) = (
+            try topic.question.encode(question), .now() + (time ?? topic.timeout)
+        )
         return try topic.answer.decode(try await ask(node: address, of: cluster, topic.name, body, by: end))
     }
 
-    private func ask(_ region: Region, _ topic: String, _ body: [UInt8], within time: TimeAmount) async throws -> [UInt8] {
+    private func ask(_ region: Region, _ topic: String, _ body: [UInt8], within time: TimeAmount) async throws
+        -> [UInt8]
+    {
         if region.id == own { return try Self.body(of: await reply(to: question(topic, body, for: region.id))) }
         let end: NIODeadline = .now() + time * 2
         let first: Int = state.withLock { $0.turns[region.id] } ?? firstTurn

@@ -1,5 +1,5 @@
-import Foundation
 import HTTPTypes
+import Hummingbird
 import NIOCore
 import RoostControl
 import RoostCore
@@ -8,9 +8,10 @@ import RoostPushSender
 import RoostRegisters
 import RoostRing
 import RoostTransport
+import ServiceLifecycle
 
 /// This cluster's part when regions are linked and unlinked. Each answer may be asked for again.
-struct RegionDesk: Sendable {
+struct RegionDesk: AdminFeature, Service {
     struct Adoption: Codable, Sendable {
         let regions: RegionList
         /// The VAPID keys of all regions.
@@ -43,36 +44,40 @@ struct RegionDesk: Sendable {
     private static let seedsInterval: Duration = .seconds(30)
 
     let restoration: RestorationResources
-    let calls: RegionCalls
 
-    var control: ControlShell { restoration.admin.control }
+    var control: any NodeControl { restoration.control }
+    var calls: RegionCalls { control.regionCalls }
     /// A restored region is prepared for its link while it is still closed.
-    var registers: ShardRegisters { restoration.registers.ungated }
+    var registers: any RegisterService { control.registers(isGated: false) }
 
-    /// Begins to answer. Returns the task that keeps the seeds up to date.
-    func start() -> Task<Void, any Error> {
+    func add(to router: Router<ResourceContext>) {
         calls.answer(Self.describe) { _ in try await facts() }
         calls.answer(Self.check) { _ in try await check() }
         calls.answer(Self.reach) { await failures(among: $0.entries) }
         calls.answer(Self.users) { try await restoration.accounts.page(at: $0) }
         calls.answer(Self.drop) { try await drop($0) }
-        calls.answer(Self.pushKeys) { _ in try await VAPIDKeys(registers).all() }
+        calls.answer(Self.pushKeys) { _ in try await control.pushKeys.all() }
         calls.answer(Self.adopt) { try await adopt($0) }
         calls.answer(Self.forget) { try await forget($0) }
         calls.answer(Self.seeds) { theirs in
             try await note(seedsOf: theirs.entries)
             return try await facts().own
         }
-        return Task {
+    }
+
+    /// Keeps the seeds up to date.
+    func run() async throws {
+        let exchanging = Task {
             while true {
                 try await Task.sleep(for: Self.seedsInterval)
                 await exchangeSeeds()
             }
         }
+        try await keep([exchanging])
     }
 
     func facts() async throws -> RegionFacts {
-        let record: EpochRecord = try await restoration.ring()
+        let record: EpochRecord = try await control.ring()
         let (nodes, offer) = await control.read { ($0.members.map(\.description), $0.versions.own) }
         // The ring has the address with which a member joined.
         let seeds: [String] = record.members.filter { $0.standing != .leaving }.prefix(Region.seedsMax).map { member in
@@ -103,7 +108,7 @@ struct RegionDesk: Sendable {
         try await check()
         try await change(to: adoption.regions.entries)
         let record: EpochRecord = try await restoration.adopted()
-        try await VAPIDKeys(registers).accept(adoption.pushKeys)
+        try await control.pushKeys.accept(adoption.pushKeys)
         let note: RegionNote? = record.otherRegions.isEmpty ? nil : record.region.map { RegionNote(name: $0.name) }
         try await registers.update(RegionNote.self) { $0 = note }
         if record.restoration?.isUnderWay == true { _ = try await restoration.finish(alone: false) }
@@ -111,7 +116,7 @@ struct RegionDesk: Sendable {
 
     private func change(to list: [Region]) async throws(AdminRefusal) {
         do throws(AdminRefusal) {
-            _ = try await restoration.admin.change(.regions(list))
+            try await control.decide(.regions(list))
         } catch {
             guard error.code == AdminRefusal(.nothingToChange).code else { throw error }
         }
@@ -155,7 +160,7 @@ struct RegionDesk: Sendable {
     // MARK: Seeds
 
     private func note(seedsOf entries: [Region]) async throws {
-        let known: [Region] = try await restoration.ring().regions
+        let known: [Region] = try await control.ring().regions
         var list: [Region] = known
         for entry in entries {
             if let place = list.firstIndex(where: { $0.id == entry.id }) { list[place].seeds = entry.seeds }

@@ -21,7 +21,7 @@ struct RegionLinker: Sendable {
     private var calls: RegionCalls { desk.calls }
 
     func list() async throws -> RegionsAnswer {
-        let list: [Region] = try await desk.restoration.ring().regions
+        let list: [Region] = try await desk.control.ring().regions
         var answer = RegionsAnswer(list, own: calls.own)
         let results = RegionCalls.each(list.active) { region in
             let theirs: [Region] = try await calls.ask(region, RegionDesk.describe, ()).regions.entries
@@ -56,7 +56,7 @@ struct RegionLinker: Sendable {
     }
 
     func unlink(_ names: [String]) async throws -> RegionsAnswer {
-        let record: EpochRecord = try await desk.restoration.ring()
+        let record: EpochRecord = try await desk.control.ring()
         var list: [Region] = record.regions
         for name in names {
             guard let place = list.lastIndex(where: { $0.name == name }) else {
@@ -105,7 +105,8 @@ struct RegionLinker: Sendable {
 
     private func facts(at address: String) async throws -> RegionFacts {
         do {
-            return try await calls.ask(node: address, of: RegionCalls.anyCluster, RegionDesk.describe, (), within: .seconds(5))
+            return try await calls.ask(
+                node: address, of: RegionCalls.anyCluster, RegionDesk.describe, (), within: .seconds(5))
         } catch let refusal as AdminRefusal {
             throw AdminRefusal(refusal.status, refusal.code, "\(address) says: \(refusal.text)")
         } catch let failure as RegionCallFailure {
@@ -119,10 +120,8 @@ struct RegionLinker: Sendable {
             return .retry("\(address) \(failure.text): check that \(port), and that no firewall is in between")
         }
         // Every release answers a hello.
-        let control: ControlShell = desk.control
-        let hello: PeerHello = control.identityGuard.hello(to: NodeID(high: 0, low: 0), cluster: RegionCalls.anyCluster)
-        let answer = try await IdentityProbe.ask(address, hello: hello, tls: control.keys.peers, on: control.loop).get()
-        if let offer = answer?.offer, offer.versions.upperBound < EpochRecord.regionsVersion {
+        if let offer = try await desk.control.offer(at: address), offer.versions.upperBound < EpochRecord.regionsVersion
+        {
             return AdminRefusal(
                 .conflict, "UNSUPPORTED_VERSION", "\(address) runs release \(offer.release): upgrade it to 0.7 or later"
             )

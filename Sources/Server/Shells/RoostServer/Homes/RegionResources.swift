@@ -6,7 +6,7 @@ import RoostRing
 import RoostTransport
 
 /// The admin resources for regions, and for the homes of users.
-struct RegionResources: Sendable {
+struct RegionResources: AdminFeature {
     private struct Unlink: Decodable {
         /// Several names have commas in between.
         let name: String
@@ -19,7 +19,7 @@ struct RegionResources: Sendable {
 
     let desk: RegionDesk
 
-    private var registers: ShardRegisters { desk.restoration.registers }
+    private var registers: any RegisterService { desk.control.registers }
 
     func add(to router: Router<ResourceContext>) {
         let linker = RegionLinker(desk: desk)
@@ -27,13 +27,11 @@ struct RegionResources: Sendable {
             _ path: RouterPath, _ work: @escaping @Sendable (Body) async throws -> some Encodable & Sendable
         ) {
             router.post(path) { request, context in
-                try await AdminResources.refusing {
-                    let body: Body = try await AdminResources.body(Body.self, of: request, context)
-                    return await Self.answer { try await work(body) }
-                }
+                let body: Body = try await context.body(of: request)
+                return try await Self.answer { try await work(body) }
             }
         }
-        router.get("/admin/v1/regions") { _, _ in await Self.answer { try await linker.list() } }
+        router.get("/admin/v1/regions") { _, _ in try await Self.answer { try await linker.list() } }
         post("/admin/v1/regions/plan", linker.plan)
         post("/admin/v1/regions/link", linker.link)
         post("/admin/v1/regions/unlink") { (body: Unlink) in
@@ -41,25 +39,24 @@ struct RegionResources: Sendable {
         }
         post("/admin/v1/user/move", move)
         router.get("/admin/v1/user/home") { request, _ in
-            await Self.answer { try await home(of: try UserAdminResources.name(in: request)).answer }
+            try await Self.answer { try await home(of: try UserAdminResources.name(in: request)).answer }
         }
     }
 
-    /// Works away from the event loop of the admin port, and goes on if the caller leaves.
-    private static func answer(_ work: @escaping @Sendable () async throws -> some Encodable & Sendable) async
-        -> Response
+    private static func answer(_ work: @escaping @Sendable () async throws -> some Encodable & Sendable)
+        async throws(AdminRefusal) -> Response
     {
         do {
-            return try await Task.detached { AdminResources.json(try await work()) }.value
+            return try await .detached(work)
         } catch {
-            return AdminResources.refuse(AdminRefusal(any: error))
+            throw AdminRefusal(any: error)
         }
     }
 
     // MARK: Homes
 
     private func home(of name: UserName) async throws -> (region: Region, answer: HomeAnswer) {
-        let record: EpochRecord = try await desk.restoration.ring()
+        let record: EpochRecord = try await desk.control.ring()
         guard !record.regions.isEmpty else { throw AdminRefusal.noRegion("", in: record) }
         guard var id = try await registers.region(of: Address(name)) else { throw UserAdminResources.unknownUser }
         for _ in record.regions {
@@ -80,7 +77,7 @@ struct RegionResources: Sendable {
 
     private func move(_ request: Move) async throws -> HomeAnswer {
         guard let name = UserName(request.user) else { throw UserAdminResources.badName }
-        let record: EpochRecord = try await desk.restoration.ring()
+        let record: EpochRecord = try await desk.control.ring()
         guard let target = record.regions.active.first(where: { $0.name == request.region }) else {
             throw AdminRefusal.noRegion(request.region, in: record)
         }
@@ -102,7 +99,7 @@ struct RegionResources: Sendable {
 
     /// Takes a name that is being released out of the other regions' contacts. Returns how many had it.
     func forgetAbroad(_ name: UserName) async throws -> Int {
-        if let home = try await registers.foreignHome(of: Address(name)) {
+        if let home = try await desk.control.foreignHome(of: Address(name)) {
             throw ResourceError(.conflict, .badRequest, AdminRefusal.elsewhere(name, in: home).text)
         }
         var count: Int = 0

@@ -18,23 +18,18 @@ public struct JoinTokenAnswer: Codable, Sendable {
 }
 
 /// Operators make and revoke join tokens.
-extension JoinDesk {
+extension JoinDesk: AdminFeature {
     private struct TokenRequest: Decodable {
         let lifetimeS: Int?
     }
 
     func add(to router: Router<ResourceContext>) {
-        router.post("/admin/v1/join-tokens") { request, context -> Response in
-            do {
-                let body = try await AdminResources.body(TokenRequest.self, of: request, context)
-                return AdminResources.json(try await makeToken(seconds: body.lifetimeS ?? 3600))
-            } catch let refusal as AdminRefusal {
-                return AdminResources.refuse(refusal)
-            }
+        router.answer(post: "/admin/v1/join-tokens") { (body: TokenRequest) in
+            try await makeToken(seconds: body.lifetimeS ?? 3600)
         }
         router.post("/admin/v1/join-tokens/revoke") { _, _ -> Response in
             try await registers.update(JoinTickets.self) { (stored: inout JoinTickets?) in stored = nil }
-            return AdminResources.json(["revoked": true])
+            return Response.json(["revoked": true])
         }
     }
 
@@ -43,7 +38,7 @@ extension JoinDesk {
             throw AdminRefusal.badRequest("lifetimeS must be 1 to \(JoinTokenAnswer.lifetimeSecondsMax)")
         }
         guard await control.record() != nil else { throw AdminRefusal.noRing }
-        guard let key = control.keys.keyring?.active, settings.tls.peerCertificate.isEmpty else {
+        guard let key = control.clusterKeys?.active, settings.tls.peerCertificate.isEmpty else {
             throw AdminRefusal(
                 .conflict, "IMPOSSIBLE",
                 "join tokens need --cluster-key, and no --peer-certificate: start the new node by hand, then run roost add"

@@ -11,9 +11,14 @@ import RoostTransport
 /// anyway.
 struct JoinDesk: Sendable {
     let settings: NodeSettings
-    let control: ControlShell
-    let registers: any RegisterService
+    let control: any NodeControl
     let logger: Logger
+
+    var registers: any RegisterService { control.registers }
+
+    init(_ settings: NodeSettings, control: any NodeControl, logger: Logger) {
+        (self.settings, self.control, self.logger) = (settings, control, logger)
+    }
 
     /// Answers one request. A sender without a token causes no work beyond the attempt to open it.
     @Sendable func accept(_ channel: any Channel) {
@@ -26,7 +31,7 @@ struct JoinDesk: Sendable {
     }
 
     private func answer(_ sealed: Data) async throws -> Data {
-        for key in control.keys.keyring?.keys ?? [] {
+        for key in control.clusterKeys?.keys ?? [] {
             let token = JoinToken(id: Data(sealed.prefix(JoinToken.idBytes)), key: key, address: settings.advertise)
             guard let request = JoinRequest.open(sealed, with: token), UserName(request.name) != nil else { continue }
             return try await answer(request, id: token.id).sealed(for: request.host, with: token, request: sealed)

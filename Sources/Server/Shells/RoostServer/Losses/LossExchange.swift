@@ -3,9 +3,10 @@ import RoostCore
 import RoostMembership
 import RoostOverview
 import RoostRing
+import ServiceLifecycle
 
 /// Keeps the nodes' records of losses equal. It needs neither the log nor a majority, and no backup contains its data.
-actor LossExchange {
+actor LossExchange: Service {
     /// A question and its answer. Each carries one entry that the other side lacks.
     private struct Offer: Codable, Sendable {
         let versions: LossBook.Versions
@@ -29,12 +30,12 @@ actor LossExchange {
     private static let pause: Duration = .milliseconds(200)
 
     let ledger: LossLedger
-    let control: ControlShell
+    let control: any NodeControl
     /// This node's versions at the end of its last exchange with each node.
     private var shared: [NodeID: LossBook.Versions] = [:]
     private var hasAsked: Bool = false
 
-    init(ledger: LossLedger, control: ControlShell) {
+    init(ledger: LossLedger, control: any NodeControl) {
         (self.ledger, self.control) = (ledger, control)
         control.questions.answer(Self.topic) { theirs in
             if let news = theirs.news {
@@ -46,18 +47,17 @@ actor LossExchange {
         }
     }
 
-    /// Spreads and stores changes until the tasks are cancelled.
-    nonisolated func start() -> [Task<Void, any Error>] {
-        [
-            Task { for await _ in ledger.changes { await spread() } },
-            Task {
-                while true {
-                    await ledger.save()
-                    await spread()
-                    try await Task.sleep(for: ledger.book.open.isEmpty ? .seconds(2) : Self.pause)
-                }
-            },
-        ]
+    /// Spreads and stores changes, and spreads them once more at the end.
+    nonisolated func run() async throws {
+        let saving = Task {
+            while true {
+                await ledger.save()
+                await spread()
+                try await Task.sleep(for: ledger.book.open.isEmpty ? .seconds(2) : Self.pause)
+            }
+        }
+        try await keep([saving, Task { for await _ in ledger.changes { await spread() } }])
+        await spread()
     }
 
     /// Gives the book to the nodes that may lack a part of it, also to those that wait to join.

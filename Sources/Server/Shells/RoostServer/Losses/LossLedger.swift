@@ -95,7 +95,7 @@ final class LossLedger: Sendable {
         guard !loss.isEmpty else { return nil }
         let before: LossBook.Versions = book.versions
         let isOfRing: Bool = loss.cause == .lostOwners && !loss.unknownSlots.isEmpty
-        let source: Loss.Source = isOfRing ? .ring : .segments(loss.segments)
+        let source: Set<UInt32>? = isOfRing ? nil : loss.segments
         let entry: Loss = edit { $0.record(LostData(loss), from: source, in: newLoss(loss.cause.rawValue)) }
         if before[entry.key] == nil {
             logger.error("data is lost: see roost losses", metadata: ["so-far": "\(entry.summary)"])

@@ -7,6 +7,7 @@ import RoostMembership
 import RoostOverview
 import RoostServerCore
 import RoostTransport
+import ServiceLifecycle
 
 /// The answer of `GET /admin/v1/losses`.
 package struct LossesAnswer: Codable, Sendable {
@@ -45,7 +46,7 @@ package struct AcceptedLossesAnswer: Codable, Sendable {
 }
 
 /// The admin resources that list and accept losses.
-struct LossResources: Sendable {
+struct LossResources: AdminFeature, Service {
     private struct Acceptance: Decodable {
         let ids: [String]
     }
@@ -55,20 +56,20 @@ struct LossResources: Sendable {
 
     let exchange: LossExchange
     let accounts: LostAccounts
+    let logger: Logger
 
     func add(to router: Router<ResourceContext>) {
-        router.get("/admin/v1/losses") { _, _ in AdminResources.json(await list()) }
-        router.post("/admin/v1/losses/accept") { request, context in
-            try await AdminResources.refusing {
-                let body: Acceptance = try await AdminResources.body(Acceptance.self, of: request, context)
-                return AdminResources.json(try await accept(body.ids))
-            }
-        }
+        router.answer(get: "/admin/v1/losses") { _ in await list() }
+        router.answer(post: "/admin/v1/losses/accept") { (body: Acceptance) in try await accept(body.ids) }
+    }
+
+    func run() async throws {
+        try await keep([acceptLostOwners()])
     }
 
     /// Accepts what this node has lost to `roost forget --accept-loss`, until the task is cancelled. If accounts are
     /// among that, it stays open: the operator may want to give their names back first.
-    func acceptLostOwners(logger: Logger) -> Task<Void, any Error> {
+    private func acceptLostOwners() -> Task<Void, any Error> {
         Task {
             var pause: Duration = Self.pauseMin
             var handled: [Loss] = []
@@ -118,8 +119,13 @@ struct LossResources: Sendable {
             repairing: repairing, unreadable: unreadable, outdated: outdated)
     }
 
+    private func openLosses() async -> [Loss] {
+        await exchange.compare(with: await exchange.control.statuses().filter(\.isAnswer).map(\.id))
+        return exchange.ledger.book.open
+    }
+
     private func accept(_ ids: [String]) async throws -> AcceptedLossesAnswer {
-        let open: [Loss] = await list().losses
+        let open: [Loss] = await openLosses()
         if let unknown = ids.first(where: { !open.map(\.id).contains($0) }) {
             throw AdminRefusal(
                 .notFound, "NO_SUCH_LOSS",
@@ -129,7 +135,7 @@ struct LossResources: Sendable {
         let others: [Loss] = open.filter { !ids.contains($0.id) }
         let closed: [UserName] = try await accounts.end(of: open.filter { ids.contains($0.id) }, except: others)
         // Two acceptances at once would each leave a name to the other.
-        guard Set(await list().losses.map(\.key)).isSuperset(of: others.map(\.key)) else {
+        guard Set(await openLosses().map(\.key)).isSuperset(of: others.map(\.key)) else {
             throw AdminRefusal.retry(
                 "another loss was accepted meanwhile, so this one is still open: repeat this command")
         }

@@ -11,13 +11,14 @@ struct LostAccounts: Sendable {
         let cursor: Int
     }
 
-    private static let topic = Topic<Question, LostNameSearch.Page>("lost-accounts", .json, .json, timeout: .seconds(120))
+    private static let topic = Topic<Question, LostNameSearch.Page>(
+        "lost-accounts", .json, .json, timeout: .seconds(120))
 
     private let admission: Admission
-    private let mailboxes: ShardMailboxes
-    private let control: ControlShell
+    private let mailboxes: any MailboxService
+    private let control: any NodeControl
 
-    init(admission: Admission, mailboxes: ShardMailboxes, control: ControlShell) {
+    init(admission: Admission, mailboxes: any MailboxService, control: any NodeControl) {
         (self.admission, self.mailboxes, self.control) = (admission, mailboxes, control)
         control.regionCalls.answer(Self.topic) { [self] in try await search(for: $0.scope).page(at: $0.cursor) }
     }
@@ -53,7 +54,7 @@ struct LostAccounts: Sendable {
     private func scope(of losses: [Loss]) async throws -> LostNameSearch.Scope? {
         let lost: [LostData] = losses.map(\.lost).filter(\.mayUndoChanges)
         guard !lost.isEmpty else { return nil }
-        let count: SlotCount = try await slotCount()
+        let count: SlotCount = try await control.ring().slotCount
         let names: [String] = lost.flatMap(\.accounts).compactMap { Address($0)?.whole.user?.text }
         let slots: Set<UInt16>? = lost.contains(where: \.holdsAllNames) ? nil : Set(lost.flatMap(\.unknownSlots))
         return LostNameSearch.Scope(names: Set(names), slots: slots, of: count)
@@ -79,11 +80,7 @@ struct LostAccounts: Sendable {
     }
 
     private func search(for scope: LostNameSearch.Scope) async throws -> LostNameSearch {
-        LostNameSearch(for: scope, admission: admission, mailboxes: mailboxes, slotCount: try await slotCount())
-    }
-
-    private func slotCount() async throws(AdminRefusal) -> SlotCount {
-        guard let count = await control.record()?.slotCount else { throw .noRing }
-        return count
+        LostNameSearch(
+            for: scope, admission: admission, mailboxes: mailboxes, slotCount: try await control.ring().slotCount)
     }
 }

@@ -10,10 +10,12 @@ extension ControlShell {
     /// The token of a status that nobody has asked for.
     private static let unaskedToken: UInt64 = 0
 
-    /// Measures now, and then every second until the task is cancelled.
-    func watchMemory(limitBytes: Int) -> RepeatedTask {
-        loop.scheduleRepeatedTask(initialDelay: .zero, delay: .seconds(1)) { [weak self] _ in
-            self?.measureMemory(limitBytes: limitBytes)
+    /// Measures now, and then every second until the shell stops.
+    func watchMemory(limitBytes: Int) {
+        loop.execute { [self] in
+            measuring = loop.scheduleRepeatedTask(initialDelay: .zero, delay: .seconds(1)) { [self] _ in
+                measureMemory(limitBytes: limitBytes)
+            }
         }
     }
 

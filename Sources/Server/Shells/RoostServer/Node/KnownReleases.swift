@@ -6,7 +6,7 @@ import RoostTransport
 
 /// Takes the members' releases from their latest hellos.
 struct KnownReleases: MemberReleases {
-    let control: ControlShell
+    let control: any NodeControl
 
     func withoutAdmission() async -> (older: [String], unknown: [String]) {
         let all: [UpgradeAnswer.Node] = await members(statuses: [])

@@ -1,3 +1,5 @@
+import HTTPTypes
+import Hummingbird
 import Metrics
 import NIOCore
 import RoostControl
@@ -10,7 +12,7 @@ import RoostTransport
 import Synchronization
 
 /// All metrics in Prometheus text format.
-final class NodeMetrics: Sendable {
+final class NodeMetrics: AdminFeature {
     private let control: ControlShell
     private let registry: PrometheusRegistry
     /// The value of each counter that follows a total of the shards.
@@ -21,7 +23,15 @@ final class NodeMetrics: Sendable {
         self.registry = registry
     }
 
-    func text() async -> String {
+    func add(to router: Router<ResourceContext>) {
+        router.get("/metrics") { [self] _, _ in
+            Response(
+                status: .ok, headers: [.contentType: "text/plain; version=0.0.4; charset=utf-8"],
+                body: ResponseBody(byteBuffer: ByteBuffer(string: await text())))
+        }
+    }
+
+    private func text() async -> String {
         let (status, counts): (NodeStatus, [ShardMachine.Counts]) = await withCheckedContinuation { continuation in
             control.loop.execute { [control] in
                 control.ownStatus { continuation.resume(returning: ($0, control.shardCounts)) }

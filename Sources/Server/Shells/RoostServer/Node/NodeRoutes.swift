@@ -1,26 +1,26 @@
 import Hummingbird
 import Logging
-import NIOCore
+import Metrics
 import RoostCore
 import RoostOverview
 import RoostRing
 import RoostTransport
+import ServiceLifecycle
 
 /// Joins a node's parts to the HTTP resources of its client port and its admin port.
 struct NodeRoutes {
     let clients: Router<ResourceContext>
     let admin: Router<ResourceContext>
-    let drain: ClientDrain
-    private let auditing: Task<Void, any Error>
-    private let seeding: Task<Void, any Error>
-    private let sharingLosses: [Task<Void, any Error>]
-    private let measuring: RepeatedTask
+    let services: [any Service]
 
     init(
-        _ settings: NodeSettings, registers: ShardRegisters, media: MediaGateway, push: PushShell, health: NodeHealth,
-        counters: NodeCounters, metrics: NodeMetrics, operators: AdminPort, losses: LossExchange, logger: Logger
+        _ settings: NodeSettings, control: ControlShell, media: MediaGateway, push: PushShell, https: HTTPSService,
+        registry: PrometheusRegistry, operators: AdminPort, losses: LossExchange
     ) throws {
-        let control: ControlShell = registers.control
+        let (health, counters, logger): (NodeHealth, NodeCounters, Logger) = (
+            control.health, control.counters, control.logger
+        )
+        let registers = ShardRegisters(shards: control.shards, control: control)
         let mailboxes = ShardMailboxes(shards: registers.shards)
         let passwords = PasswordHasher(
             atOnce: PasswordHasher.atOnce(memoryBytes: settings.memoryLimitBytes, cost: settings.passwordCost),
@@ -38,7 +38,6 @@ struct NodeRoutes {
         admission.hasRoom = { await control.hasRoomForAccounts() }
         admission.isLost = LostNames(losses).contains
         admission.hasOpenLoss = { [losses] in await losses.openLosses().contains(where: \.lost.mayUndoChanges) }
-        measuring = control.watchMemory(limitBytes: settings.memoryLimitBytes)
 
         let files = RegionalMedia(media, control: control)
         clients = ResourceRouter.make(
@@ -47,45 +46,26 @@ struct NodeRoutes {
             allowedOrigins: settings.access.allowedOrigins, servesWeb: settings.access.servesWeb, admission: admission,
             signOn: try SignOn(settings, logger: logger))
         CallResources(registers: registers, logins: try settings.relay.open()).add(to: clients)
+        let reports = Counter(label: "roost_reports_total")
+        ReportResources(registers: registers, limits: limits) { report in
+            reports.increment()
+            logger.notice("somebody has reported a message: see roost reports", metadata: ["id": "\(report.id)"])
+        }.add(to: clients)
 
-        admin = ResourceRouter.operators(registers: registers, passwords: passwords, admission: admission)
-        let cluster = AdminResources(control: control, metrics: metrics)
-        cluster.add(to: admin)
-        drain = ClientDrain(node: settings.name, shards: registers.shards, health: health, logger: logger)
-        DrainResources(drain: drain, control: control, questions: control.questions).add(to: admin)
-        let restoration = RestorationResources(admin: cluster, registers: registers, accounts: accounts)
-        restoration.add(to: admin)
-        RestoredLosses(exchange: losses).add(to: admin)
-        let regions = RegionResources(desk: RegionDesk(restoration: restoration, calls: control.regionCalls))
-        regions.add(to: admin)
-        seeding = regions.desk.start()
-        AccountRelay(mailboxes: mailboxes, control: control).add(to: admin)
-        FileBackupResources(control: control, media: media).add(to: admin)
-        UserAdminResources(
-            registers: registers, ending: AccountDeletion(registers: registers, media: files, departures: departures),
-            control: control, shards: registers.shards
-        ).add(to: admin)
-        GroupAdminResources(registers: registers).add(to: admin)
-        let lostAccounts = LostAccounts(admission: admission, mailboxes: mailboxes, control: control)
-        let lossResources = LossResources(exchange: losses, accounts: lostAccounts)
-        lossResources.add(to: admin)
-        sharingLosses = losses.start() + [lossResources.acceptLostOwners(logger: logger)]
-        SettingsResources(settings: settings).add(to: admin)
-        AdmissionAdminResources(
-            admission: admission, members: KnownReleases(control: control), directory: accounts,
-            forgetAbroad: regions.forgetAbroad
-        ).add(to: admin)
-        auditing = OversightResources(
-            registers: registers, directory: accounts, admission: admission, audit: operators.audit, limits: limits,
-            logger: logger
-        ).start(clients: clients, admin: admin)
-    }
-
-    /// Ends the work that the resources do in the background.
-    func stop() {
-        auditing.cancel()
-        seeding.cancel()
-        measuring.cancel()
-        for task in sharingLosses { task.cancel() }
+        let drain = ClientDrain(node: settings.name, shards: control.shards, health: health, logger: logger)
+        let meter = NodeMeter(
+            settings, control: control, registry: registry, https: https, drain: drain, push: push.serviceMonitor,
+            bucket: media.bucket)
+        let shared = Administration.Accounts(
+            admission: admission, passwords: passwords, directory: accounts, mailboxes: mailboxes,
+            deletion: AccountDeletion(registers: registers, media: files, departures: departures))
+        var administration = Administration(
+            settings, port: operators, accounts: shared, losses: losses, drain: drain,
+            measure: { await meter.contribution() }, logger: logger)
+        administration.add([
+            NodeMetrics(control: control, registry: registry), https.resources,
+            AccountRelay(mailboxes: mailboxes, control: control), FileBackupResources(control: control, media: media),
+        ])
+        (admin, services) = (administration.router, administration.services + [meter])
     }
 }

@@ -30,6 +30,8 @@ public struct NodeServer: Sendable {
     private var settings: NodeSettings
     private let pushServices: PushSender.Configuration
     private let logger: Logger
+    private let health = NodeHealth()
+    private let registry = PrometheusRegistry()
     /// Writes log lines.
     private let lines = LineWriter(STDERR_FILENO)
     /// Writes the banner.
@@ -53,26 +55,24 @@ public struct NodeServer: Sendable {
         defer {
             for writer in [lines, output] { writer.flush(seconds: NodeServer.lastWordsSeconds) }
         }
-        let registry = PrometheusRegistry()
         MetricsSystem.bootstrap(registry)
         LoggingSystem.bootstrap { [lines] _ in LineLogHandler(lines, level: .warning) }
         var server = self
         if settings.namedSeeds.isEmpty { server.settings = try await settings.reachable() }
         do {
-            try await server.start(registry: registry)
+            try await server.start()
         } catch let error as StorageError {
             if let refusal = NodeRefusal(error, in: settings.dataDirectory) { throw refusal }
             throw error
         }
     }
 
-    private mutating func start(registry: PrometheusRegistry) async throws {
+    private mutating func start() async throws {
         try await settings.refuseUnprotectedPeerPort()
         // These only read, so a refusal leaves even the lock as it is.
         _ = try RingFile.read(in: settings.dataDirectory, offer: settings.offer)
         let dataKey = try DataKey.read(settings)
         let directory = try DataDirectory.inspect(settings.dataDirectory)
-        let health = NodeHealth()
         let reading = "starting: the node is reading its data directory"
         health.set(.start, reading)
         SupervisorNotifier.start(health: health, logger: logger)
@@ -88,7 +88,7 @@ public struct NodeServer: Sendable {
                 operators.publish(settings, in: directory, logger)
                 health.set(.start, reading)
             }
-            try await run(directory, dataKey: dataKey, health: health, operators: operators, registry: registry)
+            try await run(directory, dataKey: dataKey, operators: operators)
         } catch {
             await operators.close()
             throw error
@@ -103,64 +103,18 @@ public struct NodeServer: Sendable {
         return logger
     }
 
-    private func run(
-        _ directory: DataDirectory, dataKey: DataKey?, health: NodeHealth, operators: AdminPort,
-        registry: PrometheusRegistry
-    ) async throws {
+    private func run(_ directory: DataDirectory, dataKey: DataKey?, operators: AdminPort) async throws {
         var hook = LoopPauses.Hook()
         hook.onTick = Timer(label: "roost_loop_pause_seconds").record(span:)
         let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops, metricsDelegate: hook)
         let loops = Array(group.makeIterator())
         let controlLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook()).next()
         health.watch((loops + [controlLoop]).map { LoopLiveness(of: $0) })
-        let local = MemberDescription(
-            id: directory.nodeID, name: settings.name, zone: settings.zone, address: settings.advertise,
-            clientAddress: settings.clientAdvertise, boot: directory.boot)
-        let record = try RingFile.read(in: directory.path, offer: settings.offer)
-        let vote = try VoteFile.read(in: directory.path)
-        if let record, !record.members.contains(where: { $0.id == local.id }) {
-            throw NodeRefusal.removed(
-                node: local.name, directory: settings.dataDirectory, cluster: record.clusterID, epoch: record.number)
+        let identity = try await NodeIdentity(settings, in: directory, loop: controlLoop, logger: logger)
+        let data = try NodeData(settings, in: directory, key: dataKey, of: identity, health: health, logger: logger) {
+            makeMachine(shard: $0, of: loops.count, on: identity.local)
         }
-        if let reason = try directory.read(RefusalFile.name) {
-            throw NodeRefusal.refusedBefore(reason: String(decoding: reason, as: UTF8.self))
-        }
-        let keys = try TransportKeys.open(settings.tls, node: local.id, logger: logger)
-        let process = SystemRandomNumberGenerator.seed()
-        try await refuseToBeAClone(
-            local, process: process, record: record, directory: directory, tls: keys.peers, loop: controlLoop)
-
-        let clock = ClockFile(
-            directory: directory, wait: .seconds(UInt64(settings.clockJumpWaitSeconds)), logger: logger)
-        let machines = ReplayedShards(count: loops.count) { makeMachine(shard: $0, of: loops.count, on: local) }
-        let logRouter = LogCompletionRouter()
-        let losses = try LossLedger(directory: directory, node: local.name, logger: logger)
-        let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, losses: losses, logger: logger)
-        var options = LogOptions(shardCount: loops.count, freeBytesMin: settings.freeBytesMin)
-        options.syncInterval = settings.syncInterval
-        options.wallTime = { Clock.wallTime }
-        options.keyring = dataKey?.keyring
-        options.onCorruption = { logRouter.damaged(repairs.damaged($0), delivered: repairs.delivered) }
-        options.onSync = Timer(label: "roost_log_sync_seconds").record(span:)
-        options.onProgress = { health.replayed(records: $0) }
-        let log = try machines.openLog(in: directory, options: options, router: logRouter, logger: logger)
-        if RingFile.isLost(record, beside: log) { logger.error("\(RingFile.lossText)") }
-        let address = Array(local.address.utf8)
-        if try directory.read(AddressFile.name) != address { try directory.write(AddressFile.name, address) }
-        let identityGuard = SharedIdentityGuard(
-            node: local.id, boot: local.boot, process: process, memory: memory(in: directory), log: log,
-            offer: settings.offer)
-        repairs.connect(log)
-        let damage: [SlotDamage] = repairs.damaged(log.report.corruptions)
-        machines.note(damage)
-        repairs.delivered(damage)
-        clock.begin()
-        try await serve(
-            group: group, controlLoop: controlLoop, machines: machines, logRouter: logRouter, log: log,
-            repairs: repairs, keys: keys, dataKey: dataKey,
-            identityGuard: identityGuard, directory: directory, local: local, record: record, vote: vote,
-            health: health, losses: losses, clock: clock,
-            operators: operators, registry: registry)
+        try await serve(as: identity, with: data, group: group, controlLoop: controlLoop, operators: operators)
     }
 
     private func makeMachine(shard: Int, of count: Int, on local: MemberDescription) -> ShardMachine {
@@ -179,62 +133,52 @@ public struct NodeServer: Sendable {
     }
 
     private func serve(
-        group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop, machines: ReplayedShards,
-        logRouter: LogCompletionRouter, log: LogService, repairs: LogRepairs, keys: TransportKeys, dataKey: DataKey?,
-        identityGuard: SharedIdentityGuard, directory: DataDirectory, local: MemberDescription,
-        record: EpochRecord?, vote: EpochVote?, health: NodeHealth, losses: LossLedger, clock: ClockFile,
-        operators: AdminPort, registry: PrometheusRegistry
+        as identity: NodeIdentity, with data: NodeData, group: MultiThreadedEventLoopGroup, controlLoop: any EventLoop,
+        operators: AdminPort
     ) async throws {
+        let (local, record, keys) = (identity.local, identity.record, identity.keys)
+        let (directory, log, identityGuard) = (data.directory, data.log, data.identityGuard)
         let loops = Array(group.makeIterator())
         let counters = NodeCounters()
-        let shards = machines.moveToShells(on: loops, log: log, counters: counters)
+        let shards = data.machines.moveToShells(on: loops, log: log, counters: counters)
         let peers = shards.map { ShardPeers(shard: $0, identityGuard: identityGuard, tls: keys.peers, logger: logger) }
         let machine = ControlMachine(
-            local: local, record: record, vote: vote, seeds: settings.seeds, offer: settings.offer,
+            local: local, record: record, vote: identity.vote, seeds: settings.seeds, offer: settings.offer,
             random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
         let media = try MediaGateway.open(
-            settings.media, in: directory, node: local.id, tls: keys.peers, counters: counters, losses: losses,
+            settings.media, in: directory, node: local.id, tls: keys.peers, counters: counters, losses: data.losses,
             logger: logger)
         let control = ControlShell(
             machine: machine, loop: controlLoop, directory: directory, health: health, log: log, shards: shards,
             peers: peers, media: media, identityGuard: identityGuard, keys: keys, counters: counters, logger: logger)
-        let lossExchange = LossExchange(ledger: losses, control: control)
+        let lossExchange = LossExchange(ledger: data.losses, control: control)
         let registers = ShardRegisters(shards: shards, control: control)
         let push = PushShell(pushServices, delay: settings.push.delay, registers: registers, logger: logger)
         let rewinder = Rewinder(control: control, since: log.report.lostSince, logger: logger)
         for (shard, peers) in zip(shards, peers) {
-            try await shard.loop.submit { [control] in
+            try await shard.loop.submit { [control, repairs = data.repairs] in
                 shard.join(shards, repairs: repairs, rewinder: rewinder, push: push) { [weak control] slot, version in
                     control?.slotMerged(slot: slot, version: version)
                 }
                 peers.join(shards, control: control)
             }.get()
         }
-        logRouter.connect(shards)
+        data.router.connect(shards)
         log.begin()
         if record != nil { CatchUpWatch.start(shards: shards, health: health, logger: logger) }
-        try dataKey?.watch(for: log, logger: logger)
+        try data.key?.watch(for: log, logger: logger)
 
-        let joins = JoinDesk(settings: settings, control: control, registers: registers, logger: logger)
+        let joins = JoinDesk(settings, control: control, logger: logger)
         let peerListener = try await bindPeers(group: group, peers: peers, media: media, joins: joins)
         let gossip = try await openGossip(controlLoop, control: control)
         media.registers = registers
-        let routes = try NodeRoutes(
-            settings, registers: registers, media: media, push: push, health: health, counters: counters,
-            metrics: NodeMetrics(control: control, registry: registry), operators: operators, losses: lossExchange,
-            logger: logger)
+        control.watchMemory(limitBytes: settings.memoryLimitBytes)
         let https = try HTTPSService(
-            settings, keys: keys, registers: registers, directory: directory, health: health, admin: routes.admin,
-            logger: logger)
-        joins.add(to: routes.admin)
-        let meter = NodeMeter(
-            settings, control: control, registry: registry, https: https, drain: routes.drain,
-            services: [push.serviceMonitor, media.bucket?.monitor].compactMap { $0 })
-        let watching = OverviewResources(
-            meter: meter, registers: registers, audit: operators.audit, losses: lossExchange, logger: logger
-        ).start(admin: routes.admin, bucket: media.bucket)
-        operators.connect(routes.admin, registers: registers, questions: control.questions, tls: https.tls)
-        operators.serve(routes.admin)
+            settings, keys: keys, registers: registers, directory: directory, health: health, logger: logger)
+        let routes = try NodeRoutes(
+            settings, control: control, media: media, push: push, https: https, registry: registry,
+            operators: operators, losses: lossExchange)
+        operators.serve(routes.admin, tls: https.tls)
         let byLoop = Dictionary(uniqueKeysWithValues: shards.map { (ObjectIdentifier($0.loop), $0) })
         let fileLimit = OpenFileLimit.raise()
         var clients = ClientPortConfiguration()
@@ -275,7 +219,7 @@ public struct NodeServer: Sendable {
             control: control, shards: shards, spreadMilliseconds: NodeServer.reconnectSpreadMilliseconds, logger: logger
         )
         var configuration = ServiceGroupConfiguration(
-            services: [
+            services: routes.services.map { .init(service: $0) } + [
                 .init(service: https),
                 .init(service: application),
                 .init(service: drain, successTerminationBehavior: .gracefullyShutdownGroup),
@@ -284,10 +228,6 @@ public struct NodeServer: Sendable {
         configuration.maximumGracefulShutdownDuration = NodeServer.stopDeadline
         try await ServiceGroup(configuration: configuration).run()
 
-        routes.stop()
-        await lossExchange.spread()
-        operators.disconnect()
-        for task in watching { task.cancel() }
         try await push.stop()
         try await peerListener.close().get()
         try await gossip.close().get()
@@ -300,47 +240,9 @@ public struct NodeServer: Sendable {
             return control.refusal
         }.get()
         try await control.files.close()
-        log.close()
-        let isSaved: Bool = await losses.save()
-        clock.close()
-        directory.close()
+        let isSaved: Bool = await data.close()
         logger.notice("stopped; everything is on disk\(isSaved ? "" : " except for the record of losses")")
         if let refusal { throw refusal }
-    }
-
-    /// Reads what this node remembers about other nodes' restarts. It can serve without that: the others remember it
-    /// too.
-    private func memory(in directory: DataDirectory) -> KnownIncarnations {
-        do {
-            let bytes =
-                try directory.read(KnownIncarnationsFile.name) ?? directory.read(KnownIncarnationsFile.formerName)
-            return try bytes.map { try KnownIncarnations(decoding: $0) } ?? KnownIncarnations()
-        } catch {
-            logger.warning(
-                "cannot read the history of other nodes' restarts: continuing without it",
-                metadata: ["error": "\(error)"])
-            return KnownIncarnations()
-        }
-    }
-
-    /// Looks for another running process with this node's identity before this one talks to anybody: once gossip
-    /// believes the newer of two, that is hard to undo.
-    private func refuseToBeAClone(
-        _ local: MemberDescription, process: UInt64, record: EpochRecord?, directory: DataDirectory,
-        tls: PeerTLS?, loop: any EventLoop
-    ) async throws {
-        let last = try directory.read(AddressFile.name).map { String(decoding: $0, as: UTF8.self) }
-        let check = IdentityCheck(
-            node: local.id, own: IdentityClaim(address: local.address, boot: local.boot, process: process),
-            ringAddress: record?.members.first { $0.id == local.id }?.address)
-        let hello = PeerHello(
-            cluster: record?.clusterID ?? ClusterID(high: 0, low: 0), node: local.id,
-            incarnation: NodeIncarnation(boot: local.boot, process: process, position: 0), offer: settings.offer)
-        for address in check.suspects(and: last) {
-            let answer = try await IdentityProbe.ask(address, hello: hello, tls: tls, on: loop).get()
-            guard check.isTaken(answer) else { continue }
-            throw NodeRefusal.cloned(node: local.name, directory: settings.dataDirectory, address: address)
-        }
     }
 
     // MARK: Listeners

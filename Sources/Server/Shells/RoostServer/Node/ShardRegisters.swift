@@ -20,6 +20,12 @@ struct ShardRegisters: RegisterService {
         get async { await control.read { $0.record?.restoration?.restoredAt } }
     }
 
+    var ownRegion: ClusterID? { otherRegions.isEmpty ? nil : control.regionCalls.own }
+
+    var otherRegions: [ClusterID] { control.regionCalls.others.map(\.id) }
+
+    func restoreTime(of user: UserName) async -> WallTime? { await control.restoreTime(of: user) }
+
     func perform(_ request: RegisterRequest) async -> RegisterAnswer {
         guard isGated else { return await forward(request) }
         return await control.health.gate.pass(request) { await forward(request) }

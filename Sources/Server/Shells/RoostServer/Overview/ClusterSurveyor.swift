@@ -4,7 +4,6 @@ import RoostMembership
 import RoostOverview
 import RoostRing
 import RoostServerCore
-import RoostStorage
 import RoostTransport
 
 /// Asks all nodes for their figures, and runs the `OverviewMachine`. All callers share one survey.
@@ -12,8 +11,8 @@ actor ClusterSurveyor {
     private static let figuresTopic = Topic<Void, NodeContribution>("figures", .nothing, .json)
     private static let memoryTopic = Topic<Void, OverviewMachine.Memory>("overviewMemory", .nothing, .json)
 
-    private let control: ControlShell
-    private let meter: NodeMeter
+    private let control: any NodeControl
+    private let measure: @Sendable () async -> NodeContribution
     private let notes: ClusterNotes
     private let losses: LossExchange
     private var machine = OverviewMachine()
@@ -23,9 +22,9 @@ actor ClusterSurveyor {
     private var running: Task<Overview, Never>?
     private var hasMetMembers: Bool = false
 
-    init(control: ControlShell, meter: NodeMeter, notes: ClusterNotes, losses: LossExchange) {
-        self.control = control
-        self.meter = meter
+    init(notes: ClusterNotes, losses: LossExchange, measure: @escaping @Sendable () async -> NodeContribution) {
+        control = losses.control
+        self.measure = measure
         self.notes = notes
         self.losses = losses
     }
@@ -53,7 +52,7 @@ actor ClusterSurveyor {
     }
 
     private func contribution() async -> NodeContribution {
-        var part: NodeContribution = await meter.contribution()
+        var part: NodeContribution = await measure()
         part.figures.lossFailure = losses.ledger.failure
         part.backup = await notes.backup
         part.backupRun = await notes.backupRun
@@ -95,7 +94,7 @@ actor ClusterSurveyor {
             return node
         }
         (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
-        if RingFile.isLost(record, beside: control.log) { view.hasLostRing = true }
+        if control.hasLostRing(record) { view.hasLostRing = true }
         view.region = record?.region?.name
         // A backup is noted after its end, so it does not contain its own note.
         if let restoration = record?.restoration, !restoration.isRewind {

@@ -6,9 +6,10 @@ import RoostOverview
 import RoostRing
 import RoostStorage
 import RoostTransport
+import ServiceLifecycle
 
 /// Measures this node for the overview. What can wait for a disk or a shard is measured ahead, in the background.
-actor NodeMeter {
+actor NodeMeter: Service {
     /// The sweep of the mailboxes rests this many times as long as it has worked.
     private static let restFactor: UInt64 = 500
     /// A disk that hangs blocks its caller.
@@ -24,6 +25,7 @@ actor NodeMeter {
     private let https: HTTPSService
     private let drain: ClientDrain
     private let services: [ServiceMonitor]
+    private let bucket: MediaBucket?
     private let start: Instant = Clock.now
     private var window = ActivityWindow(start: Clock.now)
     private var logForecast = DiskForecast()
@@ -34,15 +36,25 @@ actor NodeMeter {
 
     init(
         _ settings: NodeSettings, control: ControlShell, registry: PrometheusRegistry, https: HTTPSService,
-        drain: ClientDrain, services: [ServiceMonitor]
+        drain: ClientDrain, push: ServiceMonitor, bucket: MediaBucket?
     ) {
         self.settings = settings
         self.control = control
         self.registry = registry
         self.https = https
         self.drain = drain
-        self.services = services
+        self.bucket = bucket
+        services = [push, bucket?.monitor].compactMap { $0 }
         Gauge(label: "roost_start_time_seconds").record(WallClock.seconds)
+    }
+
+    nonisolated func run() async throws {
+        try await keep([
+            measuring(control.logger) { try await self.measureMediaDisk() },
+            measuring(control.logger) { await self.readCertificates() },
+            measuring(control.logger) { try await self.sweepMailboxes() },
+            measuring(control.logger) { await self.bucket?.recheck() },
+        ])
     }
 
     func contribution() async -> NodeContribution {
@@ -73,7 +85,7 @@ actor NodeMeter {
         return part
     }
 
-    func measureMediaDisk() async throws {
+    private func measureMediaDisk() async throws {
         let planned: String =
             settings.media.directory.isEmpty ? control.directory.path + "/media" : settings.media.directory
         let (path, space): (String, DiskSpace) = try await Self.diskThread.runIfActive {
@@ -87,7 +99,7 @@ actor NodeMeter {
         mediaDisk = mediaForecast.completed(disk, now: Clock.now)
     }
 
-    func readCertificates() async {
+    private func readCertificates() async {
         func figures(_ port: String, _ source: String, expiry: Int, start: Int?) -> NodeFigures.Certificate {
             Gauge(label: "roost_certificate_expiry_timestamp_seconds", dimensions: [("port", port)]).record(expiry)
             return NodeFigures.Certificate(
@@ -108,7 +120,7 @@ actor NodeMeter {
         certificates = found
     }
 
-    func sweepMailboxes() async throws {
+    private func sweepMailboxes() async throws {
         guard let slots = await control.record()?.slotCount.value else { return }
         let sweep: MailboxSweep = try await MailboxSweep.run(over: control.shards, slots: slots)
         waiting = sweep.found

@@ -3,43 +3,35 @@ import Logging
 import RoostCore
 import RoostOverview
 import RoostTransport
+import ServiceLifecycle
 
 /// The admin resources of the overview, and the work that keeps it current.
-struct OverviewResources: Sendable {
+struct OverviewResources: AdminFeature, Service {
     private struct BackupBody: Decodable {
         let target: String?
         let bytes: UInt64?
         let accounts: UInt64?
     }
 
-    private let meter: NodeMeter
-    private let notes: ClusterNotes
-    private let surveyor: ClusterSurveyor
-    private let logger: Logger
+    let notes: ClusterNotes
+    let surveyor: ClusterSurveyor
+    let logger: Logger
 
-    init(meter: NodeMeter, registers: ShardRegisters, audit: AuditTrail, losses: LossExchange, logger: Logger) {
-        (self.meter, self.logger) = (meter, logger)
-        notes = ClusterNotes(registers: registers, audit: audit)
-        surveyor = ClusterSurveyor(control: registers.control, meter: meter, notes: notes, losses: losses)
+    func add(to router: Router<ResourceContext>) {
+        surveyor.answerQuestions()
+        router.get("/admin/v1/overview") { request, _ in
+            let hasNames: Bool = request.uri.queryParameters["names"] != "no"
+            return try await Response.detached { try await overview(hasNames: hasNames) }
+        }
+        router.post("/admin/v1/last-backup", use: noteBackup)
+        router.post("/admin/v1/last-backup-run", use: noteRun)
     }
 
-    /// Adds the resources. Cancel the tasks before the shards stop.
-    func start(admin: Router<ResourceContext>, bucket: MediaBucket?) -> [Task<Void, any Error>] {
-        surveyor.answerQuestions()
-        admin.get("/admin/v1/overview") { request, _ in
-            let hasNames: Bool = request.uri.queryParameters["names"] != "no"
-            return try await Task.detached { AdminResources.json(try await overview(hasNames: hasNames)) }.value
-        }
-        admin.post("/admin/v1/last-backup", use: noteBackup)
-        admin.post("/admin/v1/last-backup-run", use: noteRun)
-        return [
-            repeating { try await surveyInTurn() },
-            repeating { try await notes.refresh(after: .seconds(600)) },
-            repeating { try await meter.measureMediaDisk() },
-            repeating { await meter.readCertificates() },
-            repeating { try await meter.sweepMailboxes() },
-            repeating { await bucket?.recheck() },
-        ]
+    func run() async throws {
+        try await keep([
+            measuring(logger) { try await surveyInTurn() },
+            measuring(logger) { try await notes.refresh(after: .seconds(600)) },
+        ])
     }
 
     private func overview(hasNames: Bool) async throws -> Overview {
@@ -57,7 +49,7 @@ struct OverviewResources: Sendable {
         (last.target, last.bytes, last.accounts) = (body.target?.excerpt(bytesMax: 1024), body.bytes, body.accounts)
         try await notes.store(last)
         await surveyor.forgetLatest()
-        return AdminResources.json(last)
+        return Response.json(last)
     }
 
     private func noteRun(_ request: Request, _ context: ResourceContext) async throws -> Response {
@@ -65,7 +57,7 @@ struct OverviewResources: Sendable {
         let now: WallTime = await surveyor.overview(ageMax: .seconds(0)).atMs
         let note: BackupRunNote? = try await notes.store(run.shortened, at: now)
         await surveyor.forgetLatest()
-        return AdminResources.json(note)
+        return Response.json(note)
     }
 
     /// Every node asks all others, so a large cluster does it less often.
@@ -73,9 +65,11 @@ struct OverviewResources: Sendable {
         let nodes: Int = await surveyor.overview(ageMax: .seconds(1)).nodes.count
         try await Task.sleep(for: .milliseconds(250 * max(0, nodes - 20)))
     }
+}
 
-    /// Each job has its own task, so that one that hangs delays no other.
-    private func repeating(_ job: @escaping @Sendable () async throws -> Void) -> Task<Void, any Error> {
+extension Service {
+    /// Repeats a job for the overview. Each has its own task, so that one that hangs delays no other.
+    func measuring(_ logger: Logger, _ job: @escaping @Sendable () async throws -> Void) -> Task<Void, any Error> {
         Task.detached {
             // The links need a moment after the start.
             try await Task.sleep(for: .seconds(1))

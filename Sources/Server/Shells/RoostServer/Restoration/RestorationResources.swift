@@ -10,51 +10,35 @@ import RoostTransport
 ///
 /// The cluster is checked for accounts twice: before it closes, so that a mistake does not disturb one that is in use,
 /// and after all members have ended their changes, so that no sign-up slips in.
-struct RestorationResources: Sendable {
+struct RestorationResources: AdminFeature {
     private static let topic = Topic<Void, Bool>("restoration", .nothing, .flag(no: [0]))
     /// Longer than a change of a register can take.
     private static let waitMax = Duration.seconds(20)
 
-    let admin: AdminResources
-    let registers: ShardRegisters
+    let control: any NodeControl
     let accounts: AccountDirectory
 
-    private var control: ControlShell { admin.control }
+    private var registers: any RegisterService { control.registers }
 
     func add(to router: Router<ResourceContext>) {
-        let gate: RestorationGate = control.health.gate
-        control.questions.answer(Self.topic) { gate.isQuiet }
-        router.get("/admin/v1/backup/cluster") { _, _ in
-            try await AdminResources.refusing { AdminResources.json(try await facts()) }
+        control.questions.answer(Self.topic) { control.isQuiet }
+        router.answer(get: "/admin/v1/backup/cluster") { _ in try await facts() }
+        router.answer(post: "/admin/v1/restoration/check") { (body: RestorationRequest) in
+            let record: EpochRecord? = await control.record()
+            try await check(body, in: record)
+            return ["resumes": record?.restoration?.stage == .filling]
         }
-        router.post("/admin/v1/restoration/check") { request, context in
-            try await AdminResources.refusing {
-                let body = try await AdminResources.body(RestorationRequest.self, of: request, context)
-                let record: EpochRecord? = await control.record()
-                try await check(body, in: record)
-                return AdminResources.json(["resumes": record?.restoration?.stage == .filling])
-            }
-        }
-        router.post("/admin/v1/restoration/begin") { request, context in
-            try await AdminResources.refusing {
-                try await begin(try await AdminResources.body(RestorationRequest.self, of: request, context))
-                return AdminResources.json(ClusterFactsAnswer(try await adopted()))
-            }
+        router.answer(post: "/admin/v1/restoration/begin") { (body: RestorationRequest) in
+            try await begin(body)
+            return ClusterFactsAnswer(try await adopted())
         }
         router.post("/admin/v1/restoration/finish") { request, _ in
-            try await AdminResources.refusing {
-                AdminResources.json(try await finish(alone: request.uri.queryParameters["alone"] == "true"))
-            }
+            Response.json(try await finish(alone: request.uri.queryParameters["alone"] == "true"))
         }
-    }
-
-    func ring() async throws -> EpochRecord {
-        guard let record = await control.record() else { throw AdminRefusal.noRing }
-        return record
     }
 
     private func facts() async throws -> ClusterFactsAnswer {
-        let record: EpochRecord = try await ring()
+        let record: EpochRecord = try await control.ring()
         guard record.restoration?.isUnderWay != true else {
             throw AdminRefusal(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
         }
@@ -71,7 +55,7 @@ struct RestorationResources: Sendable {
 
     private func check(_ request: RestorationRequest, in record: EpochRecord?) async throws {
         let wanted: Restoration = try request.restoration(at: Clock.wallTime)
-        if RingFile.isLost(record, beside: control.log) { throw AdminRefusal.hasAccounts }
+        if control.hasLostRing(record) { throw AdminRefusal.hasAccounts }
         guard let record else {
             if request.create == nil { throw AdminRefusal.nodesWait }
             return
@@ -96,7 +80,7 @@ struct RestorationResources: Sendable {
         let record: EpochRecord? = await control.record()
         try await check(request, in: record)
         if record == nil, let create = request.create {
-            _ = try await admin.initialize(create, restoration: wanted)
+            try await control.createCluster(create, restoration: wanted)
             return
         }
         guard record?.restoration?.stage != .filling else { return }
@@ -107,31 +91,32 @@ struct RestorationResources: Sendable {
             try await awaitMembers { try await answering { if case .silent = $0 { false } else { true } } }
             // The backup's list replaces theirs, so they would stay valid unseen.
             try await registers.revokeOperatorsInvitations()
-            _ = try await admin.change(.restore(from: before, to: closing))
+            try await control.decide(.restore(from: before, to: closing))
         }
         try await awaitMembers { try await answering { $0.answer == true } }
         let isStillEmpty: Bool = try await isEmpty()
-        _ = try await admin.change(.restore(from: closing, to: isStillEmpty ? wanted : before))
+        try await control.decide(.restore(from: closing, to: isStillEmpty ? wanted : before))
         guard !isStillEmpty else { return }
         _ = try await adopted()
         throw AdminRefusal.hasAccounts
     }
 
     func finish(alone: Bool) async throws -> ClusterFactsAnswer {
-        guard let current = try await ring().restoration, current.stage != .closing else {
+        guard let current = try await control.ring().restoration, current.stage != .closing else {
             throw AdminRefusal.noRestoreBegun
         }
-        if current.isUnderWay, try await ring().regions.isEmpty, let note = try await registers.record(RegionNote.self)
+        if current.isUnderWay, try await control.ring().regions.isEmpty,
+            let note = try await registers.record(RegionNote.self)
         {
             guard alone else {
                 try await registers.update(FilledMark.self) { $0 = FilledMark() }
-                var answer = ClusterFactsAnswer(try await ring())
+                var answer = ClusterFactsAnswer(try await control.ring())
                 answer.awaitsLinkAs = note.name
                 return answer
             }
-            try await registers.ungated.update(RegionNote.self) { $0 = nil }
+            try await control.registers(isGated: false).update(RegionNote.self) { $0 = nil }
         }
-        if current.isUnderWay { _ = try await admin.change(.restore(from: current, to: current.at(.finished))) }
+        if current.isUnderWay { try await control.decide(.restore(from: current, to: current.at(.finished))) }
         return ClusterFactsAnswer(try await adopted())
     }
 
@@ -149,7 +134,7 @@ struct RestorationResources: Sendable {
 
     /// The ring, once all members use it. A dead one is not awaited: it starts with a ring that turns clients away.
     func adopted() async throws -> EpochRecord {
-        let record: EpochRecord = try await ring()
+        let record: EpochRecord = try await control.ring()
         try await awaitMembers {
             let current: [NodeID] = await control.statuses()
                 .filter { $0.epoch >= record.number && $0.state != .cutOff }.map(\.id)
@@ -159,7 +144,7 @@ struct RestorationResources: Sendable {
     }
 
     private func answering(_ isGood: (NodeQuestions.Reply<Bool>) -> Bool) async throws -> [NodeID] {
-        let members: [NodeID] = try await ring().members.map(\.id)
+        let members: [NodeID] = try await control.ring().members.map(\.id)
         return await control.questions.ask(all: members, Self.topic, ()).filter { isGood($0.value) }.map(\.key)
     }
 
@@ -168,7 +153,7 @@ struct RestorationResources: Sendable {
         let end: ContinuousClock.Instant = .now + Self.waitMax
         while true {
             let done: [NodeID] = try await ready()
-            let late: [String] = try await ring().members.filter { !done.contains($0.id) }.map(\.name).sorted()
+            let late: [String] = try await control.ring().members.filter { !done.contains($0.id) }.map(\.name).sorted()
             if late.isEmpty { return }
             guard .now < end else {
                 throw AdminRefusal(

@@ -7,7 +7,7 @@ import RoostRing
 import RoostTransport
 
 /// Takes what a restore lacks into the new cluster's record of losses. Requests add up, and may be repeated.
-struct RestoredLosses: Sendable {
+struct RestoredLosses: AdminFeature {
     private struct Gaps: Decodable {
         let accounts: [String]
         let files: [String]
@@ -17,12 +17,7 @@ struct RestoredLosses: Sendable {
     let exchange: LossExchange
 
     func add(to router: Router<ResourceContext>) {
-        router.post("/admin/v1/restore/losses") { request, context in
-            try await AdminResources.refusing {
-                let gaps: Gaps = try await AdminResources.body(Gaps.self, of: request, context)
-                return AdminResources.json(["id": try await record(gaps)])
-            }
-        }
+        router.answer(post: "/admin/v1/restore/losses") { (gaps: Gaps) in ["id": try await record(gaps)] }
     }
 
     private func record(_ gaps: Gaps) async throws -> String {

@@ -27,14 +27,9 @@ extension ControlShell {
     private static let shardTimeout = TimeAmount.milliseconds(500)
     private static let statusTopic = Topic<Void, NodeStatus>("status", .nothing, .withUsage)
 
-    /// The current ring.
-    func record() async -> EpochRecord? {
-        await read { $0.record }
-    }
-
     /// The status of every node that this one knows, sorted by name. A node that does not answer in time is
     /// `unreachable`, or `stopped` if it said goodbye. Without `isExact`, a large node may repeat its last counts.
-    func statuses(isExact: Bool = true) async -> [NodeStatus] {
+    func statuses(isExact: Bool) async -> [NodeStatus] {
         await withCheckedContinuation { continuation in
             loop.execute { [self] in
                 ownStatus(isExact: isExact) { own in

@@ -54,6 +54,7 @@ final class ControlShell: @unchecked Sendable {
     /// `nil` while the ring lists no regions.
     var regionLinks: RegionShell?
     var memory = MemoryPressure()
+    var measuring: RepeatedTask?
     private var initAnswers: [UInt64: @Sendable (InitAnswer) -> Void] = [:]
     private var changeAnswers: [UInt64: @Sendable (RingChangeAnswer) -> Void] = [:]
     var statusCollections: [UInt64: StatusCollection] = [:]
@@ -413,7 +414,7 @@ final class ControlShell: @unchecked Sendable {
     // MARK: Operators
 
     /// Creates a cluster from the waiting nodes.
-    func initialize(expected: Int, slotCount: SlotCount, restoration: Restoration? = nil, timeout: TimeSpan) async
+    func initialize(expected: Int, slotCount: SlotCount, restoration: Restoration?, timeout: TimeSpan) async
         -> InitAnswer
     {
         await withCheckedContinuation { continuation in
@@ -481,6 +482,7 @@ final class ControlShell: @unchecked Sendable {
         keeping?.cancel()
         watching?.cancel()
         comparing?.cancel()
+        measuring?.cancel()
         regionLinks?.stop()
         gossip = nil
         saveIncarnations(isLast: true)

@@ -69,7 +69,8 @@ final class NodeQuestions: Sendable {
         return replies
     }
 
-    private func ask(_ peer: NodeID, _ topic: String, _ body: [UInt8], within time: TimeAmount) async -> Reply<[UInt8]> {
+    private func ask(_ peer: NodeID, _ topic: String, _ body: [UInt8], within time: TimeAmount) async -> Reply<[UInt8]>
+    {
         guard isOffered || peer == node, body.count <= QuestionFrame.bodyBytesMax else { return .unsupported }
         // Random, so that an answer to this node's earlier process fits no question.
         let token: UInt64 = SystemRandomNumberGenerator.seed()

@@ -10,44 +10,35 @@ import RoostRing
 import RoostTransport
 
 /// The admin resources that list, read and restore stored files. Each request holds one part of a file at most.
-struct FileBackupResources: Sendable {
+struct FileBackupResources: AdminFeature {
     let control: ControlShell
     let media: MediaGateway
 
     func add(to router: Router<ResourceContext>) {
         router.get("/admin/v1/backup/files") { request, _ in
-            try await AdminResources.refusing {
-                let sources: FileSources = try await self.sources()
-                let slot: Int = try Self.number("slot", of: request, below: sources.ring.slotCount.value)
-                // A long list must not hold up the admin port's event loop.
-                return try await Task.detached { AdminResources.json(try await sources.list(from: slot)) }.value
-            }
+            let sources: FileSources = try await self.sources()
+            let slot: Int = try Self.number("slot", of: request, below: sources.ring.slotCount.value)
+            return try await Response.detached { try await sources.list(from: slot) }
         }
         router.get("/admin/v1/backup/files/:id") { _, context in
-            try await AdminResources.refusing {
-                let record: StoredFile? = try await sources().record(of: try Self.file(context))
-                return Self.binary(ByteBuffer(bytes: record?.encode() ?? []))
-            }
+            let record: StoredFile? = try await sources().record(of: try Self.file(context))
+            return Self.binary(ByteBuffer(bytes: record?.encode() ?? []))
         }
         router.get("/admin/v1/backup/files/:id/:digest") { request, context in
-            try await AdminResources.refusing {
-                let start: Int = try Self.number("offset", of: request, below: UploadTerms.lengthMax)
-                let count: Int = try Self.number("count", of: request, below: FileID.partBytes + 1)
-                guard count > 0, let digest = Base64URL.decode(context.pathPart("digest").utf8) else {
-                    throw AdminRefusal.badRequest("a part needs its digest in base64url, and at least one byte")
-                }
-                let file: FileID = try Self.file(context)
-                return Self.binary(try await sources().read(start..<start + count, of: file, digest) ?? ByteBuffer())
+            let start: Int = try Self.number("offset", of: request, below: UploadTerms.lengthMax)
+            let count: Int = try Self.number("count", of: request, below: FileID.partBytes + 1)
+            guard count > 0, let digest = Base64URL.decode(context.pathPart("digest").utf8) else {
+                throw AdminRefusal.badRequest("a part needs its digest in base64url, and at least one byte")
             }
+            let file: FileID = try Self.file(context)
+            return Self.binary(try await sources().read(start..<start + count, of: file, digest) ?? ByteBuffer())
         }
         router.post("/admin/v1/restore/files") { request, _ in
-            try await AdminResources.refusing {
-                let body: ByteBuffer = try await request.body.collect(upTo: RestoredPart.bytesMax)
-                guard await media.currentRing()?.restoration?.stage == .filling else {
-                    throw AdminRefusal.noRestoreBegun
-                }
-                return AdminResources.json(["nextPart": try await FileRestorer(media: media).write(Self.part(body))])
+            let body: ByteBuffer = try await request.body.collect(upTo: RestoredPart.bytesMax)
+            guard await media.currentRing()?.restoration?.stage == .filling else {
+                throw AdminRefusal.noRestoreBegun
             }
+            return Response.json(["nextPart": try await FileRestorer(media: media).write(Self.part(body))])
         }
     }
 

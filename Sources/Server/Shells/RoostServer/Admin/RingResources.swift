@@ -1,0 +1,85 @@
+import Hummingbird
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostOverview
+import RoostRing
+import RoostTransport
+
+/// The state of the cluster, and changes of the ring.
+struct RingResources: AdminFeature {
+    let control: any NodeControl
+
+    func add(to router: Router<ResourceContext>) {
+        router.answer(get: "/admin/v1/status") { _ in await status() }
+        router.answer(get: "/admin/v1/ring") { _ in RingAnswer(try await control.ring()) }
+        router.answer(post: "/admin/v1/init") { (body: InitRequest) in RingAnswer(try await control.createCluster(body))
+        }
+        router.answer(post: "/admin/v1/ring/plan") { (body: RingChangeBody) in try await plan(try body.request()) }
+        router.answer(post: "/admin/v1/ring/change") { (body: RingChangeBody) in
+            try await control.decide(try body.request())
+        }
+        router.answer(get: "/admin/v1/ring/progress") { _ in
+            RingProgressAnswer(try await control.ring(), statuses: await control.statuses())
+        }
+        router.answer(get: "/admin/v1/safe-to-stop") { request in
+            guard let name = request.uri.queryParameters["node"] else {
+                throw AdminRefusal.badRequest("the node is missing: safe-to-stop?node=NAME")
+            }
+            return try await safety(of: String(name))
+        }
+    }
+
+    private func status() async -> [NodeStatusAnswer] {
+        let statuses: [NodeStatus] = await control.statuses()
+        let figures: [NodeID: NodeFigures] = await ClusterSurveyor.figures(
+            of: statuses.filter(\.isAnswer).map(\.id), asking: control.questions)
+        return statuses.map { NodeStatusAnswer($0, figures: figures[$0.id]) }
+    }
+
+    private func plan(_ request: RingRequest) async throws(AdminRefusal) -> RingPlanAnswer {
+        let statuses = await control.statuses()
+        let copies = statuses.reduce(0) { $0 + $1.slots }
+        func bytesPerCopy(_ bytes: (NodeStatus) -> Int) -> Int {
+            copies > 0 ? statuses.reduce(0) { $0 + bytes($1) } / copies : 0
+        }
+        let known = await control.read { machine in
+            do throws(RingRequestError) {
+                let change = try machine.change(for: request)
+                return Result<_, RingRequestError>.success((change, machine.record, machine.deadMembers))
+            } catch {
+                return .failure(error)
+            }
+        }
+        let ground: (change: RingChange, record: EpochRecord?, dead: [NodeID])
+        do throws(RingRequestError) {
+            ground = try known.get()
+        } catch {
+            throw AdminRefusal(error)
+        }
+        guard let record = ground.record else { throw .noRing }
+        do throws(RingChangeError) {
+            let plan = try ChangePlan(ground.change, of: record, dead: ground.dead)
+            return RingPlanAnswer(
+                plan, bytesPerCopy: bytesPerCopy(\.logBytes), mediaBytesPerCopy: bytesPerCopy(\.mediaBytes))
+        } catch {
+            throw AdminRefusal(error)
+        }
+    }
+
+    private func safety(of name: String) async throws(AdminRefusal) -> SafeToStopAnswer {
+        let (record, dead) = await control.read { ($0.record, $0.deadMembers) }
+        guard let record else { throw .noRing }
+        guard let member = record.members.first(where: { $0.name == name }) else {
+            throw AdminRefusal(.notAMember(name))
+        }
+        let away = record.members.filter { dead.contains($0.id) && $0.id != member.id }.map(\.name).sorted()
+        let running: [Member] = record.members.filter { !dead.contains($0.id) }
+        let drained: Set<NodeID> = try await DrainResources.drained(among: running.map(\.id), asking: control.questions)
+        return SafeToStopAnswer(
+            node: name, StopSafety(of: member.id, in: RingTable(record), dead: dead.filter { $0 != member.id }),
+            dead: away, members: record.members.count
+        ).considering(drained: running.filter { drained.contains($0.id) }.map(\.name), running: running.map(\.name))
+            .considering(repairsIn: await control.statuses(isExact: false))
+    }
+}
