@@ -189,9 +189,9 @@ let package = Package(
         library(
             "Server/Machines/RoostRegionLinks",
             ["RoostCore", "RoostRing", "RoostControl", "RoostNode", "RoostPeerCodec"]),
-        library("Server/Machines/RoostPush", ["RoostCore", "RoostMailbox", deques, heaps]),
+        library("Server/Machines/RoostPush", ["RoostCore", "RoostMailbox", "RoostRegisters", deques, heaps]),
         library("Server/Machines/RoostOverview", ["RoostCore"]),
-        library("Server/Machines/RoostMedia", ["RoostCore", "RoostFiles"]),
+        library("Server/Machines/RoostMedia", ["RoostCore", "RoostFiles", "RoostRegisters"]),
 
         system("Server/Shells/CZlib", pkgConfig: "zlib", debian: "zlib1g-dev"),
         .target(name: "CWebFiles", path: "Sources/Server/Shells/CWebFiles"),
@@ -215,7 +215,10 @@ let package = Package(
             "Server/Shells/RoostOIDC", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient, jwt]),
         library(
             "Server/Shells/RoostPushSender",
-            ["RoostCore", "RoostTLS", "RoostPush", "COpenSSL", nioCore, nioPosix, nioHTTP1, nioHTTP2, crypto]),
+            [
+                "RoostCore", "RoostTLS", "RoostRegisters", "RoostPush", "COpenSSL", nioCore, nioPosix, nioHTTP1,
+                nioHTTP2, crypto,
+            ]),
         library(
             "Server/Shells/RoostServer",
             [
@@ -352,7 +355,7 @@ let package = Package(
             "Server/Shells/RoostPushSenderTests",
             [
                 "RoostCore", "RoostMailbox", "RoostPush", "RoostPushSender", nioCore, nioPosix, nioEmbedded, nioHTTP1,
-                nioHTTP2, crypto,
+                nioHTTP2, crypto, "RoostRegisters",
             ]),
         tests("Server/Shells/RoostACMETests", ["RoostCore", "RoostACME"]),
         tests("Server/Shells/RoostS3Tests", ["RoostS3", nioCore, nioPosix, nioHTTP1]),

@@ -13,6 +13,7 @@ import Testing
         ("force unwrap", "call()!"),
         ("force unwrap", #"let text = "\(name!)""#),
         ("socket level", "bootstrap.channelOption(.socketOption(.tcp_nodelay), value: 1)"),
+        ("unlisted part", #"let address = user.part("colour")"#),
         ("task", "Task { run() }"),
         ("async", "func run() async {"),
         ("async", "let value = await run()"),

@@ -26,6 +26,7 @@ struct Rule: Sendable, CustomStringConvertible {
         Rule("force cast", "a wrong type would end the process", #"\bas!"#),
         Rule("force unwrap", "a nil would end the process", #"[\w)\]}"]!(?!=)"#),
         Rule("socket level", "use tcpOption: this sets SO_DEBUG, which needs root", #"\.socketOption\(\.tcp_"#),
+        Rule("unlisted part", "add it to StoredKind, so that it is deleted and released", #"\.part\(""#),
     ]
 
     /// Rules for pure targets. Their runs must depend only on their input, so code here does not wait, lock, or read

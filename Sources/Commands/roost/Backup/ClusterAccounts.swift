@@ -67,7 +67,7 @@ final class ClusterAccounts: BackupAccounts {
         guard let restoration = ring.restoration else { throw Refused("the restore was called off: run it again") }
         let saved: [SavedAccount] = try accounts.map { try SavedAccount(decoding: $0) }
         for (slot, accounts) in Dictionary(grouping: saved, by: { ring.slotCount.slot(of: $0.whole) }) {
-            var writing = SlotImport(accounts, slot: slot, restoration: restoration, leavingOut: HostRecords.contains)
+            var writing = SlotImport(accounts, slot: slot, restoration: restoration)
             var repeats: Int = 0
             while let call = writing.call {
                 repeats = try writing.answered(try await perform(call)) ? 0 : repeats + 1

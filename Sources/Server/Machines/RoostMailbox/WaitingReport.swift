@@ -2,9 +2,6 @@ import RoostCore
 
 /// What waits for the devices of one user, as one owner of the mailbox knows it. Push notifications follow from it.
 public struct WaitingReport: Equatable, Sendable {
-    /// The name of the register with a user's push subscriptions, as in `alice/push`.
-    public static let subscriptionsPart = "push"
-
     /// A device of the account.
     public struct Device: Equatable, Sendable {
         /// The device.

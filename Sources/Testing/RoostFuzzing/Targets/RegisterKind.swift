@@ -7,44 +7,17 @@ import RoostSimulator
 enum RegisterKind: UInt8 {
     case account, handle, people, joined, group, order, consent, keys, chainPage, home
 
+    /// In the order of the cases, whose numbers are in the corpus.
+    private static let stored: [StoredKind?] = [
+        .account, .handle, .people, .groups, .group, .order, nil, .keys, .chainPage, .home,
+    ]
+
     init(_ address: Address) {
-        let part = address.text.split(separator: "/").dropFirst().first.map(String.init)
-        self =
-            switch part {
-            case People.part: .people
-            case JoinedGroups.part: .joined
-            case GroupOrder.part: .order
-            case HomeMark.part: .home
-            case PublishedKeys.part: .keys
-            case let part? where part.hasPrefix(PublishedKeys.part): .chainPage
-            case nil where address.isGroup: .group
-            case nil where address.kind == .claim: .handle
-            case nil: .account
-            default: .consent
-            }
+        let kind: StoredKind? = address.storedKind == .firstHome ? .home : address.storedKind
+        self = RegisterKind.stored.firstIndex(of: kind).flatMap { RegisterKind(rawValue: UInt8($0)) } ?? .consent
     }
 
-    /// Whether the bytes are a valid value for this kind of register. Empty ones mean that there is none.
-    func canRead(_ value: [UInt8]) -> Bool {
-        guard !value.isEmpty else { return true }
-        do throws(ByteReaderError) {
-            switch self {
-            case .account: _ = try Account(decoding: value)
-            case .handle: _ = try HandleHolder(decoding: value)
-            case .people: _ = try People(decoding: value)
-            case .joined: _ = try JoinedGroups(decoding: value)
-            case .group: _ = try Group(decoding: value)
-            case .order: _ = try GroupOrder(decoding: value)
-            case .keys: _ = try PublishedKeys(decoding: value)
-            case .chainPage: _ = try ChainPage(decoding: value)
-            case .home: return HomeMark(stored: value) != nil
-            case .consent: return false
-            }
-            return true
-        } catch {
-            return false
-        }
-    }
+    func canRead(_ value: [UInt8]) -> Bool { RegisterKind.stored[Int(rawValue)]?.canRead(value) ?? value.isEmpty }
 
     private static let user = UserName("p0")
     private static let id = UniqueID(high: 7, low: 7)
@@ -64,7 +37,6 @@ enum RegisterKind: UInt8 {
             return [.handle(HandleChange(from: nil, to: HandleHolder(user: user, id: RegisterKind.id)))]
         case .people:
             return People.List.allCases.flatMap { [.people(.add(user, $0)), .people(.remove(user, $0))] }
-                + [.people(.clear)]
         case .joined:
             let entry = JoinedGroups.Entry(group: 9, notedAt: 1)
             return [.joined(.add(entry)), .joined(.remove(entry)), .joined(.close)]

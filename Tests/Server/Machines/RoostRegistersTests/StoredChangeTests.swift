@@ -120,9 +120,8 @@ import Testing
         #expect(PeopleChange.add(bob, .blocked).apply(to: value) == .keep)
         #expect(PeopleChange.remove(bob, .contacts).apply(to: value) == .keep)
         #expect(PeopleChange.remove(bob, .blocked).apply(to: value) == .write([]))
-        #expect(PeopleChange.clear.apply(to: value) == .write([]))
-        #expect(PeopleChange.clear.apply(to: []) == .keep)
-        #expect(PeopleChange.clear.apply(to: [9]) == .refuse(reason: PeopleChange.Refusal.unreadable.rawValue))
+        let unreadable = PeopleChange.remove(bob, .blocked).apply(to: [9])
+        #expect(unreadable == .refuse(reason: PeopleChange.Refusal.unreadable.rawValue))
         var people = People()
         for number in 0..<Limits.blockedMax { _ = people.add(try #require(UserName("n\(number)")), to: .blocked) }
         let full = PeopleChange.add(bob, .blocked).apply(to: people.encode())

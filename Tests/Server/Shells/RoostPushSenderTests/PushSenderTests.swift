@@ -8,17 +8,18 @@ import RoostCore
 import RoostMailbox
 import RoostPush
 import RoostPushSender
+import RoostRegisters
 import Synchronization
 import Testing
 
 @Suite struct PushSenderTests {
     private final class Values: ClusterValues {
-        private let values = Mutex<[String: [UInt8]]>([:])
+        private let values = Mutex<[StoredKind: [UInt8]]>([:])
 
-        func update(_ name: String, _ change: @Sendable ([UInt8]) throws -> [UInt8]) async throws -> [UInt8] {
+        func update(_ kind: StoredKind, _ change: @Sendable ([UInt8]) throws -> [UInt8]) async throws -> [UInt8] {
             try values.withLock { values in
-                let value = try change(values[name] ?? [])
-                values[name] = value
+                let value = try change(values[kind] ?? [])
+                values[kind] = value
                 return value
             }
         }

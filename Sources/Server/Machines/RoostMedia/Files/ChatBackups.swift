@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFiles
+import RoostRegisters
 
 /// The files of the encrypted backups that an account's devices write. It is the value of the register `alice/backup`.
 public struct ChatBackups: Equatable, Sendable {
@@ -15,8 +16,6 @@ public struct ChatBackups: Equatable, Sendable {
         public var files: Set<[UInt8]> = []
     }
 
-    /// The name of this part of the user's data.
-    public static let part = "backup"
     /// A file is listed by the beginning of its id, so that 5,000 fit into a register.
     public static let shortIDBytes = 9
     private static let filesMax = 5000
@@ -30,7 +29,7 @@ public struct ChatBackups: Equatable, Sendable {
     private var kibibytes: [[UInt8]: Int] = [:]
 
     /// The register of an account.
-    public static func address(of user: UserName) -> Address { Address(user).part(part) }
+    public static func address(of user: UserName) -> Address { Address(user).part(.backup) }
 
     /// The size of all files. One that is in several backups counts once.
     public var bytes: Int { kibibytes.values.reduce(0, +) << 10 }

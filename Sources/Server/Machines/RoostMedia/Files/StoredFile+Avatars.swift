@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 
 /// Pictures of profiles and groups are ordinary files. The profile or the group holds its picture itself, beside the
 /// account that has uploaded it.
@@ -10,18 +11,15 @@ extension StoredFile {
     /// The longest picture, in bytes. Viewers load it for each person on their screen.
     public static let avatarBytesMax = 1 << 20
 
-    /// The part of an address that holds a picture. No account can have this name.
-    private static let avatarPart = "avatar"
-
     /// Notes that a profile or a group shows the file until this time.
     public mutating func keep(asAvatarOf owner: Address, until: WallTime, at now: WallTime) {
-        keep(for: owner.part(StoredFile.avatarPart), until: until, at: now)
+        keep(for: owner.part(.avatar), until: until, at: now)
     }
 
     /// Whether an account may make the file the picture of a profile or a group: it has uploaded the file, or one of
     /// the two shows it already. A full record may lack the account.
     public func mayBeAvatar(of owner: Address, setBy account: UserName, at now: WallTime) -> Bool {
-        let own = [Address(account), Address(account).part(StoredFile.avatarPart), owner.part(StoredFile.avatarPart)]
+        let own = [Address(account), Address(account).part(.avatar), owner.part(.avatar)]
         return othersUntil > now || holds.contains { !$0.isDeleted && $0.until > now && own.contains($0.account) }
     }
 
@@ -33,5 +31,5 @@ extension StoredFile {
     /// When the first hold of a profile or a group ends.
     var firstAvatarEnd: WallTime { avatarHolds.map(\.until).min() ?? .highest }
 
-    private var avatarHolds: [Hold] { holds.filter { $0.account.text.hasSuffix("/\(StoredFile.avatarPart)") } }
+    private var avatarHolds: [Hold] { holds.filter { $0.account.text.hasSuffix("/\(StoredKind.avatar.rawValue)") } }
 }

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 
 /// The backups of an account's chats hold their files under `alice/backup`.
 ///
@@ -38,7 +39,7 @@ extension StoredFile {
     /// Another region's copy of a file has shortened holds, which just end.
     private var backupHolds: [Hold] {
         holds.filter {
-            !$0.isDeleted && $0.until > $0.since + .days(365) && $0.account.text.hasSuffix("/\(ChatBackups.part)")
+            !$0.isDeleted && $0.until > $0.since + .days(365) && $0.account.user(ofPart: .backup) != nil
         }
     }
 }

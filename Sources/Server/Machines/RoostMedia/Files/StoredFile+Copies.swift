@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 
 /// A region's copy of another region's file is an ordinary file with shorter holds.
 extension StoredFile {
@@ -6,7 +7,7 @@ extension StoredFile {
     public static let copyLifetime: TimeSpan = .days(3)
 
     /// A deleted hold of this address marks a copy, and keeps nothing.
-    private static let copyMark: Address = Address(group: 0).part("copy")
+    private static let copyMark: Address = Address(group: 0).part(.fileCopy)
 
     /// Whether the file came from another region.
     public var isCopy: Bool { holds.contains { $0.account == StoredFile.copyMark } }

@@ -13,9 +13,9 @@ struct RestoredAccount: Sendable {
 
     var whole: Address { saved.whole }
 
-    init(_ saved: SavedAccount, _ restoration: Restoration, leavingOut: (Address) -> Bool) {
+    init(_ saved: SavedAccount, _ restoration: Restoration) {
         self.saved = saved
-        items = DetachedAccount(saved.whole, records: saved.records).items.filter { !leavingOut($0.cursor.user) }
+        items = DetachedAccount(saved.whole, records: saved.records).items
         Resumption.adjust(&items, of: saved.whole, restoration: restoration)
         items = items.compactMap(RestoredAccount.outbidding)
         for case .stream(let user, let copy) in items {

@@ -7,10 +7,10 @@ public struct SlotImport: Sendable {
     private let accounts: [RestoredAccount]
     private var output = RestoredParts()
 
-    /// Begins to write accounts that all belong to this slot of the new ring, except for some of their parts.
-    public init(_ saved: [SavedAccount], slot: Slot, restoration: Restoration, leavingOut: (Address) -> Bool) {
+    /// Begins to write accounts that all belong to this slot of the new ring.
+    public init(_ saved: [SavedAccount], slot: Slot, restoration: Restoration) {
         self.slot = slot
-        accounts = saved.map { RestoredAccount($0, restoration, leavingOut: leavingOut) }
+        accounts = saved.map { RestoredAccount($0, restoration) }
         for account in accounts {
             if let bundle = account.bundle {
                 output.add(bundle)

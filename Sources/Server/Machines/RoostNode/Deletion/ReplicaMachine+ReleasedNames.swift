@@ -16,7 +16,7 @@ extension ReplicaMachine {
     /// Drops what former holders have left, if a register is about to get a new `ReleaseMark`. What comes after the
     /// mark, now or in the log, stays whatever its time is: a clock may be wrong.
     mutating func takeRelease(_ key: Address, _ value: [UInt8]) {
-        guard let user = key.user(ofPart: ReleaseMark.part), let time: WallTime = ReleaseMark(stored: value)?.time,
+        guard let user = key.user(ofPart: .released), let time: WallTime = ReleaseMark(stored: value)?.time,
             time != releaseTime(of: user), let index = entries.index(forKey: user)
         else { return }
         entries.values[index].mailbox.forgetAll(before: time, freed: &freed)

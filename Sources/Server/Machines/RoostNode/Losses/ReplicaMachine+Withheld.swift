@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostRegisters
 import RoostServerCore
 
 /// Losses that a sender must not learn of yet: an expiry shows that the reader is away, and a dropped message shows a
@@ -88,8 +89,8 @@ extension ReplicaMachine.LossReport {
 
 extension Address {
     /// The mailbox with the losses that a user's senders must not learn of yet; `nil` if this is no user's address.
-    public var withheld: Address? { kind == .user ? part("withheld") : nil }
+    public var withheld: Address? { kind == .user ? part(.withheld) : nil }
 
     /// The user whose withheld losses are at this address; `nil` for any other address.
-    public var withholdingUser: Address? { user(ofPart: "withheld") }
+    public var withholdingUser: Address? { user(ofPart: .withheld) }
 }

@@ -88,7 +88,7 @@ extension ReplicaMachine {
 
     /// Applies the value of a register, if it is a user's mark.
     mutating func takeHome(_ key: Address, _ value: [UInt8], into actions: inout [ShardAction]) {
-        guard let user = key.user(ofPart: HomeMark.part), case let mark = HomeMark(stored: value),
+        guard let user = key.user(ofPart: .home), case let mark = HomeMark(stored: value),
             case let before = exchange(&homes.marks[user], with: mark), before != mark, let mark
         else { return }
         if mark.isUnderWay {
@@ -151,13 +151,5 @@ extension ReplicaMachine {
         let wholes = Set(data.merged.map(\.whole))
         return data.page.bundles.isEmpty && wholes.count == 1
             && wholes.allSatisfy { homes.marks[$0]?.stage == .arriving }
-    }
-}
-
-extension Address {
-    /// Whether each region has this register for itself: a user's mark, or a record of the cluster.
-    var isRegional: Bool {
-        guard kind == .part, case let whole = whole else { return false }
-        return whole.isGroup ? self != whole.part(GroupOrder.part) : user(ofPart: HomeMark.part) != nil
     }
 }

@@ -1,13 +1,11 @@
 import RoostConsensus
 import RoostCore
+import RoostRegisters
 import RoostRing
 
 /// A part of a slot's accounts, as a majority of its owners has them. It contains every decided value, or a newer one
 /// that may not be decided yet.
 public struct AccountPage: Equatable, Sendable {
-    /// The part of a user that holds the time of creation.
-    public static let creationPart = "created"
-
     /// The values of accounts and of their creation parts. None is empty.
     public let values: [Address: [UInt8]]
     /// The address after which the next page begins; `nil` after the last page.
@@ -25,7 +23,7 @@ public struct AccountPage: Equatable, Sendable {
     }
 
     fileprivate static func lists(_ key: Address) -> Bool {
-        key.kind == .user || key.text.hasSuffix("/" + creationPart)
+        key.kind == .user || key.user(ofPart: .created) != nil
     }
 }
 

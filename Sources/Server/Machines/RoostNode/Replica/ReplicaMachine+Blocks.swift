@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostRegisters
 import RoostServerCore
 
 /// Messages from blocked senders and from senders whose request was declined.
@@ -10,7 +11,7 @@ import RoostServerCore
 extension ReplicaMachine {
     /// Handles a new value of a user's contact and block lists.
     mutating func takePeople(_ key: Address, of slot: Slot, _ value: [UInt8], into actions: inout [ShardAction]) {
-        guard let user = key.user(ofPart: People.part)?.user else { return }
+        guard let user = key.user(ofPart: .people)?.user else { return }
         do throws(ByteReaderError) {
             let people = try People(decoding: value)
             let index = enter(Address(user), of: slot)

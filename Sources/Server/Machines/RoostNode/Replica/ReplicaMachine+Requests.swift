@@ -62,7 +62,7 @@ extension ReplicaMachine {
     /// Tells the user's devices of each new invitation when their list of groups is about to change. Only one replica
     /// does so.
     func announceInvitations(in value: [UInt8], at key: Address, of slot: Slot, into actions: inout [ShardAction]) {
-        guard let user = key.user(ofPart: JoinedGroups.part), let index = entries.index(forKey: user),
+        guard let user = key.user(ofPart: .groups), let index = entries.index(forKey: user),
             let joined = JoinedGroups(stored: value)
         else { return }
         let known = JoinedGroups(stored: registers[key]?.state.value ?? [])?.invitations ?? []

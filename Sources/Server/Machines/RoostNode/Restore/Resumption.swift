@@ -2,44 +2,26 @@ import RoostConsensus
 import RoostCore
 import RoostRegisters
 import RoostRing
-import RoostServerCore
 
 /// Prepares an account from the past for devices that are ahead of it. The page on restoring has the reasons.
 public enum Resumption {
     /// Changes the items of one user or group, which are in copying order. Equal arguments give an equal result.
     public static func adjust(_ items: inout [CopyItem], of whole: Address, restoration: Restoration) {
+        items.removeAll { $0.cursor.user.belongsToHosts }
         for index in items.indices {
             switch items[index] {
             case .stream(let user, var stream):
                 stream.closeHoles(isOfGroupMailbox: user.isGroup)
                 items[index] = .stream(user, stream)
-            case .register(let key, var state) where whole.kind == .user:
-                if key == whole { renewVisits(in: &state.value, at: restoration.restoredAt) }
-                if key == whole.part(JoinedGroups.part) { dropSignedInvitations(in: &state.value) }
+            case .register(let key, var state):
+                guard case .adjust(let change) = key.storedKind?.rules.restore else { break }
+                change(&state.value, restoration.restoredAt)
                 items[index] = .register(key, state)
-            case .register, .receipt, .lastSeen:
+            case .receipt, .lastSeen:
                 break
             }
         }
         if whole.isGroup { resume(group: whole, in: &items, restoration) }
-    }
-
-    private static func renewVisits(in value: inout [UInt8], at time: WallTime) {
-        guard var account = GatewayMachine.account(in: value), account.devices.count > 1 else { return }
-        account.renewVisits(at: time)
-        value = account.encode()
-    }
-
-    /// Members cannot check an invitation from before the restore. They would all stop writing when it is accepted.
-    private static func dropSignedInvitations(in value: inout [UInt8]) {
-        do throws(ByteReaderError) {
-            var groups = try JoinedGroups(decoding: value)
-            let signed = groups.invitations.filter { $0.signature != nil }
-            for invitation in signed { groups.removeInvitation(into: invitation.group) }
-            if !signed.isEmpty { value = groups.encode() }
-        } catch {
-            // Nobody can accept an invitation from an unreadable list.
-        }
     }
 
     /// The window is dropped. Its unfinished messages are still in the group's mailbox, and get new numbers.

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostRegisters
 import RoostServerCore
 
 /// Events and reports about what waits for devices without a session.
@@ -81,7 +82,7 @@ extension ReplicaMachine {
     }
 
     private func pushSubscriptions(of user: Address) -> [UInt8] {
-        registers[user.part(WaitingReport.subscriptionsPart)]?.state.value ?? []
+        registers[user.part(.push)]?.state.value ?? []
     }
 
     /// Reports what waits, once the header of each device's newest message is checked. After a restart or a copy, only

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostMailbox
+import RoostRegisters
 
 /// The push subscriptions of a user's devices: the value of the register `alice/push`.
 public struct SubscriptionList: Equatable, Sendable {
@@ -29,7 +29,7 @@ public struct SubscriptionList: Equatable, Sendable {
     public init() {}
 
     /// The address of a user's register.
-    public static func address(of user: Address) -> Address { user.part(WaitingReport.subscriptionsPart) }
+    public static func address(of user: Address) -> Address { user.part(.push) }
 
     /// The valid subscription of a device; `nil` if it has none.
     public func subscription(of device: DeviceID, tokenMark: UInt64) -> PushSubscription? {

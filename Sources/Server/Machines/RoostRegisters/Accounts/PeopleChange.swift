@@ -14,8 +14,6 @@ public enum PeopleChange: RegisterChange, Equatable, Sendable {
     case decline(UserName, until: WallTime)
     /// Make a user a stranger, because its name is given out again.
     case forget(UserName)
-    /// Clear all lists, because the account is being deleted.
-    case clear
 
     /// Why a change was refused. The raw value goes through the register.
     public enum Refusal: UInt8, Error, Equatable, Sendable, CaseIterable {
@@ -40,7 +38,6 @@ public enum PeopleChange: RegisterChange, Equatable, Sendable {
                     return .refuse(reason: Refusal.full.rawValue)
                 }
             case .forget(let name): people.forget(name)
-            case .clear: people = People()
             }
             let value = people == People() ? [] : people.encode()
             return value == current ? .keep : .write(value)

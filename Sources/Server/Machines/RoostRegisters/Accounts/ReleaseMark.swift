@@ -4,7 +4,7 @@ import RoostCore
 /// `alice/released`.
 public struct ReleaseMark: Equatable, Sendable {
     /// The name of this part of the user's data.
-    public static let part = "released"
+    public static let part: String = StoredKind.released.rawValue
 
     /// Everything before this time belongs to a former holder of the name.
     public let time: WallTime

@@ -4,7 +4,7 @@ import RoostCore
 /// Stored in the register at the group's part `order`.
 public struct GroupOrder: Equatable, Sendable {
     /// The name of the register part.
-    public static let part = "order"
+    public static let part: String = StoredKind.order.rawValue
 
     /// Something that gets a number in the sequence.
     public enum Item: Hashable, Sendable {

@@ -20,7 +20,7 @@ public struct HomeMark: Equatable, Sendable {
     }
 
     /// The name of this part of the user's data.
-    public static let part: String = "home"
+    public static let part: String = StoredKind.home.rawValue
 
     /// Rises with each move, and when one is given up.
     public let version: UInt64

@@ -7,8 +7,6 @@ public enum QuotaChange: RegisterChange, Equatable, Sendable {
     case upload(id: UInt64, bytes: Int, limit: Int, at: WallTime)
     /// Count changes of the chain by one of the account's devices.
     case chain(id: UInt64, DeviceID, among: [DeviceID], cost: Int, Rate, at: WallTime)
-    /// Remove everything, because the account is being deleted.
-    case clear
 
     /// Why a change was refused. The raw value goes through the register.
     public enum Refusal: UInt8, Error, Equatable, Sendable, CaseIterable {
@@ -24,7 +22,7 @@ public enum QuotaChange: RegisterChange, Equatable, Sendable {
         do throws(ByteReaderError) {
             quotas = try Quotas(decoding: current)
         } catch {
-            return self == .clear ? .write([]) : .refuse(reason: Refusal.unreadable.rawValue)
+            return .refuse(reason: Refusal.unreadable.rawValue)
         }
         let usedUp = RegisterDecision.refuse(reason: Refusal.usedUp.rawValue)
         switch self {
@@ -36,7 +34,6 @@ public enum QuotaChange: RegisterChange, Equatable, Sendable {
             guard !quotas.hasCounted(id) else { return .keep }
             guard quotas.chainWait(of: device, cost: cost, rate: rate, at: now) == nil else { return usedUp }
             quotas.countChain(id, of: device, among: devices, cost: cost, rate: rate, at: now)
-        case .clear: return current.isEmpty ? .keep : .write([])
         }
         return .write(quotas.encode())
     }

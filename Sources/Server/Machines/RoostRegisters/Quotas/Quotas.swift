@@ -4,7 +4,7 @@ import RoostCore
 /// so all nodes count together and a restart forgets nothing.
 public struct Quotas: Equatable, Sendable {
     /// The name of this part of the user's data.
-    public static let part = "quotas"
+    public static let part: String = StoredKind.quotas.rawValue
 
     /// A device's changes of the chain.
     private struct ChainUse: Equatable, Sendable {

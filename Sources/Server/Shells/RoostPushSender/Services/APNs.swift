@@ -2,6 +2,7 @@ import Crypto
 import NIOHTTP1
 import RoostCore
 import RoostPush
+import RoostRegisters
 
 /// Apple's push service, with token-based authentication. Tested only against a stub.
 public struct APNs: Sendable {
@@ -67,7 +68,7 @@ public struct APNs: Sendable {
             return (String(words[2]), end)
         }
         return try await cache.value(atSeconds: now) {
-            let value = try await values.update("apns") { stored in
+            let value = try await values.update(.apns) { stored in
                 if let entry = parse(stored) {
                     let isOld = entry.untilSeconds <= now + APNs.tokenSeconds - APNs.tokenSecondsMin
                     guard isOld, entry.value == refused else { return stored }

@@ -1,5 +1,6 @@
 import Hummingbird
 import RoostCore
+import RoostRegisters
 import RoostRing
 import RoostStorage
 import RoostTransport
@@ -18,7 +19,7 @@ public struct ReadTokenAnswer: Codable, Sendable {
 /// monitoring must go on without a majority.
 final class ReadToken: Sendable {
     private struct Record: ClusterRecord {
-        static let kind: String = "readtoken"
+        static let kind: StoredKind = .readToken
         let token: String
     }
 

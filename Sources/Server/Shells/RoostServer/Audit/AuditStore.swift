@@ -1,12 +1,13 @@
 import Foundation
 import RoostCore
+import RoostRegisters
 import RoostTransport
 
 /// The latest requests of operators, in the cluster's registers. New entries go to the open page. A full page never
 /// changes again: it replaces the oldest one of the archive, and then the next page opens. Any node can repeat a step.
 struct AuditStore: Sendable {
     private struct Page: ClusterRecord {
-        static let kind = "audit"
+        static let kind: StoredKind = .audit
         var number = 0
         var entries: [AuditEntry] = []
         var bytes = 0

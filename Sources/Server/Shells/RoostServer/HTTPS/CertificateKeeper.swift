@@ -3,11 +3,12 @@ import Logging
 import Metrics
 import RoostACME
 import RoostCore
+import RoostRegisters
 import RoostTransport
 
 extension CertificateRecord: ClusterRecord {
     /// The name of its registers. Each subject has its own, so nodes with different settings do not compete.
-    public static var kind: String { "certificate" }
+    public static var kind: StoredKind { .certificate }
 }
 
 /// Keeps the client port's certificate equal to the cluster's, and orders one when ``CertificateRecord`` says so.

@@ -1,9 +1,10 @@
 import RoostACME
+import RoostRegisters
 import RoostTransport
 
 extension ChallengeAnswers: ClusterRecord {
     /// The name of its register.
-    public static var kind: String { "challenges" }
+    public static var kind: StoredKind { .challenges }
 }
 
 /// The cluster's answers to challenges, so that the authority may ask any node.

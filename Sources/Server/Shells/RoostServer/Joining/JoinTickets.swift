@@ -1,9 +1,10 @@
 import Foundation
+import RoostRegisters
 import RoostTransport
 
 /// The cluster's open join tokens, without their secrets.
 struct JoinTickets: ClusterRecord {
-    static let kind = "joins"
+    static let kind: StoredKind = .joins
     static let countMax = 128
 
     struct Ticket: Codable, Equatable, Sendable {

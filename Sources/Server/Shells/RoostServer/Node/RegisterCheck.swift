@@ -3,7 +3,6 @@ import Metrics
 import RoostCore
 import RoostNode
 import RoostRegisters
-import RoostServerCore
 import RoostStorage
 
 /// Finds the registers of a replayed log that this program cannot decode. They stay as they are, and requests that need
@@ -26,32 +25,5 @@ enum RegisterCheck {
             ])
     }
 
-    private static func isReadable(_ key: Address, _ value: [UInt8]) -> Bool {
-        do throws(ByteReaderError) {
-            if !value.isEmpty { try decode(value, of: key) }
-            return true
-        } catch {
-            return false
-        }
-    }
-
-    private static func decode(_ value: [UInt8], of key: Address) throws(ByteReaderError) {
-        switch key.kind {
-        case .user: _ = try Account(decoding: value)
-        case .group: _ = try Group(decoding: value)
-        case .claim: _ = try HandleHolder(decoding: value)
-        case .part:
-            switch String(key.text.drop { $0 != "/" }.dropFirst()) {
-            case People.part: _ = try People(decoding: value)
-            case JoinedGroups.part: _ = try JoinedGroups(decoding: value)
-            case GroupOrder.part: _ = try GroupOrder(decoding: value)
-            case HomeMark.part where HomeMark(stored: value) == nil: throw .invalidValue(field: "home")
-            case Quotas.part: _ = try Quotas(decoding: value)
-            case PublishedKeys.part: _ = try PublishedKeys(decoding: value)
-            // A page's name has two more letters.
-            case let part where part.dropLast(2) == PublishedKeys.part: _ = try ChainPage(decoding: value)
-            default: break
-            }
-        }
-    }
+    private static func isReadable(_ key: Address, _ value: [UInt8]) -> Bool { key.storedKind?.canRead(value) ?? true }
 }

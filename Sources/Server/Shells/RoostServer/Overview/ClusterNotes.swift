@@ -1,17 +1,18 @@
 import RoostCore
 import RoostOverview
+import RoostRegisters
 import RoostTransport
 
 /// The part of the overview that is stored in registers: the last backup and the actions of operators. It keeps what
 /// it has read, because the overview cannot wait for a majority.
 actor ClusterNotes {
     private struct BackupRecord: ClusterRecord {
-        static let kind = "lastbackup"
+        static let kind: StoredKind = .lastBackup
         let last: LastBackup
     }
 
     private struct RunRecord: ClusterRecord {
-        static let kind = "backuprun"
+        static let kind: StoredKind = .backupRun
         let note: BackupRunNote
     }
 

@@ -6,6 +6,7 @@ import RoostMailbox
 import RoostNode
 import RoostPush
 import RoostPushSender
+import RoostRegisters
 import RoostTransport
 
 /// Runs the node's `PushMachine` on an event loop of its own, so that TLS handshakes delay no message.
@@ -122,7 +123,7 @@ extension PushShell: PushProvider {
 
 extension ShardRegisters: ClusterValues {
     /// No group has the id 0, so its parts are free for the cluster.
-    func update(_ name: String, _ change: @Sendable ([UInt8]) throws -> [UInt8]) async throws -> [UInt8] {
-        try await update(Address(group: 0).part(name), change)
+    func update(_ kind: StoredKind, _ change: @Sendable ([UInt8]) throws -> [UInt8]) async throws -> [UInt8] {
+        try await update(Address(group: 0).part(kind), change)
     }
 }

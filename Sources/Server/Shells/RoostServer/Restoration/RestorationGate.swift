@@ -1,3 +1,4 @@
+import RoostCore
 import RoostRegisters
 import RoostRing
 import Synchronization
@@ -46,7 +47,7 @@ final class RestorationGate: Sendable {
             if !state.isClosed { state.openChanges += 1 }
             return !state.isClosed
         }
-        guard isCounted || HostRecords.contains(address) else { return .unavailable }
+        guard isCounted || address.belongsToHosts else { return .unavailable }
         let answer: RegisterAnswer = await work()
         if isCounted { state.withLock { $0.openChanges -= 1 } }
         return answer

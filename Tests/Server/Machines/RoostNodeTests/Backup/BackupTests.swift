@@ -70,7 +70,7 @@ struct BackupTests {
         }
 
         func writing(_ saved: SavedAccount) -> SlotImport {
-            SlotImport([saved], slot: slot, restoration: BackupTests.restoration, leavingOut: { _ in false })
+            SlotImport([saved], slot: slot, restoration: BackupTests.restoration)
         }
 
         mutating func restore(_ saved: SavedAccount) throws {

@@ -23,6 +23,12 @@ struct ResumptionTests {
         }
     }
 
+    @Test func `the records of the former hosts are left out`() {
+        let kinds: [StoredKind] = [.certificate, .challenges, .filled, .joins, .signUp]
+        let items: [CopyItem] = kinds.map { .register(group.part($0), RegisterState(value: [1])) }
+        #expect(adjusted(items, of: group, at: time) == items.suffix(1).map { $0 })
+    }
+
     private func list(of count: Int) throws -> Group {
         let users = (0..<count).compactMap { Address(String(repeating: "a", count: 60) + "\(1000 + $0)") }
         return try Group.create(by: users[0], name: "hens", with: Array(users[1...]), id: 1, at: 1).get()

@@ -6,7 +6,7 @@ import Testing
 @Suite("The stored sign-up mode")
 struct SignUpTests {
     private struct Policy: ClusterRecord {
-        static let kind = "signup"
+        static let kind: StoredKind = .signUp
         let mode: String
         let usersInvite: Bool
     }

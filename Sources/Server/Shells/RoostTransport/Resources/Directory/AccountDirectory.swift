@@ -86,7 +86,7 @@ public struct AccountDirectory: Sendable {
         } while after != nil
         return values.compactMap { address, value in
             guard let name = address.user else { return nil }
-            return ListedAccount(name, stored: value, createdAt: values[Self.creation(of: name)].flatMap(Self.time))
+            return ListedAccount(name, stored: value, createdAt: values[address.part(.created)].flatMap(Self.time))
         }
     }
 
@@ -94,16 +94,13 @@ public struct AccountDirectory: Sendable {
 
     /// Stores the current time as that of an account's creation. After a failure the account exists without one.
     public func noteCreation(_ name: UserName) async {
-        let (address, time) = (Self.creation(of: name), Array(String(WallClock.now.milliseconds).utf8))
+        let (address, time) = (Address(name).part(.created), Array(String(WallClock.now.milliseconds).utf8))
         // Only a name that was given out again has a time already.
         guard case .refused = await registers.perform(.change(address, .replace([], with: time))),
             case .value(let former) = await registers.perform(.read(address))
         else { return }
         _ = await registers.perform(.change(address, .replace(former, with: time)))
     }
-
-    /// The time has a register of its own, because older nodes refuse an account with another field.
-    private static func creation(of name: UserName) -> Address { Address(name).part(AccountPage.creationPart) }
 
     private static func time(_ digits: [UInt8]) -> WallTime? {
         UInt64(String(decoding: digits, as: UTF8.self)).flatMap { WallTime(exactly: $0) }

@@ -1,9 +1,10 @@
 import RoostCore
+import RoostRegisters
 
 /// What admins set beside the member list, by the group's address. Clients enforce who writes: the nodes cannot tell a
 /// text from a reaction.
 struct GroupSettings: ClusterRecord {
-    static let kind = "groupsettings"
+    static let kind: StoredKind = .groupSettings
     private static let descriptionBytesMax = 2048
 
     var description = ""

@@ -154,7 +154,7 @@ struct KeyResources: Sendable {
             // Connected clients may still encrypt for the name's former holder.
             try await keys.announceIdentity(of: caller.name, first: first)
         }
-        if endsCode, next.recoveryCode == nil { try await access.registers.deleteChatBackups(of: caller.name) }
+        if endsCode, next.recoveryCode == nil { try await access.registers.empty(.backup, of: caller.name) }
         // Last: if this fails, the client repeats the request, and the entries are found in the chain.
         for device in removed {
             do throws(ResourceError) {
@@ -213,7 +213,7 @@ struct KeyResources: Sendable {
             // The password stays. This removes the other devices, and fails if the password is a different one by now.
             try await access.change(caller.name, change)
             if try await keys.change(caller.name, .restart(entry))?.recoveryCode == nil {
-                try await access.registers.deleteChatBackups(of: caller.name)
+                try await access.registers.empty(.backup, of: caller.name)
             }
         }
         return Response(status: .noContent)

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostPush
 import RoostRegisters
 
 /// A cleanup step before an account is deleted, for example leaving its groups. It may be called again for the same
@@ -13,10 +12,7 @@ public protocol AccountDeparture: Sendable {
 
 /// Deletes accounts, at the request of their users or of operators.
 ///
-/// First the account is closed: nobody can log in or send to it. Then its data elsewhere is removed. Last the account
-/// is marked as deleted, and its owners delete its mailbox. Every step can be repeated.
-///
-/// Its public keys stay: without them nobody could open its messages that still wait.
+/// First the account is closed: nobody can log in or send to it. `StoredKind` gives the other steps. Each can be repeated.
 public struct AccountDeletion: Sendable {
     let access: AccountAccess
     let avatars: AvatarKeeping
@@ -58,21 +54,42 @@ public struct AccountDeletion: Sendable {
     func end(_ name: UserName) async throws(ResourceError) {
         let account = try await access.change(name, .close)
         guard account.state != .deleted else { return }
-        for departure in departures {
-            guard await departure.leave(name) else { throw .outcomeUnknown }
+        for kind in StoredKind.allCases.sorted(by: { $0.rules.deletion < $1.rules.deletion }) {
+            try await delete(kind, of: account)
         }
-        for claim in account.taken + account.pending {
-            // No need to wait: once the account has dropped the claim, the claim is stale.
-            _ = await access.registers.carryOut(HandleReservation.release(claim, of: name))
+    }
+
+    private func delete(_ kind: StoredKind, of account: Account) async throws(ResourceError) {
+        let name: UserName = account.name
+        switch kind.rules.deletion {
+        case .keep, .byOwners:
+            break
+        case .leaveGroups:
+            for departure in departures {
+                guard await departure.leave(name) else { throw .outcomeUnknown }
+            }
+        case .freeHandles:
+            for claim in account.taken + account.pending {
+                // No need to wait: once the account has dropped the claim, the claim is stale.
+                _ = await access.registers.carryOut(HandleReservation.release(claim, of: name))
+            }
+        case .empty:
+            try await access.registers.empty(kind, of: name)
+        case .endPicture:
+            await avatars.end(for: account)
+        case .markDeleted:
+            try await access.change(name, AccountChange.delete)
         }
-        try await access.change(name, PeopleChange.clear)
-        try await access.change(quotasOf: name, .clear)
-        let subscriptions = SubscriptionList.address(of: Address(name))
-        let stored = try await access.registers.perform(.read(subscriptions)).value()
-        let cleared = await access.registers.carryOut(.change(subscriptions, .replace(stored, with: [])))
-        _ = try cleared.value { _ in .outcomeUnknown }
-        try await access.registers.deleteChatBackups(of: name)
-        await avatars.end(for: account)
-        try await access.change(name, AccountChange.delete)
+    }
+}
+
+extension RegisterService {
+    /// Empties a part of a user.
+    func empty(_ kind: StoredKind, of user: UserName) async throws(ResourceError) {
+        do {
+            _ = try await update(Address(user).part(kind)) { _ in [] }
+        } catch {
+            throw .outcomeUnknown
+        }
     }
 }

@@ -6,10 +6,10 @@ import RoostRegisters
 /// A small value that belongs to the cluster, not to a user or a group: an invitation, say. It is stored as JSON in a
 /// register of its own. A later release must decode it, so fields are only added, as optionals.
 ///
-/// Each region has its own records. One about a user or a group belongs into `registers.home(of:)`.
+/// Each region has its own records. One about a user does not follow a move: make it a part of the user instead.
 public protocol ClusterRecord: Codable, Equatable, Sendable {
-    /// 1 to 16 characters of `a-z`. It differs from every other kind, and from the parts of users and groups.
-    static var kind: String { get }
+    /// Its row in the table, with the place `ofCluster`.
+    static var kind: StoredKind { get }
 }
 
 extension ClusterRecord {
@@ -20,7 +20,7 @@ extension ClusterRecord {
     }
 
     fileprivate static func digest(of key: String) -> Data {
-        Data(SHA256.hash(Array("\(kind)/\(key)".utf8)))
+        Data(SHA256.hash(Array("\(kind.rawValue)/\(key)".utf8)))
     }
 }
 

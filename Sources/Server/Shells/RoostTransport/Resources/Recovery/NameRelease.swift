@@ -1,11 +1,9 @@
 import HTTPTypes
 import RoostCore
-import RoostMedia
-import RoostPush
 import RoostRegisters
 import RoostServerCore
 
-/// Frees the name of a deleted account. The account's own register is emptied last, so each step can be repeated.
+/// Frees the name of a deleted account. `StoredKind` gives the steps. Each can be repeated.
 struct NameRelease: Sendable {
     let name: UserName
     let access: AccountAccess
@@ -22,27 +20,36 @@ struct NameRelease: Sendable {
 
     /// Frees the name. Returns how many of `everybody` had it as a contact, or had accepted or declined it.
     func run(among everybody: [UserName]) async throws -> Int {
-        let user = Address(name)
-        // As early as possible: a node whose clock is behind must not date the next holder's messages before it.
-        try await write(ReleaseMark(time: WallClock.now).encode(), to: user.part(ReleaseMark.part))
-        let knew: Int = try await forget(among: everybody)
-        // A page is stored before the keys count it.
-        let pages: Int = try await KeyAccess(registers: access.registers).keys(of: name)?.pagesMax ?? 0
-        for page in 0..<min(pages + 1, Limits.chainEntriesMax / ChainPage.entryCount) {
-            try await write([], to: user.chainPage(page))
-        }
-        let parts: [String] = [PublishedKeys.part, JoinedGroups.part, People.part, Quotas.part, ChatBackups.part]
-        for part in parts { try await write([], to: user.part(part)) }
-        try await write([], to: SubscriptionList.address(of: user))
-        try await write([], to: user)
-        return knew
+        try await release(StoredKind.allCases, among: everybody)
     }
 
-    fileprivate func forget(among everybody: [UserName]) async throws -> Int {
-        let knew: [Bool] = try await everybody.mapSideBySide { try await makeStranger(to: $0) }
-        let invitations = InvitationStore(registers: access.registers)
-        try await invitations.remove(try await invitations.all(of: name.text).map { $0.id }, of: name.text)
-        return knew.count { $0 }
+    fileprivate func release(_ kinds: [StoredKind], among everybody: [UserName]) async throws -> Int {
+        let user = Address(name)
+        var knew: Int = 0
+        for kind in kinds.sorted(by: { $0.rules.release < $1.rules.release }) {
+            switch kind.rules.release {
+            case .keep, .byOwners:
+                break
+            case .markReleased:
+                try await write(ReleaseMark(time: WallClock.now).encode(), to: user.part(kind))
+            case .makeStranger:
+                knew += try await everybody.mapSideBySide { try await makeStranger(to: $0) }.count { $0 }
+            case .endInvitations:
+                let invitations = InvitationStore(registers: access.registers)
+                try await invitations.remove(try await invitations.all(of: name.text).map { $0.id }, of: name.text)
+            case .emptyPages:
+                // A page is stored before the keys count it.
+                let pages: Int = try await KeyAccess(registers: access.registers).keys(of: name)?.pagesMax ?? 0
+                for page in 0..<min(pages + 1, Limits.chainEntriesMax / ChainPage.entryCount) {
+                    try await write([], to: user.chainPage(page))
+                }
+            case .empty:
+                try await write([], to: user.part(kind))
+            case .emptyLast:
+                try await write([], to: user)
+            }
+        }
+        return knew
     }
 
     private func makeStranger(to other: UserName) async throws(ResourceError) -> Bool {
@@ -67,7 +74,8 @@ struct NameRelease: Sendable {
 extension RegisterService {
     /// Removes a name that another region releases from these people's contacts, and ends its invitations here.
     public func forget(_ name: UserName, among people: [UserName]) async throws -> Int {
-        try await NameRelease(name: name, access: AccountAccess(registers: self)).forget(among: people)
+        let kinds: [StoredKind] = StoredKind.allCases.filter(\.rules.release.isInEachRegion)
+        return try await NameRelease(name: name, access: AccountAccess(registers: self)).release(kinds, among: people)
     }
 }
 

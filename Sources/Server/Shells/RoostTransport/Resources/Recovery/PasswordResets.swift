@@ -10,7 +10,7 @@ struct PasswordResets: Sendable {
 
     /// An account's latest link. Its key is the user's name.
     private struct Link: ClusterRecord {
-        static let kind = "reset"
+        static let kind: StoredKind = .reset
 
         let secretHash: Data
         /// The salt of the password that it replaces. So the change of the password ends the link in the same step.

@@ -25,15 +25,6 @@ extension RegisterService {
         return try ChatBackups(stored: value)
     }
 
-    /// The owners of the files end the holds at their next check.
-    func deleteChatBackups(of user: UserName) async throws(ResourceError) {
-        do {
-            _ = try await update(ChatBackups.address(of: user)) { _ in [] }
-        } catch {
-            throw .outcomeUnknown
-        }
-    }
-
     /// Throws if a device has set the password lately. Its thief must not be able to end the owner's way back.
     func allowEndingRecoveryCode(of user: UserName) async throws(ResourceError) {
         let (end, now) = (try await chatBackups(of: user).protectedUntil, ExpiryClock.now)

@@ -1,11 +1,12 @@
 import Foundation
 import HTTPTypes
 import RoostCore
+import RoostRegisters
 
 /// The open reports of the cluster. All reports of one person are in the same register, which so can count them.
 public struct ReportStore: Sendable {
     private struct Shelf: ClusterRecord {
-        static let kind = "reports"
+        static let kind: StoredKind = .reports
         var reports: [MessageReport]
     }
 

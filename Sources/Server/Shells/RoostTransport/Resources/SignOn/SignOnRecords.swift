@@ -1,9 +1,10 @@
 import Foundation
 import RoostCore
+import RoostRegisters
 
 /// What the cluster knows about a person at the provider, under `SignOnPerson.key`.
 struct SignOnIdentity: ClusterRecord {
-    static let kind = "signon"
+    static let kind: StoredKind = .signOn
     private static let ticketsMax = 8
     private static let ticketSeconds = 600
 
@@ -43,7 +44,7 @@ struct SignOnIdentity: ClusterRecord {
 
 /// Says under a user's name that a login is tied to the account with this salt. It grants nothing.
 struct SignOnConnection: ClusterRecord {
-    static let kind = "signonuser"
+    static let kind: StoredKind = .signOnUser
 
     let salt: Data
 }

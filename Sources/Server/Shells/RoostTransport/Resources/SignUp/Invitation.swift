@@ -1,9 +1,10 @@
 import Foundation
 import RoostCore
+import RoostRegisters
 
 /// An invitation to create accounts. Its key is the id of its ``LinkSecret``.
 struct Invitation: ClusterRecord {
-    static let kind = "invitation"
+    static let kind: StoredKind = .invitation
     /// A claim takes 26 bytes, and all must fit a register.
     static let usesMax = 1000
     private static let claimsMax = 2 * usesMax

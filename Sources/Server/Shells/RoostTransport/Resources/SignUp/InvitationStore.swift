@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRegisters
 
 /// Stores invitations, and the lists in which they are found. An invitation is listed before it works, and stops
 /// working before it leaves its list.
@@ -11,7 +12,7 @@ struct InvitationStore: Sendable {
             let expiresAtMs: UInt64
         }
 
-        static let kind = "invitations"
+        static let kind: StoredKind = .invitations
         var entries: [Entry] = []
     }
 

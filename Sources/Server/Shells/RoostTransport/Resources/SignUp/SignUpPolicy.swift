@@ -1,3 +1,5 @@
+import RoostRegisters
+
 /// Who may create an account. The cases are ordered from the widest to the strictest.
 public enum SignUpMode: String, Codable, CaseIterable, Sendable {
     /// Everybody.
@@ -14,7 +16,7 @@ public enum SignUpMode: String, Codable, CaseIterable, Sendable {
 
 /// What operators have decided about sign-up.
 struct SignUpPolicy: ClusterRecord {
-    static let kind = "signup"
+    static let kind: StoredKind = .signUp
 
     /// `nil` leaves the mode to each node's setting.
     var mode: SignUpMode?

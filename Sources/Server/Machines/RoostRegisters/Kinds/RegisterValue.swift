@@ -1,0 +1,47 @@
+import RoostCore
+import RoostServerCore
+
+/// A value that a start can check.
+public protocol RegisterValue: Sendable {
+    /// Decodes a register's value.
+    init(decoding bytes: [UInt8]) throws(ByteReaderError)
+}
+
+extension HandleHolder: RegisterValue {}
+extension Group: RegisterValue {}
+extension GroupOrder: RegisterValue {}
+extension People: RegisterValue {}
+extension PublishedKeys: RegisterValue {}
+extension ChainPage: RegisterValue {}
+extension Quotas: RegisterValue {}
+
+extension HomeMark: RegisterValue {
+    /// Decodes a value that must be a mark.
+    public init(decoding bytes: [UInt8]) throws(ByteReaderError) {
+        guard let mark = HomeMark(stored: bytes) else { throw .invalidValue(field: "home") }
+        self = mark
+    }
+}
+
+extension Account: RegisterValue {
+    static func renewVisits(in value: inout [UInt8], at time: WallTime) {
+        do throws(ByteReaderError) {
+            var account = try Account(decoding: value)
+            guard account.devices.count > 1 else { return }
+            account.renewVisits(at: time)
+            value = account.encode()
+        } catch {
+            // No device can connect to an unreadable account.
+        }
+    }
+}
+
+extension JoinedGroups: RegisterValue {
+    /// Members cannot check an invitation from before a restore. They would all stop writing when it is accepted.
+    static func dropSignedInvitations(in value: inout [UInt8], at _: WallTime) {
+        guard var groups = JoinedGroups(stored: value) else { return }
+        let signed: [Invitation] = groups.invitations.filter { $0.signature != nil }
+        for invitation in signed { groups.removeInvitation(into: invitation.group) }
+        if !signed.isEmpty { value = groups.encode() }
+    }
+}
