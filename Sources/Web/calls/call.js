@@ -100,7 +100,7 @@ export class Call extends EventTarget {
         this.#do(async () => this.phase !== "ringing" && this.#openDevices());
     }
 
-    /** @param {import("../history/changes.js").Changed} changed */
+    /** @param {import("../history/store.js").Changed} changed */
     take({ entries, signals = [] }) {
         for (const { chat, author, content } of signals) {
             if (chat === this.chat && content.id === this.id && author === chat) this.#takeSignal(content);

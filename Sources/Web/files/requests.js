@@ -19,7 +19,7 @@ export const uploadQuietly = (api, file, key, lifetimeS) =>
  * @param {Api} api
  * @param {Database} database
  * @param {import("../history/body.js").NamedFile} file
- * @param {(change: Promise<import("../history/changes.js").Changed>) => Promise<void>} share
+ * @param {(change: Promise<import("../history/store.js").Changed>) => Promise<void>} share
  */
 export async function loadFile(api, database, file, share) {
     try {

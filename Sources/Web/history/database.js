@@ -9,8 +9,8 @@ import { goneKey } from "./witness.js";
 
 // The browser's database: the records of the device with its keys, the conversations, and tasks for the leading tab.
 
-/** @typedef {import("./changes.js").Changed} Changed */
-/** @typedef {import("./changes.js").Chat} Chat */
+/** @typedef {import("./store.js").Changed} Changed */
+/** @typedef {import("./store.js").Chat} Chat */
 /** @typedef {import("./entry.js").Entry} Entry */
 
 const stores = ["records", "entries", "chats", "undo", "tasks", "sources", "payloads"];
@@ -106,7 +106,7 @@ export class Database {
                 else transaction.objectStore("records").delete(key);
                 // Until it is `sent`, a message can move to another number.
                 if (key.startsWith("message ") && record?.content) {
-                    await changes.progress(record.id, { origin: [this.#device, record.stream, record.n] });
+                    await changes.own.progress(record.id, { origin: [this.#device, record.stream, record.n] });
                 }
             }
         }, records.size > 0 ? "strict" : "relaxed");
@@ -128,7 +128,7 @@ export class Database {
                 if (verified) records.put({ verified }, key);
                 else records.delete(key);
             }
-            records.put({ upTo: await changes.retire() }, "kept");
+            records.put({ upTo: await changes.own.retire() }, "kept");
         }, "strict");
     }
 
@@ -224,9 +224,9 @@ export class Database {
         /** @type {import("./entry.js").Address[]} */
         let streams = [];
         const changed = await this.#change(async (changes) => {
-            const chat = await changes.chat(name);
+            const chat = await changes.store.chat(name);
             const before = { ...chat.seen };
-            await changes.see(name, ({ key }) => key <= upTo);
+            await changes.store.see(name, ({ key }) => key <= upTo);
             // With the last entry the person has also seen what has none, such as reactions.
             if (!chat.last || chat.last.key <= upTo) Object.assign(chat.seen, chat.stored);
             for (const [stream, limit] of Object.entries(limits).filter(([stream]) => stream in chat.seen)) {
@@ -256,7 +256,7 @@ export class Database {
             const counted = unread.flatMap(({ key, lifetimeS, atMs }) =>
                 (key <= upTo && !lifetimeS && !(from <= atMs && atMs <= to) ? key : []));
             const seen = new Set(counted.slice(0, Math.max(0, counted.length - count)));
-            if (seen.size > 0) await changes.see(name, ({ key }) => seen.has(key));
+            if (seen.size > 0) await changes.store.see(name, ({ key }) => seen.has(key));
         });
     }
 
@@ -267,7 +267,7 @@ export class Database {
      * @param {Partial<Pick<Chat, "draft" | "draftFiles" | "isMuted" | "isPinned" | "isArchived" | "link">>} fields
      */
     keep(name, fields) {
-        return this.#change(async (changes) => void Object.assign(await changes.chat(name), fields));
+        return this.#change(async (changes) => void Object.assign(await changes.store.chat(name), fields));
     }
 
     /**
@@ -276,7 +276,7 @@ export class Database {
      * @param {Entry} entry
      */
     remove(entry) {
-        return this.#change((changes) => changes.remove(entry));
+        return this.#change((changes) => changes.store.remove(entry));
     }
 
     /** @param {(changes: Changes, transaction: IDBTransaction) => Promise<void>} act It concerns only this device. */
@@ -361,7 +361,7 @@ export class Database {
         await this.#write("known", (known) => known.put(value, name));
     }
 
-    /** @param {import("./changes.js").Task} task */
+    /** @param {import("./store.js").Task} task */
     async addTask(task) {
         await this.#write("tasks", (tasks) => {
             tasks.add(task);
@@ -374,7 +374,7 @@ export class Database {
      * The tasks after a key, oldest first.
      *
      * @param {number} after
-     * @returns {Promise<Map<number, import("./changes.js").Task>>}
+     * @returns {Promise<Map<number, import("./store.js").Task>>}
      */
     tasks(after) {
         return this.#readAll("tasks", IDBKeyRange.lowerBound(after, true));

@@ -141,3 +141,17 @@ export function changed(entry, { chat, author, content, ...change }) {
  * @param {Entry} entry
  */
 export const plainText = ({ text, file }) => (file ? (file.name ?? "") : text);
+
+/**
+ * An entry whose time on the screen has begun, if it disappears.
+ *
+ * @template {Omit<Entry, "key">} E
+ * @param {E} entry
+ * @param {boolean} hasBegun
+ * @returns {E}
+ */
+export const begun = (entry, hasBegun) => hasBegun && entry.lifetimeS && !entry.endsAtMs
+    ? { ...entry, endsAtMs: Date.now() + entry.lifetimeS * 1000 } : entry;
+
+/** @param {Entry} entry */
+export const isPlaceholder = ({ type }) => type === "waiting" || type === "lost";

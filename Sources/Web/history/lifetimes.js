@@ -1,6 +1,6 @@
 // The lifetime of new messages in each conversation, and who tells it to those who have not seen its change.
 
-/** @typedef {import("./changes.js").Chat} Chat */
+/** @typedef {import("./store.js").Chat} Chat */
 
 const chatsMax = 200;
 

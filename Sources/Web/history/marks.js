@@ -33,16 +33,16 @@ export class Marks {
     #changed = new Set();
     /** @type {Map<string, string[]>} By conversation: reported by this account, and opened here. */
     #opened = new Map();
-    #changes;
-    #entries;
     #store;
+    #entries;
+    #payloads;
     #user;
 
-    /** @param {import("./changes.js").Changes} changes @param {IDBTransaction} transaction @param {string} user */
-    constructor(changes, transaction, user) {
-        this.#changes = changes;
+    /** @param {import("./store.js").Store} store @param {IDBTransaction} transaction @param {string} user */
+    constructor(store, transaction, user) {
+        this.#store = store;
         this.#entries = transaction.objectStore("entries");
-        this.#store = transaction.objectStore("payloads");
+        this.#payloads = transaction.objectStore("payloads");
         this.#user = user;
     }
 
@@ -56,12 +56,12 @@ export class Marks {
         if (author !== this.#user || before < ticks.sent || before > ticks.read || refused || !message) return;
         const { tick, loss } = markOf(await this.#fateOf(entry), before);
         if (loss) await this.#keepReports(name, message);
-        const chat = await this.#changes.chat(name);
+        const chat = await this.#store.chat(name);
         if (chat.ticking && tick < ticks.read && !chat.ticking.includes(key)) {
             chat.ticking = [...chat.ticking, key].slice(-unreadMax);
         }
         if (tick !== before || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
-            await this.#changes.put({ ...entry, tick, loss });
+            await this.#store.put({ ...entry, tick, loss });
             if (loss?.reason !== "dropped" || name.startsWith("~")) return;
             // The receipt is the same for a deleted account and for a damaged disk.
             const { upToMs = 0, count = 0 } = chat.doubt ?? {};
@@ -75,7 +75,7 @@ export class Marks {
      * @param {import("../session/readers.js").Answer} answer
      */
     async takeAccount({ chat: name, asked, deletedUpToMs }) {
-        const chat = await this.#changes.chat(name);
+        const chat = await this.#store.chat(name);
         if (chat.doubt?.count === asked.count) chat.doubt = undefined;
         if (deletedUpToMs <= (chat.deletedUpToMs ?? 0)) return;
         chat.deletedUpToMs = deletedUpToMs;
@@ -87,7 +87,7 @@ export class Marks {
     /** Release 0.7 and earlier named a deleted account without asking. */
     async doubtUnchecked() {
         for (const entry of await this.#lost("accountDeleted")) {
-            if (entry.atMs > ((await this.#changes.chat(entry.chat)).deletedUpToMs ?? 0)) await this.settle(entry);
+            if (entry.atMs > ((await this.#store.chat(entry.chat)).deletedUpToMs ?? 0)) await this.settle(entry);
         }
     }
 
@@ -102,7 +102,7 @@ export class Marks {
         const added = runs.filter((run) => !known.dropped.some((old) => covers(old, run)));
         const dropped = [...known.dropped.filter((old) => !added.some((run) => covers(run, old))), ...added];
         const [delivered, read] = [Math.max(known.delivered, deliveredUpTo), Math.max(known.read, readUpTo)];
-        this.#store.put(receipts.set(reader, { delivered, read, dropped }), ["receipts", device, stream]);
+        this.#payloads.put(receipts.set(reader, { delivered, read, dropped }), ["receipts", device, stream]);
         const lowest = Math.min(
             read > known.read ? known.read : Infinity, delivered > known.delivered ? known.delivered : Infinity);
         const risen = lowest < Infinity ? [[lowest + 1, Math.max(delivered, read)]] : [];
@@ -130,7 +130,7 @@ export class Marks {
     async takeGroupReceipt({ group, members, delivered = [], read = [] }) {
         const ofAll = (/** @type {any[]} */ steps) =>
             Math.max(0, ...steps.flatMap((step) => (step.members >= members ? Number(step.upTo) : [])));
-        const chat = await this.#changes.chat(group);
+        const chat = await this.#store.chat(group);
         const before = chat.ticks ?? [0, 0];
         chat.ticks = [Math.max(before[0], ofAll(delivered)), Math.max(before[1], ofAll(read))];
         if (`${chat.ticks}` === `${before}`) return;
@@ -154,7 +154,7 @@ export class Marks {
             known.set(id, { state: Math.max(before, state), wasLost: wasLost || state === states.lost, endsAtMs });
             // The history has a key for each message that it has had, with the id and the author.
             const had = IDBKeyRange.bound(`${chat} ${id} `, `${chat} ${id}!`);
-            if (reader === this.#user && (await result(this.#store.count(had)))) await this.confirmOpened(chat, id);
+            if (reader === this.#user && (await result(this.#payloads.count(had)))) await this.confirmOpened(chat, id);
         }
         if (reader !== this.#user) await this.#settleAll(chat, ids);
         const ending = [...known].filter(([, { endsAtMs }]) => endsAtMs < Infinity);
@@ -182,7 +182,7 @@ export class Marks {
      * @param {string} reader
      */
     async takeNewIdentity(name, reader) {
-        const chat = await this.#changes.chat(name);
+        const chat = await this.#store.chat(name);
         const vanished = (await this.#vanished()).filter((entry) => entry.chat === name).map(({ key }) => key);
         const upTo = Math.max(0, ...vanished, ...(await this.#ownKeys(name, 1)));
         chat.identities = new Map(chat.identities).set(reader, upTo);
@@ -219,14 +219,14 @@ export class Marks {
         /** @type {Entry} */
         const line = { key, chat, author, type: "gone", text: "", atMs, origin, received, message, lifetimeS, tick };
         if (loss) return { ...line, loss };
-        this.#store.put({ line, endsAtMs: Date.now() + vanishedLifetimeMs }, ["vanished", ...origin]);
+        this.#payloads.put({ line, endsAtMs: Date.now() + vanishedLifetimeMs }, ["vanished", ...origin]);
         return undefined;
     }
 
     /** @param {string} chat @param {number} upToMs */
     async erase(chat, upToMs) {
-        for (const entry of await this.#vanished()) {
-            if (entry.chat === chat && entry.atMs <= upToMs) this.#store.delete(["vanished", ...(entry.origin ?? [])]);
+        for (const { chat: name, atMs, origin = [] } of await this.#vanished()) {
+            if (name === chat && atMs <= upToMs) this.#payloads.delete(["vanished", ...origin]);
         }
     }
 
@@ -236,8 +236,8 @@ export class Marks {
             const reports = new Map([...(await this.#reportsIn(chat))].filter(([, known]) => known.size > 0));
             const endsAtMs = [...reports.values()].flatMap((known) => [...known.values()])
                 .reduce((first, report) => Math.min(first, report.endsAtMs), Infinity);
-            if (reports.size > 0) this.#store.put({ reports, endsAtMs }, ["reports", chat]);
-            else this.#store.delete(["reports", chat]);
+            if (reports.size > 0) this.#payloads.put({ reports, endsAtMs }, ["reports", chat]);
+            else this.#payloads.delete(["reports", chat]);
         }
         return this.#opened;
     }
@@ -245,7 +245,7 @@ export class Marks {
     /** @param {Entry} entry @returns {Promise<import("./fate.js").Fate>} */
     async #fateOf({ key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type, atMs, loss }) {
         const isInGroup = name.startsWith("~");
-        const chat = await this.#changes.chat(name);
+        const chat = await this.#store.chat(name);
         const receipts = origin ? await this.#receiptsOf(origin[0], origin[1]) : new Map();
         const isLost = chat.lostTimes?.some(([from, to]) => from <= atMs && atMs <= to);
         const n = isLost ? Infinity : ((isInGroup ? received : origin)?.[2] ?? Infinity);
@@ -272,7 +272,7 @@ export class Marks {
     async #destroyedFor(group, n) {
         const first = ["receipts", `${BigInt(`0x${group.slice(1)}`)}`];
         /** @type {Receipts[]} */
-        const all = await result(this.#store.getAll(IDBKeyRange.bound(first, [...first, []])));
+        const all = await result(this.#payloads.getAll(IDBKeyRange.bound(first, [...first, []])));
         return all.flatMap((receipts) => [...receipts]).flatMap(([reader, { dropped }]) =>
             (dropped.some(([from, upTo]) => from <= n && n <= upTo) ? reader : []));
     }
@@ -286,9 +286,9 @@ export class Marks {
     /** @param {string} reason Of the messages that the nodes have dropped. */
     async #lost(reason) {
         const range = IDBKeyRange.bound(["receipts"], ["receipts", []]);
-        const keys = /** @type {string[][]} */ (await result(this.#store.getAllKeys(range)));
+        const keys = /** @type {string[][]} */ (await result(this.#payloads.getAllKeys(range)));
         /** @type {Receipts[]} */
-        const all = await result(this.#store.getAll(range));
+        const all = await result(this.#payloads.getAll(range));
         const entries = [];
         for (const [index, [, device, stream]] of keys.entries()) {
             for (const run of [...all[index].values()].flatMap(({ dropped }) => dropped)) {
@@ -317,16 +317,16 @@ export class Marks {
         for (const entry of (await this.#vanished()).filter(isConcerned)) {
             const { loss } = markOf(await this.#fateOf(entry), ticks.sent);
             if (!loss) continue;
-            this.#store.delete(["vanished", ...(entry.origin ?? [])]);
+            this.#payloads.delete(["vanished", ...(entry.origin ?? [])]);
             await this.#keepReports(entry.chat, entry.message ?? "");
             const { key: _, ...line } = entry;
-            await this.#changes.append({ ...line, loss });
+            await this.#store.append({ ...line, loss });
         }
     }
 
     /** @returns {Promise<Entry[]>} */
     async #vanished() {
-        const all = await result(this.#store.getAll(IDBKeyRange.bound(["vanished"], ["vanished", []])));
+        const all = await result(this.#payloads.getAll(IDBKeyRange.bound(["vanished"], ["vanished", []])));
         return all.map(({ line }) => line);
     }
 
@@ -357,13 +357,13 @@ export class Marks {
 
     /** @param {string} device @param {string} stream @returns {Promise<Receipts>} */
     async #receiptsOf(device, stream) {
-        return (await result(this.#store.get(["receipts", device, stream]))) ?? new Map();
+        return (await result(this.#payloads.get(["receipts", device, stream]))) ?? new Map();
     }
 
     /** @param {string} chat @returns {Promise<Reports>} */
     async #reportsIn(chat) {
         const known = this.#reports.get(chat)
-            ?? (await result(this.#store.get(["reports", chat])))?.reports ?? new Map();
+            ?? (await result(this.#payloads.get(["reports", chat])))?.reports ?? new Map();
         this.#reports.set(chat, known);
         return known;
     }

@@ -2,9 +2,9 @@ import { result } from "./transaction.js";
 import { goneKey } from "./witness.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
-/** @typedef {import("./changes.js").Task} Task */
+/** @typedef {import("./store.js").Task} Task */
 
-/** Deletes entries, and what the device and the nodes keep for them, within the transaction of one `Changes`. */
+/** Deletes entries, and what the device and the nodes keep for them, within the transaction of one `Store`. */
 export class Removals {
     /** @type {Set<number>} */
     #gone = new Set();

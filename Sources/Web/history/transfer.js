@@ -7,7 +7,7 @@ import { ticks } from "./ticks.js";
 // The history on its way to a new device: see section 10 of the page on encryption, and the page on recovery.
 
 /** @typedef {import("./entry.js").Entry} Entry */
-/** @typedef {import("./changes.js").Chat} Chat */
+/** @typedef {import("./store.js").Chat} Chat */
 /** @typedef {{ id?: string, chat?: string, content?: string, [field: string]: any }} Saved A message or an event. */
 
 /** Both devices hold the file in memory. Beyond this, the oldest messages are left out. */
@@ -65,7 +65,7 @@ export const savedChats = (chats) => chats.flatMap(({ name, isMuted, isPinned, i
 /** @param {import("./changes.js").Changes} changes @param {Chat[]} saved What this device knows already stays. */
 export async function takeChats(changes, saved) {
     for (const fields of savedChats(saved)) {
-        const chat = /** @type {Record<string, unknown>} */ (await changes.chat(fields.name));
+        const chat = /** @type {Record<string, unknown>} */ (await changes.store.chat(fields.name));
         for (const [field, value] of Object.entries(fields)) chat[field] ??= value;
     }
 }

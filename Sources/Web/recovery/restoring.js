@@ -50,7 +50,7 @@ export async function recover(home, typed, { removesOthers, skipsDamage }) {
         await addRecords(changes, transaction, records, own.user);
         await takeChats(changes, chats);
         for (const { chat, lifetimeS, changedAtMs } of contents.flatMap((content) => content.chats ?? [])) {
-            setLifetime(await changes.chat(chat), lifetimeS, Number(changedAtMs));
+            setLifetime(await changes.store.chat(chat), lifetimeS, Number(changedAtMs));
         }
         for (const name of witnesses) transaction.objectStore("payloads").put(true, witnessKey(name));
     }));
@@ -85,7 +85,8 @@ async function addRecords(changes, transaction, records, user) {
     for (const { id, chat, author } of records) {
         if (id) payloads.put("restored", chat ? `${chat} ${id} ${author}` : goneKey(id));
     }
-    for (const name of new Set(entries.flatMap(({ unread }) => unread ?? []))) await changes.see(name, () => false);
+    const withUnread = new Set(entries.flatMap(({ unread }) => unread ?? []));
+    for (const name of withUnread) await changes.store.see(name, () => false);
 }
 
 /**

@@ -90,14 +90,14 @@ export const backUp = ({ api, client }) => navigator.locks.request("roost backup
     await writer.removeUnused(before);
 });
 
-/** @param {import("../history/changes.js").Chat[]} all A lifetime that was switched off outdates older backups. */
+/** @param {import("../history/store.js").Chat[]} all A lifetime that was switched off outdates older backups. */
 function lifetimesOf(all) {
     const changed = all.flatMap(({ name: chat, lifetimeS, lifetimeAtMs = 0 }) =>
         (lifetimeS || lifetimeAtMs ? { chat, lifetimeS, changedAtMs: BigInt(lifetimeAtMs) } : []));
     return inParts(changed, 200).map((chats) => ({ type: "lifetimes", chats }));
 }
 
-/** @param {import("../history/changes.js").Chat[]} chats */
+/** @param {import("../history/store.js").Chat[]} chats */
 async function browserSettings(chats) {
     const [language, shows] = [await savedChoice(), await preferences.get("notification shows")];
     return toBase64(utf8(JSON.stringify({ chats: savedChats(chats), language, shows })));

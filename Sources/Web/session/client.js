@@ -15,7 +15,7 @@ import { joinTabs } from "./tabs.js";
  * What the tabs get: actions of the session, changes of the conversations, and the state of the connection for a tab
  * that has just been opened. After `history`, conversations have older entries.
  *
- * @typedef {import("../protocol/actions.js").Action | ({ type: "changed" } & import("../history/changes.js").Changed) |
+ * @typedef {import("../protocol/actions.js").Action | ({ type: "changed" } & import("../history/store.js").Changed) |
  *     { type: "status", isOnline: boolean } | { type: "history" } | { type: "keysLost" }} Event
  */
 
@@ -61,7 +61,7 @@ export async function openClient({ user, device, token, node, tell, socket, api 
         early = undefined;
         for (const event of events) tell(event);
     });
-    /** @param {Promise<import("../history/changes.js").Changed>} change */
+    /** @param {Promise<import("../history/store.js").Changed>} change */
     const share = async (change) => {
         const changed = await change;
         tabs.share({ type: "changed", ...changed });

@@ -33,7 +33,7 @@ const askingPauseMs = 30_000;
 export async function lead({ account, database, api, node, share, term, socket }) {
     /** @param {unknown} error */
     const fail = (error) => console.warn("A change of the history has failed.", error);
-    /** @param {import("../history/changes.js").Changed} changed */
+    /** @param {import("../history/store.js").Changed} changed */
     const report = (changed) => {
         const count = changed.entries.length + changed.gone.length + changed.chats.length;
         if (count > 0) share({ type: "changed", ...changed });

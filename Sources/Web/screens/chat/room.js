@@ -190,7 +190,7 @@ export class Room extends Pane {
         this.#isLoadingOlder = false;
     }
 
-    /** @param {import("../../history/changes.js").Changed} changed */
+    /** @param {import("../../history/store.js").Changed} changed */
     #take({ entries, gone }) {
         const own = entries.filter(({ chat }) => chat === this.name);
         const isGone = new Set(gone);

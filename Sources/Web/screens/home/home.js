@@ -12,7 +12,7 @@ import { Uploads } from "./uploads.js";
 
 // The state of the page: everything that more than one part of it shows.
 
-/** @typedef {import("../../history/changes.js").Chat} Chat */
+/** @typedef {import("../../history/store.js").Chat} Chat */
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 /** @typedef {import("../../session/client.js").Client} Client */
 
@@ -410,7 +410,7 @@ export class Home extends EventTarget {
         }
     }
 
-    /** @param {import("../../history/changes.js").Changed} changed */
+    /** @param {import("../../history/store.js").Changed} changed */
     #takeChanges(changed) {
         for (const chat of changed.chats) this.chats.set(chat.name, chat);
         for (const { chat, author, event, note, refused, loss, tick = 0 } of changed.entries) {

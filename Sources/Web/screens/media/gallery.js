@@ -47,7 +47,7 @@ class Reel {
         return this.#reading;
     }
 
-    /** @param {import("../../history/changes.js").Changed} changed */
+    /** @param {import("../../history/store.js").Changed} changed */
     forget({ entries, gone }) {
         const keys = new Set([...gone, ...entries.filter(({ type }) => type === "gone").map(({ key }) => key)]);
         this.visuals = this.visuals.filter(({ key }) => !keys.has(key));

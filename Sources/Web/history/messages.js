@@ -1,0 +1,202 @@
+import { toBase64 } from "../encryption/bytes.js";
+import { isControl } from "../encryption/content.js";
+import { signalled } from "./calls.js";
+import { begun, changed, entryOf, isPlaceholder } from "./entry.js";
+import { setLifetime } from "./lifetimes.js";
+import { streamOf } from "./store.js";
+import { result } from "./transaction.js";
+import { answerLatest, goneKey, showsGap } from "./witness.js";
+import { isBarred } from "./writers.js";
+
+/** @typedef {import("./entry.js").Entry} Entry */
+/** @typedef {import("./entry.js").Message} Message */
+
+/** How many changes wait for one message. */
+const earlyMax = 200;
+const earlyLifetimeS = 14 * 24 * 3600;
+
+/** Turns each kind of content into entries, changes of entries, and tasks. */
+export class Messages {
+    #store;
+    #marks;
+    #entries;
+    #undo;
+    /** By conversation and id: the changes that wait for a message. With its author too: the message was read. */
+    #payloads;
+    #removals;
+    #user;
+
+    /**
+     * @param {import("./store.js").Store} store
+     * @param {import("./marks.js").Marks} marks
+     * @param {IDBTransaction} transaction
+     * @param {string} user
+     */
+    constructor(store, marks, transaction, user) {
+        this.#store = store;
+        this.#marks = marks;
+        this.#entries = transaction.objectStore("entries");
+        this.#undo = transaction.objectStore("undo");
+        this.#payloads = transaction.objectStore("payloads");
+        this.#removals = store.removals;
+        this.#user = user;
+    }
+
+    /**
+     * The server can deliver a body again, and its repair would bring back a deleted message or an older edit.
+     * The ids stay for good: the server can hold back a repaired copy for any time.
+     *
+     * @param {Message} message
+     */
+    async addOnce(message) {
+        const { type } = message.content;
+        const key = `${message.chat} ${message.message}`;
+        if (!message.message || isControl(type)) return this.#add(message);
+        // In a repair, a member can claim the id of somebody else's message.
+        const ofAuthor = `${key} ${message.author}`;
+        const had = await result(this.#payloads.get(ofAuthor))
+            ?? (type === "waiting" && await result(this.#payloads.get(goneKey(message.message))));
+        // What a backup has brought needs no repair.
+        if (had === "restored" && type === "waiting") this.#removals.forgetCopy(message.author, message.message);
+        if (had) return;
+        await this.#add(message);
+        if (type === "waiting" || type === "lost") return;
+        this.#payloads.put(true, ofAuthor);
+        await this.#marks.confirmOpened(message.chat, message.message);
+        const early = await result(this.#payloads.get(key));
+        if (early) this.#payloads.delete(key);
+        for (const change of early?.changes ?? []) await this.#change(change);
+    }
+
+    /** @param {Message} message */
+    async #add(message) {
+        const { chat: name, author, atMs, id, content } = message;
+        const known = (await this.#store.named(message.message, name)).find((entry) => entry.author === author);
+        if (known && !isPlaceholder(known)) return undefined;
+        const erasedUpToMs = id === undefined ? atMs : Infinity;
+        if (content.note === "erase" && author === this.#user && !name.startsWith("~")) {
+            await this.#erase(name, erasedUpToMs);
+            return this.#addText(message);
+        }
+        if (["text", "file", "unknown", "waiting", "lost"].includes(content.type)) return this.#addText(message, known);
+        if (known) await this.#store.remove(known);
+        const note = (/** @type {any} */ event) => this.#store.append({
+            chat: name, author, atMs, type: "event", text: "", event, id, message: message.message,
+        });
+        switch (content.type) {
+            case "edit":
+            case "deletion":
+            case "reaction": return this.#change(message);
+            case "lifetimes": return id === undefined ? this.#takeLifetimes(message) : undefined;
+            case "lifetime":
+                setLifetime(await this.#store.chat(name), content.lifetimeS, id ? undefined : atMs, id);
+                if (id) (await this.#store.chat(name)).lifetimeId = id;
+                return note({ event: "lifetime", lifetimeS: content.lifetimeS });
+            case "erasure":
+                if (name.startsWith("~")) return undefined;
+                if (author !== this.#user && await this.#removals.wouldEraseMessages(name, atMs)) {
+                    return note({ event: "eraseAsked" });
+                }
+                await this.#erase(name, erasedUpToMs);
+                return note({ event: "erased" });
+            case "event":
+                if (content.event.event !== "newIdentity") return note(content.event);
+                // Somebody who is only in a group with this person has no conversation.
+                if (!name.startsWith("~") && !(await this.#store.has(name))) return undefined;
+                await note(content.event);
+                return this.#marks.takeNewIdentity(name, author);
+            case "call": {
+                if (name.startsWith("~")) return undefined;
+                await this.#store.signal(message);
+                const entry = await signalled(this.#entries, message);
+                return entry && this.#store.put(entry);
+            }
+            case "latest request": {
+                const answer = await answerLatest(this.#entries, message, this.#user);
+                return answer && this.#store.addTask(answer);
+            }
+            case "latest answer":
+                return await showsGap(this.#entries, this.#payloads, message) && note({ event: "backupOlder" });
+            case "history": {
+                const history = { id: content.id, key: content.key, size: Number(content.size) };
+                return author === this.#user ? this.#store.addTask({ history }) : undefined;
+            }
+            case "file request":
+                // A request of this account to somebody else is not for its devices.
+                if (name === author) this.#store.addTask({ file: content.id, from: author });
+                return undefined;
+            case "file answer":
+                for (const entry of await result(this.#entries.index("file").getAll(content.id))) {
+                    if (entry.author !== author || entry.fileState !== "asked") continue;
+                    await this.#store.put({ ...entry, fileState: content.gone ? "gone" : "back" });
+                }
+        }
+        return undefined;
+    }
+
+    /** @param {Message} message Only this account can speak of other conversations than the message's own. */
+    async #takeLifetimes({ chat: name, author, atMs, content: { chats } }) {
+        const isOwn = author === this.#user;
+        for (const { chat, lifetimeS, changedAtMs } of isOwn ? chats : chats.slice(0, 1)) {
+            // A time in the future would outlast all later changes.
+            const changedAt = Math.min(Number(changedAtMs), atMs);
+            if (!setLifetime(await this.#store.chat(isOwn ? chat : name), lifetimeS, changedAt) || isOwn) continue;
+            const event = { event: "lifetime", lifetimeS };
+            await this.#store.append({ chat: name, author, atMs, type: "event", text: "", event });
+        }
+    }
+
+    /** @param {Message} message @param {Entry} [waiting] The line that has kept its place. */
+    async #addText(message, waiting) {
+        const chat = await this.#store.chat(message.chat);
+        const { unread, ...entry } = entryOf(message, this.#user, Date.now());
+        // A message without a lifetime proves nothing: its author may not know of the change either.
+        if (entry.lifetimeS && entry.id === undefined) setLifetime(chat, entry.lifetimeS, 0);
+        if (unread && isBarred(chat.writers, entry.author, entry.atMs)) entry.isFolded = true;
+        else if (unread && entry.isMention) chat.isMentioned = true;
+        if (!entry.isFolded && (!chat.isMuted || entry.isMention)) chat.isArchived &&= false;
+        if (waiting) {
+            // Nobody has seen the text yet.
+            const isNew = unread && entry.type === "text" && !waiting.unread;
+            if (isNew) chat.unread++;
+            const { text } = waiting.isEdited ? waiting : entry;
+            const whole = { ...waiting, ...entry, text, ...(isNew ? { unread } : {}) };
+            await this.#store.put(whole);
+            return this.#marks.settle(whole);
+        }
+        const { received } = message;
+        const isSeen = received !== undefined && received[2] <= (chat.seen[streamOf(received)] ?? 0);
+        if (unread && !isSeen) chat.unread++;
+        const added = await this.#store.append(unread && !isSeen ? { ...entry, unread } : begun(entry, isSeen));
+        return this.#marks.settle(added);
+    }
+
+    /** @param {Message} message */
+    async #change(message) {
+        const { type, about } = message.content;
+        const named = await this.#store.named(toBase64(about), message.chat);
+        const entry = named.find(({ type }) => type === "text") ?? named[0];
+        const next = entry && changed(entry, message);
+        const key = `${message.chat} ${toBase64(about)}`;
+        // Each device has its own stream. The text of an edit must not stay if its message is gone, or never comes.
+        if (!entry && !(await result(this.#payloads.get(`${key} ${message.author}`)))) {
+            const lifetimeS = Math.max((await this.#store.chat(message.chat)).lifetimeS || Infinity, 60);
+            const endsAtMs = Date.now() + Math.min(lifetimeS, earlyLifetimeS) * 1000;
+            const changes = [...((await result(this.#payloads.get(key)))?.changes ?? []), message];
+            if (changes.length <= earlyMax) this.#payloads.put({ changes, endsAtMs }, key);
+        }
+        if (!entry || !next) return;
+        if (message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));
+        if (type === "deletion") this.#removals.forget(entry);
+        if (type === "deletion") this.#removals.release(entry);
+        if (entry.unread && !next.unread) (await this.#store.chat(entry.chat)).unread--;
+        await this.#store.put(next);
+    }
+
+    /** @param {string} name @param {number} upToMs */
+    async #erase(name, upToMs) {
+        await this.#marks.erase(name, upToMs);
+        await this.#removals.erase(name, upToMs);
+        (await this.#store.chat(name)).unread = await result(this.#entries.index("unread").count(name));
+    }
+}
