@@ -76,6 +76,7 @@ let httpTypes: Target.Dependency = .product(name: "HTTPTypes", package: "swift-h
 let nioHTTPTypes: Target.Dependency = .product(name: "NIOHTTPTypes", package: "swift-nio-extras")
 let nioHTTPTypesHTTP1: Target.Dependency = .product(name: "NIOHTTPTypesHTTP1", package: "swift-nio-extras")
 let crypto: Target.Dependency = .product(name: "Crypto", package: "swift-crypto")
+let cryptoExtras: Target.Dependency = .product(name: "CryptoExtras", package: "swift-crypto")
 let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
 let httpClient: Target.Dependency = .product(name: "AsyncHTTPClient", package: "async-http-client")
 let jwt: Target.Dependency = .product(name: "JWTKit", package: "jwt-kit")
@@ -216,8 +217,8 @@ let package = Package(
         library(
             "Server/Shells/RoostPushSender",
             [
-                "RoostCore", "RoostTLS", "RoostRegisters", "RoostPush", "COpenSSL", nioCore, nioPosix, nioHTTP1,
-                nioHTTP2, crypto,
+                "RoostCore", "RoostTLS", "RoostRegisters", "RoostPush", nioCore, nioPosix, nioHTTP1, nioHTTP2, crypto,
+                cryptoExtras,
             ]),
         library(
             "Server/Shells/RoostServer",

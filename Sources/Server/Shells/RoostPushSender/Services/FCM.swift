@@ -1,3 +1,4 @@
+import CryptoExtras
 import Foundation
 import NIOHTTP1
 import RoostCore
@@ -19,19 +20,24 @@ public struct FCM: Sendable {
 
     private let endpoint: Endpoint
     private let account: ServiceAccount
-    private let key: RSAKey
+    private let key: _RSA.Signing.PrivateKey
     private let tokenEndpoint: Endpoint
     private let cache = Expiring<String>()
 
     /// Creates the service. `credentials` is the JSON file of a service account.
     public init(endpoint: Endpoint, credentials: String) throws(PushFailure) {
-        guard let account: ServiceAccount = FCM.decode(credentials.utf8), let key = RSAKey(pem: account.privateKey),
+        let wrongFile: PushFailure = PushFailure("it is not the JSON file of a Google service account")
+        guard let account: ServiceAccount = FCM.decode(credentials.utf8),
             let tokenEndpoint = Endpoint(account.tokenUri),
             let endpoint = Endpoint("\(endpoint.origin)/v1/projects/\(account.projectId)/messages:send")
-        else { throw PushFailure("it is not the JSON file of a Google service account") }
+        else { throw wrongFile }
+        do {
+            key = try _RSA.Signing.PrivateKey(pemRepresentation: account.privateKey)
+        } catch {
+            throw wrongFile
+        }
         self.endpoint = endpoint
         self.account = account
-        self.key = key
         self.tokenEndpoint = tokenEndpoint
     }
 
@@ -54,7 +60,9 @@ public struct FCM: Sendable {
             let claims = WebToken(
                 iss: account.clientEmail, aud: account.tokenUri,
                 scope: "https://www.googleapis.com/auth/firebase.messaging", iat: now, exp: now + 3600)
-            let assertion = try claims.signed(header: ["alg": "RS256", "typ": "JWT"]) { key.signature(of: $0) }
+            let assertion = try claims.signed(header: ["alg": "RS256", "typ": "JWT"]) {
+                Array(try key.signature(for: $0, padding: .insecurePKCS1v1_5).rawRepresentation)
+            }
             let form = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer&assertion=\(assertion)"
             let answer = try await pool.send(
                 HTTPPost(
