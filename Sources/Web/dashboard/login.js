@@ -1,4 +1,4 @@
-import { make, picture } from "../elements/make.js";
+import { logo, make } from "../elements/make.js";
 import { field } from "../elements/parts.js";
 import { AdminRefusal, keepToken, post } from "./admin.js";
 import { prose } from "./parts.js";
@@ -11,8 +11,6 @@ export async function logIn(pasted) {
     if (!readToken && !code) throw new AdminRefusal("this is neither a link to the dashboard nor a read token");
     keepToken(readToken ?? (await post("/dashboard/login", { code })).token);
 }
-
-export const logo = () => make("p", { class: "logo" }, picture("logo", ""), "Roost");
 
 /** @param {string} problem @param {(pasted: string) => void} enter */
 export function loginPage(problem, enter) {

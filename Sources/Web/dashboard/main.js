@@ -1,11 +1,11 @@
 import { openForm, toast } from "../elements/dialogs.js";
-import { make, refill, tool } from "../elements/make.js";
+import { logo, make, refill, tool } from "../elements/make.js";
 import { pickLanguage } from "../languages/choice.js";
 import { useLanguage } from "../languages/text.js";
 import { explain } from "../wording/words.js";
 import { hasToken, keepToken, request } from "./admin.js";
 import { Feed } from "./feed.js";
-import { logIn, loginPage, logo } from "./login.js";
+import { logIn, loginPage } from "./login.js";
 import { overviewPage } from "./overview/page.js";
 import { prose } from "./parts.js";
 import { patch } from "./patch.js";

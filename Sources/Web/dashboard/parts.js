@@ -2,13 +2,12 @@ import { drawQrCode } from "../elements/codes.js";
 import { openDialog, toast } from "../elements/dialogs.js";
 import { icon, make, makeSvg, picture, refill } from "../elements/make.js";
 import { button } from "../elements/parts.js";
+import { qrBytesMax } from "../elements/qr-code.js";
 import { explain } from "../wording/words.js";
 
 // Pieces that several pages have.
 
 /** @typedef {import("../elements/make.js").Child} Child */
-
-const qrBytesMax = 134;
 
 /** @param {string} text A sentence with commands between backticks. A last full stop would look like a part of one. */
 export const prose = (text) =>

@@ -53,6 +53,8 @@ export function picture(symbol, classes, label, viewBox) {
  */
 export const icon = (name, classes = "") => picture(`i-${name}`, `i ${classes}`);
 
+export const logo = () => make("p", { class: "logo" }, picture("logo", ""), "Roost");
+
 /** @param {HTMLImageElement} image @param {Blob} blob */
 export function showBlob(image, blob) {
     const address = URL.createObjectURL(blob);

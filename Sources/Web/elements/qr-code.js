@@ -2,13 +2,14 @@
 
 /** For each version: the number of blocks, and the bytes of data and of error correction in each. */
 const versions = [[1, 19, 7], [1, 34, 10], [1, 55, 15], [1, 80, 20], [1, 108, 26], [2, 68, 18]];
+export const qrBytesMax = 134;
 /** Level L and mask 0, with their check bits. Our texts are random, so no other mask would be better. */
 const format = 0b111011111000100;
 
 /**
  * The modules of a code, row by row; true is dark.
  *
- * @param {string} text At most 134 bytes.
+ * @param {string} text At most `qrBytesMax` bytes.
  * @returns {boolean[][]}
  */
 export function qrCode(text) {

@@ -1,4 +1,4 @@
-import { icon, make, picture } from "../elements/make.js";
+import { icon, logo, make } from "../elements/make.js";
 import { t } from "../languages/text.js";
 
 // The frame of the screens that come before the conversations.
@@ -33,8 +33,6 @@ const languageButton = () => isSecureContext && make("button", {
 export const showDoorstep = (content) => show(make("main", { class: "gate" },
     make("img", { src: "art/dusk.svg", alt: "" }),
     make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Roost" }, content, languageButton())));
-
-export const logo = () => make("p", { class: "logo" }, picture("logo", ""), "Roost");
 
 /** @param {string} title @param {...Child} text */
 export const heading = (title, ...text) =>

@@ -7,10 +7,11 @@ export class Pane extends HTMLElement {
     /** What has failed in this part. */
     alert = make("p", { class: "hint no alert", role: "alert", hidden: true });
 
-    /** @param {import("./home/home.js").Home} home */
-    constructor(home) {
+    /** @param {import("./home/home.js").Home} home @param {string} [name] Of the chat or the page that it shows. */
+    constructor(home, name = "") {
         super();
         this.home = home;
+        this.name = name;
     }
 
     connectedCallback() {

@@ -12,15 +12,6 @@ export class Request extends Pane {
     #title = make("span", { class: "name cut", dir: "auto" });
     #egg = make("span");
 
-    /**
-     * @param {import("../home/home.js").Home} home
-     * @param {string} name
-     */
-    constructor(home, name) {
-        super(home);
-        this.name = name;
-    }
-
     begin() {
         const { name, home: { api, client } } = this;
         const isInvitation = isGroup(name);

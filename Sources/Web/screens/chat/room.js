@@ -63,12 +63,6 @@ export class Room extends Pane {
     #hold = make("div");
     #drop = make("p", { class: "drop", hidden: true }, icon("image"), t("Let go to attach"));
 
-    /** @param {import("../home/home.js").Home} home @param {string} name */
-    constructor(home, name) {
-        super(home);
-        this.name = name;
-    }
-
     begin() {
         const { home, name } = this;
         this.composer = new Composer(home, name, () => this.#editLast());

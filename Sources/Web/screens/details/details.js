@@ -22,15 +22,6 @@ export class Details extends Pane {
     #page = make("div");
     #state = "";
 
-    /**
-     * @param {import("../home/home.js").Home} home
-     * @param {string} name
-     */
-    constructor(home, name) {
-        super(home);
-        this.name = name;
-    }
-
     begin() {
         const { home, name } = this;
         const close = tool("close", t("Close details"), { href: pathTo("chat", name) });

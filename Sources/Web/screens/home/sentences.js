@@ -33,7 +33,7 @@ export function isLine(home, entry) {
  * @param {Home} home
  * @param {Entry} entry
  */
-export function eventSentence(home, { chat, author, note, event = { event: note }, atMs }) {
+function eventSentence(home, { chat, author, note, event = { event: note }, atMs }) {
     const whom = (/** @type {string} */ user) => (user === home.user ? t("you") : isolate(home.titleOf(user)));
     const isOwn = (event.by ?? author) === home.user;
     const name = home.titleOf(event.by ?? author);

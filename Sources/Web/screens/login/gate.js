@@ -1,14 +1,14 @@
 import { leaveForProvider } from "../../account/sign-on.js";
 import { Api, Refusal } from "../../api/api.js";
 import { fillIn, toast } from "../../elements/dialogs.js";
-import { fill, icon, make } from "../../elements/make.js";
+import { fill, icon, logo, make } from "../../elements/make.js";
 import { button, field } from "../../elements/parts.js";
 import { t, tParts } from "../../languages/text.js";
 import { nameOrText } from "../../typing/people.js";
 import { dropLink, linkValues } from "../../wording/route.js";
 import { deviceTitle, explain, fullDate, list, reasonOf } from "../../wording/words.js";
 import { groupInvitation } from "../details/group-invitation.js";
-import { heading, logo, showNotice } from "../doorstep.js";
+import { heading, showNotice } from "../doorstep.js";
 import { howToInstall, isIosBrowser, isIosHomeScreen } from "../platform.js";
 import { longCodeInput } from "./proof.js";
 

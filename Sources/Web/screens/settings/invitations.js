@@ -2,13 +2,12 @@ import { drawQrCode } from "../../elements/codes.js";
 import { openDialog, openForm, toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { action, button, section, selection } from "../../elements/parts.js";
+import { qrBytesMax } from "../../elements/qr-code.js";
 import { t, tCount } from "../../languages/text.js";
 import { fullDate } from "../../wording/words.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {(act: () => Promise<unknown>) => Promise<unknown>} Change Acts, then draws the page again. */
-
-const qrBytesMax = 134;
 
 /**
  * The links with which the person lets others make an account.

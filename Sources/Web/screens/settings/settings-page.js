@@ -22,15 +22,6 @@ export class SettingsPage extends Pane {
     #page = make("div");
     #state = "";
 
-    /**
-     * @param {import("../home/home.js").Home} home
-     * @param {string} name
-     */
-    constructor(home, name) {
-        super(home);
-        this.name = name;
-    }
-
     begin() {
         const title = pages.find(({ name }) => name === this.name)?.title ?? t("Settings");
         fill(this, { class: "pane room", role: "region", "aria-label": title },
