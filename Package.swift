@@ -176,20 +176,26 @@ let package = Package(
         library("Server/Machines/RoostRegisters", ["RoostCore", "RoostServerCore", "RoostConsensus"]),
         library("Server/Machines/RoostRegions", ["RoostCore", "RoostServerCore", "RoostRegisters"]),
         library(
+            "Server/Machines/RoostMessages",
+            [
+                "RoostConsensus", "RoostCore", "RoostFrames", "RoostMailbox", "RoostRing", "RoostServerCore",
+                "RoostRegisters",
+            ]),
+        library(
             "Server/Machines/RoostNode",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostMailbox",
-                "RoostSession", "RoostRegisters", "RoostRegions", deques, heaps, orderedCollections,
+                "RoostSession", "RoostRegisters", "RoostRegions", "RoostMessages", deques, heaps, orderedCollections,
             ]),
         library(
             "Server/Machines/RoostPeerCodec",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl",
-                "RoostNode",
+                "RoostMessages",
             ]),
         library(
             "Server/Machines/RoostRegionLinks",
-            ["RoostCore", "RoostRing", "RoostControl", "RoostNode", "RoostPeerCodec"]),
+            ["RoostCore", "RoostRing", "RoostControl", "RoostPeerCodec", "RoostMessages"]),
         library("Server/Machines/RoostPush", ["RoostCore", "RoostMailbox", "RoostRegisters", deques, heaps]),
         library("Server/Machines/RoostOverview", ["RoostCore"]),
         library("Server/Machines/RoostMedia", ["RoostCore", "RoostFiles", "RoostRegisters"]),
@@ -203,10 +209,10 @@ let package = Package(
             "Server/Shells/RoostTransport",
             [
                 "RoostCore", "RoostTyping", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec",
-                "RoostFiles", "RoostRing",
-                "RoostControl", "RoostRegisters", "RoostNode", "RoostPeerCodec", "RoostPush", "RoostMedia", "COpenSSL",
-                "CZlib", "CWebFiles", nioCore, nioPosix, nioEmbedded, nioHTTP1, nioWebSocket, nioTLS, nioSSL, logging,
-                hummingbird, hummingbirdCore, httpTypes, nioHTTPTypes, nioHTTPTypesHTTP1, "RoostConsensus",
+                "RoostFiles", "RoostRing", "RoostControl", "RoostRegisters", "RoostPeerCodec", "RoostPush",
+                "RoostMedia", "COpenSSL", "CZlib", "CWebFiles", "RoostConsensus", "RoostMessages", nioCore, nioPosix,
+                nioEmbedded, nioHTTP1, nioWebSocket, nioTLS, nioSSL, logging, hummingbird, hummingbirdCore, httpTypes,
+                nioHTTPTypes, nioHTTPTypesHTTP1,
             ]),
         library("Server/Shells/RoostHTTP", ["RoostTLS", nioCore, nioSSL, httpClient]),
         library("Server/Shells/RoostS3", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient]),
@@ -224,11 +230,11 @@ let package = Package(
             "Server/Shells/RoostServer",
             [
                 "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles",
-                "RoostRing",
-                "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl", "RoostRegisters",
-                "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3", "RoostPushSender",
-                "COpenSSL", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals,
-                hummingbird, hummingbirdCore, crypto, "RoostOIDC", "RoostACME", yaml, "RoostOverview", "RoostPeerCodec",
+                "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
+                "RoostRegisters", "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3",
+                "RoostPushSender", "COpenSSL", "RoostOIDC", "RoostACME", "RoostOverview", "RoostPeerCodec",
+                "RoostMessages", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals, hummingbird,
+                hummingbirdCore, crypto, yaml,
             ]),
 
         system("Commands/CQRCode", debian: "libqrcodegen-dev"),
@@ -245,24 +251,23 @@ let package = Package(
             "Commands/roost",
             [
                 "RoostCore", "RoostTyping", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient",
-                "RoostNode",
-                "RoostStorage", "RoostTransport", "RoostServer", "RoostOperator", nioCore, nioPosix, nioHTTP1,
-                arguments, "RoostBackup", "RoostS3", "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia",
+                "RoostNode", "RoostStorage", "RoostTransport", "RoostServer", "RoostOperator", "RoostBackup", "RoostS3",
+                "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia", "RoostMessages", nioCore, nioPosix,
+                nioHTTP1, arguments,
             ], settings: unoptimized, linker: [standalone]),
 
         library(
             "Testing/RoostSimulator",
             [
                 "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing",
-                "RoostMembership",
-                "RoostConsensus", "RoostMailbox", "RoostLog", "RoostControl", "RoostRegisters", "RoostNode",
-                "RoostPeerCodec",
+                "RoostMembership", "RoostConsensus", "RoostMailbox", "RoostLog", "RoostControl", "RoostRegisters",
+                "RoostNode", "RoostPeerCodec", "RoostMessages",
             ]),
         library(
             "Testing/RoostDeviceSimulator",
             [
                 "RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice", "RoostConsensus", "RoostRegisters",
-                "RoostNode", "RoostSimulator",
+                "RoostSimulator", "RoostMessages",
             ]),
         library("Testing/RoostTestSize", []),
         library("Testing/RoostPrograms", [subprocess, systemPackage]),
@@ -277,9 +282,8 @@ let package = Package(
             "Testing/RoostFuzzing",
             [
                 "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles",
-                "RoostRing",
-                "RoostMembership", "RoostConsensus", "RoostLog", "RoostControl", "RoostRegisters", "RoostNode",
-                "RoostPeerCodec", "RoostMedia", "RoostSimulator",
+                "RoostRing", "RoostMembership", "RoostConsensus", "RoostLog", "RoostControl", "RoostRegisters",
+                "RoostNode", "RoostPeerCodec", "RoostMedia", "RoostSimulator", "RoostMessages",
             ]),
         program(
             "Testing/roost-sim",
@@ -292,16 +296,15 @@ let package = Package(
             "roost-bench",
             [
                 "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostEncryption", "RoostDevice", "RoostConnection",
-                "RoostClient", "RoostOperator", "RoostHostile", "RoostPrograms", "RoostTLS", nioCore, nioPosix,
-                nioHTTP1, nioWebSocket, arguments, histogram,
-                "RoostServerCore", "RoostRing", "RoostConsensus", "RoostRegisters", "RoostLog", "RoostNode",
-                "RoostStorage", logging,
+                "RoostClient", "RoostOperator", "RoostHostile", "RoostPrograms", "RoostTLS", "RoostServerCore",
+                "RoostRing", "RoostConsensus", "RoostRegisters", "RoostLog", "RoostStorage", "RoostMessages",
+                "RoostNode", nioCore, nioPosix, nioHTTP1, nioWebSocket, arguments, histogram, logging,
             ], path: "bench/Sources"),
         program(
             "roost-counts",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing", "RoostConsensus",
-                "RoostLog", "RoostNode", "RoostPeerCodec", arguments,
+                "RoostLog", "RoostNode", "RoostPeerCodec", "RoostMessages", arguments,
             ], path: "bench/Counts"),
 
         tests("ArchitectureTests", []),
@@ -330,19 +333,19 @@ let package = Package(
         tests("Server/Machines/RoostMembershipTests", ["RoostCore", "RoostMembership"]),
         tests(
             "Server/Machines/RoostRegionLinksTests",
-            ["RoostCore", "RoostRing", "RoostControl", "RoostNode", "RoostPeerCodec", "RoostRegionLinks"]),
+            ["RoostCore", "RoostRing", "RoostControl", "RoostPeerCodec", "RoostRegionLinks", "RoostMessages"]),
         tests("Server/Machines/RoostRegionsTests", ["RoostCore", "RoostRegisters", "RoostRegions"]),
         tests(
             "Server/Machines/RoostNodeTests",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostMailbox",
-                "RoostRegisters", "RoostNode", "RoostTestSize",
+                "RoostRegisters", "RoostNode", "RoostTestSize", "RoostMessages",
             ]),
         tests(
             "Server/Machines/RoostPeerCodecTests",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostControl",
-                "RoostNode", "RoostPeerCodec",
+                "RoostPeerCodec", "RoostMessages", "RoostNode",
             ]),
         tests("Server/Machines/RoostOverviewTests", ["RoostCore", "RoostOverview"]),
         tests("Server/Machines/RoostPushTests", ["RoostCore", "RoostMailbox", "RoostPush"]),
@@ -368,9 +371,9 @@ let package = Package(
             "Server/Shells/RoostTransportTests",
             [
                 "RoostCore", "RoostServerCore", "RoostFrameCodec", "RoostFiles", "RoostRing", "RoostConsensus",
-                "RoostControl", "RoostRegisters", "RoostNode", "RoostPeerCodec", "RoostMedia", "RoostTransport",
-                "RoostPush", "RoostFuzzing", nioCore, nioPosix, nioEmbedded, logging, lifecycle, hummingbird, httpTypes,
-                crypto,
+                "RoostControl", "RoostRegisters", "RoostPeerCodec", "RoostMedia", "RoostTransport", "RoostPush",
+                "RoostFuzzing", "RoostMessages", nioCore, nioPosix, nioEmbedded, logging, lifecycle, hummingbird,
+                httpTypes, crypto,
             ]),
         tests("Commands/RoostBackupTests", ["RoostCore", "RoostBackup"]),
         tests("Commands/RoostOperatorTests", ["RoostOperator"]),
@@ -386,8 +389,9 @@ let package = Package(
             "ClusterTests",
             [
                 "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostDevice", "RoostConnection",
-                "RoostClient", "RoostHostile", "RoostPrograms", "RoostNemesis", nioCore, nioPosix, nioHTTP1, grdb,
-                "RoostServerCore", "RoostConsensus", "RoostLog", "RoostNode", "RoostStorage", logging, "RoostTestSize",
+                "RoostClient", "RoostHostile", "RoostPrograms", "RoostNemesis", "RoostServerCore", "RoostConsensus",
+                "RoostLog", "RoostStorage", "RoostTestSize", "RoostMessages", nioCore, nioPosix, nioHTTP1, grdb,
+                logging,
             ]),
     ],
     swiftLanguageModes: [.v6]

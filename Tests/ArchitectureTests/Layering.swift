@@ -49,6 +49,7 @@ enum Layering {
         "RoostHTTP": "only settings: the tests of S3, ACME and single sign-on use them",
         "RoostOIDC": "it needs a provider: Tests/operators/single_sign_on has one",
         "RoostFrames": "only values: RoostFrameCodecTests encode each of them",
+        "RoostMessages": "only values: RoostPeerCodecTests encode them, and RoostNodeTests use them",
         "roost": "a thin command: RoostConnectionTests and ClusterTests cover the code behind it",
         "roost-sim": "a thin command over RoostSimulator",
         "roost-bench": "a benchmark tool: Tests/run runs it briefly",

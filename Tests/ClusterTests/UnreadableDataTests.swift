@@ -5,8 +5,8 @@ import RoostConsensus
 import RoostCore
 import RoostFrames
 import RoostLog
+import RoostMessages
 import RoostNemesis
-import RoostNode
 import RoostPrograms
 import RoostServerCore
 import RoostStorage

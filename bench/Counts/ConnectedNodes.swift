@@ -2,6 +2,7 @@ import Glibc
 import RoostConsensus
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostNode
 import RoostRing
 import RoostServerCore

@@ -2,7 +2,7 @@ import RoostCore
 import RoostFrameCodec
 import RoostFrames
 import RoostLog
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import RoostRing
 

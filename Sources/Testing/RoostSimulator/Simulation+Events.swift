@@ -2,7 +2,7 @@ import RoostControl
 import RoostCore
 import RoostFrames
 import RoostMembership
-import RoostNode
+import RoostMessages
 import RoostRing
 import RoostServerCore
 

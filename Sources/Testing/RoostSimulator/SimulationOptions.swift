@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// The shape of one run, derived from its seed: the size of the cluster, and the number of each fault. Every option is
 /// a number, so that a run can be written as one line and parsed again, see ``description`` and ``init(_:)``.

@@ -1,6 +1,7 @@
 import RoostBackup
 import RoostConnection
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostRing

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostServerCore
 import RoostStorage

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// A shard's start: two passes over the log, each oldest first. Both throw for a record that this version cannot read.

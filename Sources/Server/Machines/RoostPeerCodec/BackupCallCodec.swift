@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Encodes what a node relays between an operator's command and the owners of a slot: node ids, and messages as links
 /// carry them.

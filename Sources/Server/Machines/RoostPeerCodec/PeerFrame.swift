@@ -1,6 +1,6 @@
 import RoostControl
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// A frame on a link between two nodes. Four bytes of length in little-endian order precede it.
 public enum PeerFrame: Equatable, Sendable {

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Encodes the messages in which owners confirm with each other before they delete anything.
 extension PeerMessageCodec {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Encodes the messages of a backup and of a restore.
 extension PeerMessageCodec {

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Encodes the messages that copy a slot.
 extension PeerMessageCodec {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Encodes the messages between group sequencers and replicas.
 extension PeerMessageCodec {

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Encodes the messages that need a `PeerCapability`.
 extension PeerMessageCodec {

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostFrames
-import RoostNode
+import RoostMessages
 
 /// Encodes the messages about presence and typing.
 extension PeerMessageCodec {

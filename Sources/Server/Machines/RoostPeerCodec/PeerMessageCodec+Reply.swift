@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 
 extension PeerMessageCodec {
     static func write(_ reply: GatewayReply, to writer: inout ByteWriter) {

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 import RoostServerCore
 
 /// Encodes message requests in the owners' replies.

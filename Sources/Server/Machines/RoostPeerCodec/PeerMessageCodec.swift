@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Encodes and decodes the messages between nodes.
 ///

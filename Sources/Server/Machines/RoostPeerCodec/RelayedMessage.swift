@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// A message from a node of another region, which a node of this region passes on.
 public struct RelayedMessage: Equatable, Sendable {

@@ -1,6 +1,5 @@
 import RoostControl
 import RoostCore
-import RoostNode
 import RoostPeerCodec
 import RoostRing
 

@@ -1,6 +1,6 @@
 import NIOCore
 import RoostCore
-import RoostNode
+import RoostMessages
 import Synchronization
 
 /// The time by which this process deletes what has expired. After a jump of the ``WallClock``, it stays behind for a

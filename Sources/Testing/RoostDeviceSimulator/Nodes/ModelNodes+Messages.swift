@@ -1,6 +1,6 @@
 import RoostCore
 import RoostFrames
-import RoostNode
+import RoostMessages
 import RoostSimulator
 
 extension ModelNodes {

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostFrames
-import RoostNode
+import RoostMessages
 import RoostRegisters
 
 /// Receipts, and the ways in which a message leaves a mailbox without being delivered.

@@ -1,7 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostFrames
-import RoostNode
+import RoostMessages
 import RoostRegisters
 import RoostSimulator
 

@@ -2,6 +2,7 @@ import RoostControl
 import RoostCore
 import RoostFrames
 import RoostMembership
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostRing

@@ -1,4 +1,4 @@
-import RoostNode
+import RoostMessages
 import RoostSimulator
 
 /// Recorded events of simulations, a few for each kind of frame, from early and late in each run.

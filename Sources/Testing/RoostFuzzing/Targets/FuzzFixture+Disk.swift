@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostControl
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostRing

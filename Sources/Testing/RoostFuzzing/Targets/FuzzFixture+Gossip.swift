@@ -1,7 +1,6 @@
 import RoostControl
 import RoostCore
 import RoostMembership
-import RoostNode
 import RoostSimulator
 
 /// Runs inputs for the gossip port. Plain datagrams come without their checksum, which is added here.

@@ -1,7 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMailbox
-import RoostNode
+import RoostMessages
 import RoostServerCore
 
 /// The registers and marks that a log has in readable blocks on stable storage: what any later start would find.

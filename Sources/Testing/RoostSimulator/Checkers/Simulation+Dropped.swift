@@ -1,7 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostMailbox
-import RoostNode
+import RoostMessages
 
 /// No message is deleted while a device waits for it, even one that the owner does not know. Copies of a person's own
 /// messages are equal to the originals.

@@ -1,5 +1,4 @@
 import RoostControl
-import RoostNode
 import RoostPeerCodec
 
 /// An outdated or copied directory must stay silent: no peer gets data about users from it, or a vote.

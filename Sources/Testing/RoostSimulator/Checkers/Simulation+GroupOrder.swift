@@ -1,6 +1,5 @@
 import RoostCore
 import RoostFrames
-import RoostNode
 import RoostRing
 
 /// I12: a group has one sequence. Each message that was `sent` to it has one place in the sequence. Everybody who is a

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 import RoostRing
 
 /// I1: a `sent` message is on the synced disks of a majority of the owners, except for disks that are lost.

@@ -1,7 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostMailbox
-import RoostNode
+import RoostMessages
 
 /// No author can fill a mailbox alone, and a device learns of messages that it has missed.
 extension Simulation {

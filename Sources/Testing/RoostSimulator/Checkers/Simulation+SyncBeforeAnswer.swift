@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRing
 
 /// I9: a node confirms only records that are on stable storage.

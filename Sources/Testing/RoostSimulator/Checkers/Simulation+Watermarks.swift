@@ -1,6 +1,6 @@
 import RoostCore
 import RoostMailbox
-import RoostNode
+import RoostMessages
 import RoostServerCore
 
 /// I3: no replica believes that a device has stored more than it has.

@@ -1,6 +1,5 @@
 import RoostCore
 import RoostFrames
-import RoostNode
 import RoostRing
 
 /// People watch each other and type. Forbidden states are errors at once; missing or wrong ones are errors only after

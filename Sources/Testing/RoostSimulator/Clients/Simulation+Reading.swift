@@ -1,6 +1,5 @@
 import RoostCore
 import RoostFrames
-import RoostNode
 
 extension Simulation {
     mutating func serverFrame(_ person: Int, connection: Int, _ frame: ServerFrame) {

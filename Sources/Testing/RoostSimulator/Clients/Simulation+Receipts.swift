@@ -1,6 +1,5 @@
 import RoostCore
 import RoostFrames
-import RoostNode
 
 /// People read their messages, get receipts for those that they sent, and confirm these receipts.
 extension Simulation {

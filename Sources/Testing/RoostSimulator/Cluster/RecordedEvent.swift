@@ -1,6 +1,7 @@
 import RoostControl
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostRing

@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostControl
 import RoostCore
 import RoostMembership
+import RoostMessages
 import RoostNode
 import RoostRegionLinks
 import RoostRing

@@ -1,6 +1,7 @@
 import RoostControl
 import RoostCore
 import RoostMembership
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostRegionLinks

@@ -4,6 +4,7 @@ import RoostFrameCodec
 import RoostFrames
 import RoostLog
 import RoostMembership
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostRegionLinks

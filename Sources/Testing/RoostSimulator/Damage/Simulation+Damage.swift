@@ -1,5 +1,6 @@
 import RoostCore
 import RoostLog
+import RoostMessages
 import RoostNode
 import RoostRing
 import RoostServerCore

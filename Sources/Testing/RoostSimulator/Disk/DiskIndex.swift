@@ -1,7 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostLog
-import RoostNode
+import RoostMessages
 import RoostRing
 import RoostServerCore
 

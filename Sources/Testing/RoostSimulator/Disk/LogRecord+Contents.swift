@@ -1,6 +1,6 @@
 import RoostCore
 import RoostLog
-import RoostNode
+import RoostMessages
 import RoostServerCore
 
 extension LogRecord {

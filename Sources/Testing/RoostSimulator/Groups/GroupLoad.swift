@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRegisters
 
 /// The groups of a run: the requested changes of their lists, and the messages that their members got.

@@ -1,6 +1,6 @@
 import RoostCore
 import RoostFrames
-import RoostNode
+import RoostMessages
 import RoostRegisters
 
 /// The connections and requests of the clients of a ``SimulatedCluster``.

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// A client with an account that breaks every rule that a frame can break. It never acks anything.
 struct HostileClient: Sendable {

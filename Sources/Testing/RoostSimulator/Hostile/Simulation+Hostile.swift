@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrameCodec
 import RoostFrames
+import RoostMessages
 import RoostNode
 import RoostRing
 

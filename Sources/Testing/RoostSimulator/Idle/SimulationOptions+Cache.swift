@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 extension SimulationOptions {
     var cachePolicy: CachePolicy {

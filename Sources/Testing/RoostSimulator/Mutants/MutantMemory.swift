@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRing
 
 /// What the mutants remember from one message to the next. Nodes are given by their indices.

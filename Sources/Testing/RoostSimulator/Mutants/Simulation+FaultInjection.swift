@@ -3,6 +3,7 @@ import RoostControl
 import RoostCore
 import RoostFrames
 import RoostMailbox
+import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostRing

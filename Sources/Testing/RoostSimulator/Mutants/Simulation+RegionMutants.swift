@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRegionLinks
 import RoostRegisters
 import RoostRing

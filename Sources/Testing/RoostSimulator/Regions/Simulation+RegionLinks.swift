@@ -1,5 +1,6 @@
 import RoostControl
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostRegionLinks

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 import RoostServerCore
 
 /// The changes that people make to their relations: contacts, blocks, settings and erased conversations. Each person

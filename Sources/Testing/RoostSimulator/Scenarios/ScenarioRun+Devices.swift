@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 
 /// People link devices and lose them.
 extension ScenarioRun {

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 import RoostServerCore
 
 /// People connect, disconnect and write.

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostNode
 import RoostRing
 import RoostServerCore

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostNode
 import RoostRing
 import RoostServerCore

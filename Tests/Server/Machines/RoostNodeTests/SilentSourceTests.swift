@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostRing
 import RoostServerCore

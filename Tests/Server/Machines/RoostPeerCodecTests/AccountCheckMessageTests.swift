@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import Testing
 

@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostServerCore

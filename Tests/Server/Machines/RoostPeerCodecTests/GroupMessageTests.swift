@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import Testing
 

@@ -2,7 +2,7 @@ import RoostConsensus
 import RoostControl
 import RoostCore
 import RoostFrames
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import RoostRing
 import RoostServerCore

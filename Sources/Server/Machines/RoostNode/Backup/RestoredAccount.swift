@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// A saved account as the new cluster gets it: its copies merged, and ready for devices that are ahead of it.

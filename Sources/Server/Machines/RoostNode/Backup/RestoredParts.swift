@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// Cuts the data of accounts into parts that an owner takes in one step.
 struct RestoredParts: Sendable {

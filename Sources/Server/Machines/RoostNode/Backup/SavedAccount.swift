@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// An account in a backup: log records that refer to no other record. They may come from several owners, and a replay

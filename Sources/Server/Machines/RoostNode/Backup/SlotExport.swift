@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// Reads some accounts of a slot with the requests that copy a slot. So an idle account is not loaded.
 public struct SlotExport: Sendable {

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Writes saved accounts to the owners of their slot, one part after the other.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// What a gateway does differently after a jump of the clock.
 extension GatewayMachine {

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostRing
 import RoostServerCore
 

@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Deletion checks. Messages that all devices of an account have stored are deleted only after a majority of owners has

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Asks the owners of a mailbox to close a gap. It takes all of them: any one may hold a missing message.

@@ -1,5 +1,6 @@
 import DequeModule
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// Gathers what the clients of a gateway have stored and read, so that it reaches the owners together.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostSession
 
 /// Why a gateway asks the owners of a slot.

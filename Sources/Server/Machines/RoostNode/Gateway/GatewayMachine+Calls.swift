@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// The gateway's calls to owners. `OwnerCalls` counts the answers, retries, and restarts on a new ring.

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostRing
 import RoostServerCore
 import RoostSession

@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostFrames
 import RoostMailbox
+import RoostMessages
 import RoostRegions
 import RoostRing
 import RoostServerCore

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostMessages
 
 /// Receipts that a gateway has sent to owners, which do not confirm them. A reader's client reports each receipt only
 /// once, so the gateway repeats them to owners that may have missed some.

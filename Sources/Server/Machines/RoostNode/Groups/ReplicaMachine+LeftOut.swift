@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Group messages that a member's mailbox has no room for. The sequence cannot refuse one member's copy, so they keep

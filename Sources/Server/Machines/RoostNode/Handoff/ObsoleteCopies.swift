@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Slots that are held here but owned by other nodes. A copy may go when a majority of the owners has confirmed that it

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Sends digests of a shard's slots to their other owners. Anti-entropy compares a few slots at a time, to find

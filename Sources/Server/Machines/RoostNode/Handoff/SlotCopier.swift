@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Copies slots from other owners and merges them into this node's replica, a few at a time and at a limited rate.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// A slot that is being copied from other owners: the remaining sources and the progress.
 struct SlotMerge: Sendable {

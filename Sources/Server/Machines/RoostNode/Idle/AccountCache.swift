@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// The accounts of a shard that are in memory, and the choice of those that leave: a clock with a second chance.

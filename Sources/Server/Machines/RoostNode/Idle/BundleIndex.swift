@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// The current bundles of a shard, by slot and name. No table spans all slots, so none grows in one long step.

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// One account outside a node, replayed from its records by the code that starts a node.

@@ -1,5 +1,6 @@
 import DequeModule
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// A user, group or claim, with its slot.

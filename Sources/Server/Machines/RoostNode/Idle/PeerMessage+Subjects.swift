@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// The accounts that a message reads or changes. They must be in memory before it is handled.
 extension ReplicaRequest.Kind {

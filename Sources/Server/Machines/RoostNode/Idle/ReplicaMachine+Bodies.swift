@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Where the log has a body: as that of a record, or as a part of it.

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Bundles in the log: moved by the cleaner, or dropped with their slot.

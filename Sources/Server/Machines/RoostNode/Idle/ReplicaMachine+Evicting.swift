@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostRegisters
 import RoostRing
 import RoostServerCore

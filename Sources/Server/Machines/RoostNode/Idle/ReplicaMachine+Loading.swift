@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Brings idle accounts back into memory. Events wait for that, so all other code sees only ordinary entries.

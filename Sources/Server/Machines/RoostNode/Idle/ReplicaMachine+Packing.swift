@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Turns an account in memory into a bundle.

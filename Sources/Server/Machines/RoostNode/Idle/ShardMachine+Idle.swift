@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Idle accounts, as the shell and the shard's events see them.

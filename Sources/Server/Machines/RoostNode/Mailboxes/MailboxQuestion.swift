@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 import RoostServerCore
 

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// The answers of several owners as one. Each owner may lack something that another one has.

@@ -1,5 +1,6 @@
 import DequeModule
 import RoostCore
+import RoostMessages
 import RoostRing
 import RoostServerCore
 import RoostSession

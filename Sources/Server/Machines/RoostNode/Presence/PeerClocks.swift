@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// Estimates the age of messages from other nodes by relating their monotonic clocks to this one's. It works although
 /// messages may be delayed and no two clocks agree.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostServerCore
 
 /// An owner's presence state: which nodes watch which users, and what they were told. In memory only. Watching nodes

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Presence and typing in a shard. It passes their messages to the gateway, the hub or the replica, and runs their

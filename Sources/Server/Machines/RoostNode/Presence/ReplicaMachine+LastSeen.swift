@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// The time when a user was last active: the only part of presence that is stored. It is logged and copied like

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// Typing notices on the owner's side: keeps them for five seconds, and forwards them to the recipient's sessions.

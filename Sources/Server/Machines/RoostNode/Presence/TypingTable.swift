@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// Current typing notices. Only one owner of each recipient keeps them.
 struct TypingTable: Sendable {

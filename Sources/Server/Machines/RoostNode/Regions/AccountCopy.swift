@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMessages
 import RoostRegisters
 import RoostRing
 

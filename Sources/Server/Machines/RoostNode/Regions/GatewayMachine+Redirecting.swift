@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostRegions
 import RoostRegisters
 import RoostRing

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostMessages
 import RoostRegions
 import RoostRegisters
 import RoostRing

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// Other regions, as the shell and the shard's events see them. Their nodes are peers like any other.
@@ -68,5 +69,19 @@ extension ShardMachine {
         }
         let all: [ClusterID] = ofGroups + gateway.awaitedSlots.map(world.region(ofSlot:))
         return Dictionary(all.filter { $0 != world.clusterID }.map { ($0, 1) }, uniquingKeysWith: +)
+    }
+}
+
+extension RegionEvent {
+    /// Passes the event to a shard. Its `RegionOutbox` must have noted it just before.
+    public func apply(to machine: inout ShardMachine, now: Instant, into actions: inout [ShardAction]) {
+        switch self {
+        case .ring(let ring): machine.regionAdopted(ring, now: now, into: &actions)
+        case .reachable(let node, _, let capabilities):
+            machine.nodeOffered(capabilities, by: node)
+            machine.nodeReachable(node, now: now, into: &actions)
+        case .unreachable(let node): machine.nodeUnreachable(node, now: now, into: &actions)
+        case .restarted(let node): machine.nodeRestarted(node, now: now, into: &actions)
+        }
     }
 }

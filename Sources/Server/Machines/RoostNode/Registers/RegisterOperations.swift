@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostConsensus
 import RoostCore
+import RoostMessages
 import RoostRegisters
 import RoostRing
 import RoostSession

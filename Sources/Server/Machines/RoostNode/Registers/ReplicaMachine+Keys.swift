@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// Device chains as owners know them, for the comparison with what a sender has encrypted for.

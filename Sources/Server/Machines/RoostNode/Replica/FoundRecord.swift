@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// A record that the cleaner has found, in a segment or inside a bundle. Its body is only copied if it is live.

@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Logs what is copied from other owners. The members of a group arrive with different slots, and share each body.

@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Copying a slot between replicas: sending pages, comparing digests, and merging another replica's copy.

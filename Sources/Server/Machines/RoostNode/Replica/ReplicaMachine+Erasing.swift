@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Erasing a conversation: the messages that wait for the user, the receipts of the user's own messages, and the copies

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Delivery receipts for people who do not show their presence to everybody. A delivery receipt reveals that a device

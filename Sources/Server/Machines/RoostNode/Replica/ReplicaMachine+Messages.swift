@@ -2,6 +2,7 @@ import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 extension ReplicaMachine {

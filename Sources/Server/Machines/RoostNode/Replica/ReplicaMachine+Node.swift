@@ -1,6 +1,7 @@
 import OrderedCollections
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// The settings, counts and timers of a replica.

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Receipts: each of the sender's devices learns how far readers are. It gets a receipt again at every subscription

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// The start. A first pass over the log indexes the bundles. The second one skips the records that they supersede, and

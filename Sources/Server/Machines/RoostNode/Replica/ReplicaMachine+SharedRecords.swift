@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
 
 /// Group messages in the log: all mailboxes of a shard share one record. A mailbox that arrives with a later slot joins

@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMessages
 
 /// A 64-bit digest of a slot's items in copying order, using a multiply-and-rotate mix. It detects differences between
 /// honest replicas; it does not protect against an adversary. Bundles store digests, so the mix is a stored format.

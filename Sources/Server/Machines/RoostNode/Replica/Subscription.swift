@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 
 /// A client session that a replica pushes to.
 struct Subscription: Equatable, Sendable {

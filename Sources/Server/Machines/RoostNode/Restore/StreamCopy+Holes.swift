@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 extension StreamCopy {
     /// Marks the numbers as lost that a device may wait for and that have no message. Most were delivered while the

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// A message for one or several nodes of a region. It crosses as one frame.
 public struct Parcel: Equatable, Sendable {

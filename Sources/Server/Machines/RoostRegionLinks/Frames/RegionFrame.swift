@@ -1,6 +1,6 @@
 import RoostControl
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import RoostRing
 

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// Gathers one shard's messages to other regions, and joins those that can cross as one frame.
 ///

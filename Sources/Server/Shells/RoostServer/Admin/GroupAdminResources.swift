@@ -1,6 +1,5 @@
 import Hummingbird
 import RoostCore
-import RoostNode
 import RoostRegisters
 import RoostRing
 import RoostTransport

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostMembership
+import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostRing

@@ -1,5 +1,5 @@
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostServerCore
 
 /// The answer of `GET /admin/v1/user` and of `roost user show --json`: no secrets and no messages.

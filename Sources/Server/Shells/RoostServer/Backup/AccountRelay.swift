@@ -2,7 +2,7 @@ import HTTPTypes
 import Hummingbird
 import NIOCore
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import RoostRing
 import RoostTransport

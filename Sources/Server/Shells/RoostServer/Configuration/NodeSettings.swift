@@ -1,7 +1,7 @@
 import NIOCore
 import RoostControl
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostServerCore
 import RoostTransport
 

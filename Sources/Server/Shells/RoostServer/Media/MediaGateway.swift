@@ -3,7 +3,6 @@ import NIOCore
 import RoostCore
 import RoostFiles
 import RoostMedia
-import RoostNode
 import RoostRing
 import RoostStorage
 import RoostTransport

@@ -1,7 +1,7 @@
 import Metrics
 import RoostCore
 import RoostFrames
-import RoostNode
+import RoostMessages
 
 /// Times some of one shard's messages: all of them while it is quiet, and a few hundred a second under load.
 struct LatencySampler {

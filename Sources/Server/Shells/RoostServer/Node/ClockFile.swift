@@ -1,7 +1,7 @@
 import Foundation
 import Logging
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostOverview
 import RoostStorage
 import RoostTransport

@@ -3,6 +3,7 @@ import Logging
 import NIOCore
 import RoostCore
 import RoostLog
+import RoostMessages
 import RoostNode
 import RoostServerCore
 import RoostStorage

@@ -1,6 +1,6 @@
 import NIOCore
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostTransport
 
 /// Forwards questions about mailboxes to the shards; those about one user always go to the same shard.

@@ -1,6 +1,6 @@
 import NIOCore
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostOverview
 
 /// Finds a node's fullest mailboxes. It takes each shard's loop for about a millisecond at a time.

@@ -1,7 +1,7 @@
 import Logging
 import Metrics
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRegionLinks
 import RoostRing
 

@@ -3,7 +3,6 @@ import NIOCore
 import NIOPosix
 import RoostControl
 import RoostCore
-import RoostNode
 import RoostPeerCodec
 import RoostRegionLinks
 import RoostRing

@@ -1,5 +1,6 @@
 import NIOCore
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostRegionLinks
 import RoostTransport

@@ -2,7 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostControl
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRing
 import RoostTransport
 

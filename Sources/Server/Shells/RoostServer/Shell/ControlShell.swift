@@ -3,6 +3,7 @@ import NIOCore
 import RoostControl
 import RoostCore
 import RoostMembership
+import RoostMessages
 import RoostNode
 import RoostRing
 import RoostStorage

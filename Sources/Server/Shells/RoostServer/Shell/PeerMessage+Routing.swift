@@ -1,4 +1,4 @@
-import RoostNode
+import RoostMessages
 
 extension PeerMessage {
     /// Gives a message from another node to each shard that needs it.

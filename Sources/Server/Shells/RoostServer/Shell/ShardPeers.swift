@@ -2,7 +2,7 @@ import Logging
 import NIOCore
 import RoostControl
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import RoostTransport
 

@@ -3,6 +3,7 @@ import RoostControl
 import RoostCore
 import RoostFrameCodec
 import RoostFrames
+import RoostMessages
 import RoostNode
 import RoostRegionLinks
 import RoostRegisters

@@ -1,6 +1,6 @@
 import NIOCore
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import Synchronization
 

@@ -2,7 +2,7 @@ import NIOCore
 import NIOPosix
 import RoostControl
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 
 /// A link to one node: it connects, introduces itself, sends, detects silence and reconnects.

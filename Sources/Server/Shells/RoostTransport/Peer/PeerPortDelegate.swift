@@ -1,7 +1,7 @@
 import NIOCore
 import RoostControl
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 
 /// Receives the events of one event loop's links. Every call is made on that loop.

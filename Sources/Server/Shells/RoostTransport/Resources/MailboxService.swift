@@ -1,4 +1,4 @@
-import RoostNode
+import RoostMessages
 
 /// Messages and receipts, stored in mailboxes on the owners of each slot.
 public protocol MailboxService: Sendable {

@@ -1,6 +1,7 @@
 import Foundation
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostNode
 import Testing
 

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostRing

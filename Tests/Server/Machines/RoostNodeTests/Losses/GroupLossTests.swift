@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostMailbox
+import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostServerCore

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFrames
+import RoostMessages
 import RoostNode
 import Testing
 

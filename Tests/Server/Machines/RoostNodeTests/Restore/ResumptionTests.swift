@@ -1,5 +1,6 @@
 import RoostConsensus
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostRing

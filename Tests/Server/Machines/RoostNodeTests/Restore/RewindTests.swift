@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostFrames
 import RoostMailbox
+import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostRing

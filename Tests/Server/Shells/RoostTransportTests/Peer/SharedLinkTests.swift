@@ -1,7 +1,7 @@
 import NIOCore
 import NIOEmbedded
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPeerCodec
 import RoostTransport
 import Testing

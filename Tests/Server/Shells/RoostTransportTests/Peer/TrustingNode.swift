@@ -4,7 +4,7 @@ import RoostControl
 import RoostCore
 import RoostFrameCodec
 import RoostMedia
-import RoostNode
+import RoostMessages
 import RoostTransport
 import Synchronization
 

@@ -5,7 +5,6 @@ import RoostCore
 import RoostFiles
 import RoostFuzzing
 import RoostMedia
-import RoostNode
 import RoostPeerCodec
 import RoostTransport
 import Testing

@@ -2,7 +2,6 @@ import Foundation
 import RoostCore
 import RoostFiles
 import RoostMedia
-import RoostNode
 import RoostRegisters
 import RoostTransport
 import Testing

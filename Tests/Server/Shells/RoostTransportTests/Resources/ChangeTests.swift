@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 import RoostTransport
 import Testing
 

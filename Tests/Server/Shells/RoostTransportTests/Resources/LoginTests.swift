@@ -1,6 +1,5 @@
 import Foundation
 import RoostCore
-import RoostNode
 import RoostTransport
 import Testing
 

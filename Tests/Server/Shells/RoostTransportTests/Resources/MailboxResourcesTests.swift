@@ -1,6 +1,6 @@
 import Foundation
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRegisters
 import RoostTransport
 import Testing

@@ -1,6 +1,6 @@
 import RoostConsensus
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostPush
 import RoostRegisters
 import RoostTransport

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostMessages
 import RoostRegisters
 import RoostRing
 

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 
 /// A round with members in other regions.
 extension GroupRound {

@@ -5,7 +5,7 @@ import RoostControl
 import RoostCore
 import RoostFiles
 import RoostMedia
-import RoostNode
+import RoostMessages
 import RoostRing
 import RoostTransport
 

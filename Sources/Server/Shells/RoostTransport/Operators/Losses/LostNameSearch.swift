@@ -1,6 +1,6 @@
 import HTTPTypes
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostServerCore
 import Synchronization
 

@@ -1,6 +1,6 @@
 import HTTPTypes
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRegisters
 
 /// Lists the accounts of the whole cluster. It asks the owners of each slot, so no index can be out of date.

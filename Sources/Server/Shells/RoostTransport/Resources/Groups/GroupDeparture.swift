@@ -1,6 +1,5 @@
 import HTTPTypes
 import RoostCore
-import RoostNode
 import RoostRegisters
 import RoostServerCore
 

@@ -1,7 +1,6 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
 import RoostRegisters
 import RoostServerCore
 

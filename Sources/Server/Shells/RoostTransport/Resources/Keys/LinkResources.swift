@@ -2,7 +2,6 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
 import RoostRegisters
 
 /// `/v1/me/link`: a new device asks to be added to the device chain, and an old one answers.

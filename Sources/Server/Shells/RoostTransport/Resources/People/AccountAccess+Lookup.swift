@@ -1,5 +1,4 @@
 import RoostCore
-import RoostNode
 import RoostRegisters
 import RoostServerCore
 

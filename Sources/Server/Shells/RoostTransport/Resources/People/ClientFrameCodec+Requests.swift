@@ -1,7 +1,7 @@
 import RoostCore
 import RoostFrameCodec
 import RoostFrames
-import RoostNode
+import RoostMessages
 
 extension ClientFrameCodec {
     /// A waiting message request as JSON: the same frame that delivers the message once the request is accepted.

@@ -1,7 +1,6 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
 import RoostRegisters
 
 /// `/v1/devices`: the devices of the caller.

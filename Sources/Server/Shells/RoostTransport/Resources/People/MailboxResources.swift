@@ -1,7 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
+import RoostMessages
 
 /// `/v1/unread` and `/v1/messages/{id}`: a user's unread messages, and the delivery status of its sent ones.
 struct MailboxResources: Sendable {

@@ -1,7 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
-import RoostNode
+import RoostMessages
 import RoostRegisters
 import RoostServerCore
 

@@ -3,7 +3,7 @@ import Hummingbird
 import NIOCore
 import RoostCore
 import RoostFrameCodec
-import RoostNode
+import RoostMessages
 import RoostRegisters
 import RoostServerCore
 

@@ -329,7 +329,7 @@ public struct ReplicaRequest: Equatable, Sendable {
 extension ReplicaRequest.Kind {
     /// Whether a replica may carry out the request although it has lost a part of the slot. New, complete data may be
     /// stored, but nothing may be reported. Nor may it accept a register's value: it may have lost a promise.
-    var needsNoPast: Bool {
+    package var needsNoPast: Bool {
         switch self {
         // The group's member list may be the lost part, so the permission to write is unknown.
         case .replicate(let batch): batch.listVersion == nil
@@ -342,7 +342,7 @@ extension ReplicaRequest.Kind {
     }
 
     /// The token for a refusal; `nil` for requests that are never answered.
-    var token: GatewayToken? {
+    package var token: GatewayToken? {
         switch self {
         case .replicate(let batch): batch.token
         case .ask(let question): question.token
@@ -367,7 +367,7 @@ extension ReplicaRequest.Kind {
 
 extension ReplicaRequest.Replicate {
     /// Marks all messages as retries, because owners may have stored, delivered and dropped them already.
-    mutating func markAsRetry() {
+    package mutating func markAsRetry() {
         for index in messages.indices { messages[index].isRetry = true }
     }
 }

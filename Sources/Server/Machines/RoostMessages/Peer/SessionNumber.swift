@@ -10,10 +10,10 @@ public struct SessionNumber: SerialNumber {
     @inlinable public init(unchecked rawValue: UInt64) { self.rawValue = rawValue }
 
     /// The number that a session tries first. It takes a higher one if an owner knows a later session.
-    init(startedAt time: WallTime) { rawValue = time.milliseconds }
+    package init(startedAt time: WallTime) { rawValue = time.milliseconds }
 
     /// When the session started, or a little later.
-    var startedAt: WallTime { WallTime(clamping: rawValue) }
+    package var startedAt: WallTime { WallTime(clamping: rawValue) }
 
     /// The number of a session that starts at the latest possible time.
     @inlinable public static var highest: SessionNumber { SessionNumber(unchecked: Limits.wallMillisecondsMax) }

@@ -4,7 +4,7 @@ import RoostRing
 /// Between regions, a slot travels with the number that its own region gives it.
 extension PeerMessage {
     /// The message as an owner in that region gets it.
-    func leaving(for region: RegionSlots) -> PeerMessage {
+    package func leaving(for region: RegionSlots) -> PeerMessage {
         func own(_ slot: Slot) -> Slot { region.contains(slot) ? Slot(Int(slot.index) - region.base) : slot }
         switch self {
         case .request(var request):
@@ -37,7 +37,7 @@ extension RegionSlots {
 
 extension PresenceMessage {
     /// What an owner in that region has sent, as this node numbers the slots.
-    func arriving(from region: RegionSlots) -> PresenceMessage {
+    package func arriving(from region: RegionSlots) -> PresenceMessage {
         switch self {
         case .sessionAudit(let token, let sessions):
             .sessionAudit(token, sessions.map { AuditedSession(slot: region.here($0.slot), session: $0.session) })
@@ -51,7 +51,7 @@ extension PresenceMessage {
 
 extension GatewayReply.Kind {
     /// What an owner in that region has sent, as this node numbers the slots. It covers the cases of `namesOnly`.
-    func arriving(from region: RegionSlots) -> GatewayReply.Kind {
+    package func arriving(from region: RegionSlots) -> GatewayReply.Kind {
         switch self {
         case .push(var push):
             push.slot = region.here(push.slot)

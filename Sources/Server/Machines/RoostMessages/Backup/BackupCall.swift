@@ -1,5 +1,4 @@
 import RoostCore
-import RoostRing
 
 /// A request of `roost backup` or `roost restore` to the owners of a slot. A node only relays it, so the command does
 /// the work and holds the large accounts.
@@ -59,30 +58,6 @@ public struct BackupCall: Equatable, Sendable {
             return .fetch(fetch)
         case .restore(let data):
             return .restore(token: token, data)
-        }
-    }
-}
-
-extension GatewayMachine {
-    private static let backupDeadline: TimeSpan = .seconds(10)
-    /// How long a call waits for the last owner. An account's version is stable only if the same owners list it.
-    private static let backupGrace: TimeSpan = .milliseconds(250)
-
-    mutating func relay(_ call: BackupCall, token: UInt64, now: Instant, into actions: inout [ShardAction]) {
-        guard let ring, ring.contains(call.slot), case let owners = ring.owners(of: call.slot),
-            owners.allSatisfy({ offers(.backup, $0) }), call.owner.map({ owners.contains($0) }) ?? true
-        else { return actions.append(.mailboxAnswer(token: token, .unavailable)) }
-        let caller: GatewayCall = .mailbox(.backup(call), token: token)
-        let timeout: TimeSpan = GatewayMachine.backupDeadline
-        stepCalls(now: now, into: &actions) { calls, output in
-            if let owner = call.owner {
-                calls.start(
-                    call.slot, of: Owners([owner]), goal: .one, for: caller, timeout: timeout, now: now, into: &output)
-            } else {
-                calls.start(
-                    call.slot, slot: call.slot, goal: .answers(grace: GatewayMachine.backupGrace), for: caller,
-                    timeout: timeout, now: now, into: &output)
-            }
         }
     }
 }

@@ -1,18 +1,7 @@
 import RoostCore
 import RoostMailbox
+import RoostMessages
 import RoostServerCore
-
-/// How much waits in a mailbox.
-public struct MailboxSize: Equatable, Sendable {
-    /// The user or group.
-    public let user: Address
-    /// The messages that some device has not stored.
-    public let messages: Int
-    /// Their size.
-    public let bytes: Int
-    /// When the oldest was sent; `nil` for an idle account, whose index does not say.
-    public let oldestSentAt: WallTime?
-}
 
 extension ShardMachine {
     /// The mailboxes of a slot in which messages wait, the fullest first. It loads no account.

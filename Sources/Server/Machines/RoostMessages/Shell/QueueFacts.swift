@@ -23,7 +23,7 @@ public struct QueueFacts: Equatable, Sendable {
     /// The user's devices, by id.
     public let devices: [Device]
 
-    init(_ mailbox: Mailbox) {
+    package init(_ mailbox: Mailbox) {
         messages = mailbox.pendingMessages
         bytes = mailbox.pendingBytes
         let waiting = mailbox.streams.values.compactMap { stream in

@@ -3,7 +3,7 @@ import RoostCore
 /// What only the records of release 0.1 contain.
 extension ReplicaRecord {
     /// Whether a record belongs to a user whose name has only dots, or to a conversation with one. It is no damage.
-    static func namesUserOfDots(kind: UInt8, head: [UInt8]) throws(ByteReaderError) -> Bool {
+    package static func namesUserOfDots(kind: UInt8, head: [UInt8]) throws(ByteReaderError) -> Bool {
         var reader = ByteReader(head)
         switch Kind(rawValue: kind) {
         case .register, .lastSeen:

@@ -13,7 +13,7 @@ public struct GatewayToken: OpaqueID {
     @inlinable public var shard: Int { Int(rawValue >> 56) }
 
     /// The token that the shard uses after this one.
-    var next: GatewayToken { GatewayToken(rawValue &+ 1) }
+    package var next: GatewayToken { GatewayToken(rawValue &+ 1) }
 
     /// Set in the tokens of a group sequencer. Each of its rounds has a block of 65,536 of them.
     private static let roundBit: UInt64 = 1 << 55
@@ -22,7 +22,7 @@ public struct GatewayToken: OpaqueID {
     private static let blindBit: UInt64 = 1 << 51
 
     /// The part of a shard that gets the answers to a token.
-    enum Part: UInt64 {
+    package enum Part: UInt64 {
         /// Sessions and registers.
         case gateway
         case calls
@@ -35,42 +35,46 @@ public struct GatewayToken: OpaqueID {
         case restorer
         case sequencer = 8
 
-        var asksOtherRegions: Bool { self == .gateway || self == .calls || self == .moves || self == .sequencer }
+        package var asksOtherRegions: Bool {
+            self == .gateway || self == .calls || self == .moves || self == .sequencer
+        }
     }
 
-    var part: Part {
+    package var part: Part {
         guard rawValue & GatewayToken.roundBit == 0 else { return .sequencer }
         return Part(rawValue: rawValue >> GatewayToken.partShift & 7) ?? .gateway
     }
 
     /// The first token of a part, given that of the gateway.
-    func first(of part: Part) -> GatewayToken { GatewayToken(rawValue | part.rawValue << GatewayToken.partShift) }
+    package func first(of part: Part) -> GatewayToken {
+        GatewayToken(rawValue | part.rawValue << GatewayToken.partShift)
+    }
 
     /// A token of the copier, marked as that of a damaged owner.
-    func restoring(isBlind: Bool) -> GatewayToken {
+    package func restoring(isBlind: Bool) -> GatewayToken {
         GatewayToken(first(of: .restorer).rawValue | (isBlind ? GatewayToken.blindBit : 0))
     }
 
     /// Whether the damaged owner cannot name all that it has lost.
-    var isOfBlindOwner: Bool { rawValue & GatewayToken.blindBit != 0 }
+    package var isOfBlindOwner: Bool { rawValue & GatewayToken.blindBit != 0 }
 
     /// The first token of this token's round.
-    var round: GatewayToken { GatewayToken(rawValue & ~GatewayToken.inRound) }
+    package var round: GatewayToken { GatewayToken(rawValue & ~GatewayToken.inRound) }
 
     /// The first token of the round after this one.
-    var nextRound: GatewayToken {
+    package var nextRound: GatewayToken {
         let number = ((rawValue | GatewayToken.inRound) &+ 1) & (GatewayToken.roundBit - 1)
         return GatewayToken(UInt64(shard) << 56 | GatewayToken.roundBit | number)
     }
 
     /// The token that the round uses after this one.
-    var nextInRound: GatewayToken { GatewayToken(round.rawValue | next.rawValue & GatewayToken.inRound) }
+    package var nextInRound: GatewayToken { GatewayToken(round.rawValue | next.rawValue & GatewayToken.inRound) }
 
     /// The first token of a shard.
-    static func first(shard: Int, start: UInt64) -> GatewayToken {
+    package static func first(shard: Int, start: UInt64) -> GatewayToken {
         GatewayToken(UInt64(shard) << 56 | start & 0x0000_FFFF_FFFF_FFFF)
     }
 
     /// A token that identifies only the shard, not an operation or session.
-    static func shard(_ shard: Int) -> GatewayToken { first(shard: shard, start: 0) }
+    package static func shard(_ shard: Int) -> GatewayToken { first(shard: shard, start: 0) }
 }

@@ -24,7 +24,7 @@ public struct RestoredData: Equatable, Sendable {
     }
 
     /// The addresses that an owner must have in memory.
-    var merged: [Address] { page.items.map(\.cursor.user) + runs.map(\.user) }
+    package var merged: [Address] { page.items.map(\.cursor.user) + runs.map(\.user) }
 
-    var bytes: Int { runs.flatMap(\.stream.messages).reduce(page.bytes) { $0 + $1.body.count + 32 } }
+    package var bytes: Int { runs.flatMap(\.stream.messages).reduce(page.bytes) { $0 + $1.body.count + 32 } }
 }

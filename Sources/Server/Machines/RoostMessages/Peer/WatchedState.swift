@@ -12,13 +12,13 @@ public enum WatchedState: Hashable, Sendable {
     public static let unknown = WatchedState.person(.unknown)
 
     /// The state as a session sees it, without reads if it does not share its own.
-    func shown(sharesReads: Bool) -> WatchedState {
+    package func shown(sharesReads: Bool) -> WatchedState {
         guard case .group(let progress) = self, !sharesReads else { return self }
         return .group(progress.withoutReads)
     }
 
     /// The frame that carries the state.
-    func frame(of address: Address) -> ServerFrame {
+    package func frame(of address: Address) -> ServerFrame {
         switch self {
         case .person(let state): .presence(user: address, state)
         case .group(let progress): .groupReceipt(group: address, progress)

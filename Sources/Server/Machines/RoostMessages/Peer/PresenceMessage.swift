@@ -1,6 +1,4 @@
 import RoostCore
-import RoostFrames
-import RoostRing
 
 /// Messages about presence and typing, between nodes and between the shards of one node.
 ///
@@ -46,7 +44,7 @@ public enum PresenceMessage: Equatable, Sendable {
         public var rule: UInt64?
 
         /// The rule number of a name that was never registered. Real rules have odd numbers.
-        static let ruleOfUnusedName: UInt64 = 0
+        package static let ruleOfUnusedName: UInt64 = 0
 
         /// Makes a report.
         public init(user: Address, version: SlotVersion, state: WatchedState, rule: UInt64?) {
@@ -100,7 +98,7 @@ public enum PresenceMessage: Equatable, Sendable {
     }
 
     /// The shard that handles the message, on a node with `count` shards.
-    func shard(of count: Int) -> Int {
+    package func shard(of count: Int) -> Int {
         switch self {
         case .want(let slot, _, _, _), .watch(let slot, _, _, _, _), .askVisibility(let slot, _, _, _, _),
             .seen(let slot, _, _), .typing(let slot, _, _):

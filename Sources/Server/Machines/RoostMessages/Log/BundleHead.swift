@@ -4,25 +4,31 @@ import RoostServerCore
 /// The head of an ``AccountBundle``: what a node must know of an idle account without reading it.
 public struct BundleHead: Equatable, Sendable {
     /// The part that stays in memory.
-    struct Summary: Equatable, Sendable {
+    package struct Summary: Equatable, Sendable {
         /// The account's term in the digest of its slot.
-        var digest: UInt64 = 0
+        package var digest: UInt64 = 0
         /// A digest of everything that a copy would bring, also of promises and deletions.
-        var fullDigest: UInt64 = 0
-        var messages: UInt32 = 0
-        var messageBytes: UInt32 = 0
+        package var fullDigest: UInt64 = 0
+        package var messages: UInt32 = 0
+        package var messageBytes: UInt32 = 0
         /// When the first message expires.
-        var expiry: MessageExpiry = .never
-        var addresses: UInt16 = 0
+        package var expiry: MessageExpiry = .never
+        package var addresses: UInt16 = 0
         /// Whether it is a user's account that is not deleted.
-        var isAccount: Bool = false
+        package var isAccount: Bool = false
+
+        package init(digest: UInt64, fullDigest: UInt64) { (self.digest, self.fullDigest) = (digest, fullDigest) }
     }
 
     /// The user, group or claim.
     public let whole: Address
-    let summary: Summary
+    package let summary: Summary
     /// The records with the bodies that are not inside the bundle.
     public let references: [LogLocation]
+
+    package init(whole: Address, summary: Summary, references: [LogLocation]) {
+        (self.whole, self.summary, self.references) = (whole, summary, references)
+    }
 }
 
 extension BundleHead {
@@ -30,10 +36,10 @@ extension BundleHead {
     public init(from reader: inout ByteReader) throws(ByteReaderError) {
         let whole: Address = try reader.readAddress()
         guard whole.kind != .part else { throw .invalidValue(field: "address of a bundle") }
-        let summary = Summary(
-            digest: try reader.readUInt64(), fullDigest: try reader.readUInt64(), messages: try reader.readUInt32(),
-            messageBytes: try reader.readUInt32(), expiry: MessageExpiry(seconds: try reader.readUInt32()),
-            addresses: try reader.readUInt16(), isAccount: try reader.readBool())
+        var summary = Summary(digest: try reader.readUInt64(), fullDigest: try reader.readUInt64())
+        (summary.messages, summary.messageBytes) = (try reader.readUInt32(), try reader.readUInt32())
+        summary.expiry = MessageExpiry(seconds: try reader.readUInt32())
+        (summary.addresses, summary.isAccount) = (try reader.readUInt16(), try reader.readBool())
         guard summary.messages <= AccountBundle.itemsMax, summary.addresses <= AccountBundle.itemsMax else {
             throw .invalidValue(field: "counts of a bundle")
         }

@@ -99,6 +99,14 @@ public enum ReplicaRecord: Equatable, Sendable {
         public var expiry = MessageExpiry.never
         /// The mailboxes that get it. The slot version and the floor are not stored.
         public var recipients: [FanOut.Recipient]
+
+        package init(
+            group: Address, author: Address, number: StreamNumber, sentAt: WallTime, expiry: MessageExpiry = .never,
+            recipients: [FanOut.Recipient]
+        ) {
+            (self.group, self.author, self.number) = (group, author, number)
+            (self.sentAt, self.expiry, self.recipients) = (sentAt, expiry, recipients)
+        }
     }
 
     /// The values of `LogRecord.kind`. Numbers are never reused.
@@ -145,7 +153,7 @@ public enum ReplicaRecord: Equatable, Sendable {
     static let partsMax = 1024
 
     /// The user whose data it is; `nil` for records about a slot.
-    var user: Address? {
+    package var user: Address? {
         switch self {
         case .message(let head): head.recipient
         case .watermark(let watermark): watermark.user
@@ -158,7 +166,7 @@ public enum ReplicaRecord: Equatable, Sendable {
     }
 
     /// The entries that it changes.
-    var subjects: [Address] {
+    package var subjects: [Address] {
         switch self {
         case .fanOut(let head), .sharing(let head, _): head.recipients.map(\.member)
         default: user.map { [$0] } ?? []
@@ -166,7 +174,7 @@ public enum ReplicaRecord: Equatable, Sendable {
     }
 
     /// Its size in the log's count of live and dead bytes.
-    func accountedBytes(bodyBytes: Int) -> UInt32 {
+    package func accountedBytes(bodyBytes: Int) -> UInt32 {
         guard case .register = self else { return UInt32(bodyBytes) + PendingMessage.headBytesEstimate }
         return max(UInt32(logRecord(slot: Slot(0)).head.count), PendingMessage.headBytesEstimate)
     }
@@ -266,7 +274,7 @@ public enum ReplicaRecord: Equatable, Sendable {
     }
 
     /// Decodes a record whose head lies within other bytes.
-    init(kind: UInt8, head: ByteReader) throws(ByteReaderError) {
+    package init(kind: UInt8, head: ByteReader) throws(ByteReaderError) {
         guard let kind = Kind(rawValue: kind) else { throw ReplicaRecord.unknownKind }
         var reader = head
         switch kind {

@@ -7,7 +7,7 @@ public struct AccountBundle: Sendable {
     /// The largest body that the log takes. A larger account stays in memory.
     public static let bytesMax: Int = 152 * 1024
     /// Bounds the work of one load.
-    static let itemsMax: Int = 4096
+    package static let itemsMax: Int = 4096
     /// How many bytes a head takes over from the one before it.
     private static let commonBytesMax: Int = 127
 
@@ -28,20 +28,30 @@ public struct AccountBundle: Sendable {
         /// Its body.
         public var body: Body = .none
         /// The author of a group's message.
-        var author: Address?
+        package var author: Address?
+
+        package init(record: ReplicaRecord, body: Body = .none, author: Address? = nil) {
+            (self.record, self.body, self.author) = (record, body, author)
+        }
     }
 
     /// The records of one address, in an order in which they can be replayed.
-    struct Section: Sendable {
-        let address: Address
-        var items: [Item] = []
+    package struct Section: Sendable {
+        package let address: Address
+        package var items: [Item] = []
         /// No record has these two. A restart may lose them, because the other owners keep them. But all owners evict
         /// an idle account.
-        var formerDevices: [DeviceID] = []
-        var uncounted: [(key: StreamKey, numbers: NumberRuns)] = []
+        package var formerDevices: [DeviceID] = []
+        package var uncounted: [(key: StreamKey, numbers: NumberRuns)] = []
+
+        package init(address: Address, formerDevices: [DeviceID] = []) {
+            (self.address, self.formerDevices) = (address, formerDevices)
+        }
     }
 
-    var sections: [Section]
+    package var sections: [Section]
+
+    package init(sections: [Section]) { self.sections = sections }
 
     /// The records in a bundle's body.
     public static func items(of whole: Address, in body: [UInt8]) throws(ByteReaderError) -> [Item] {
@@ -49,7 +59,7 @@ public struct AccountBundle: Sendable {
     }
 
     /// Encodes the bundle, given one body for each message that goes inside, in their order.
-    func encode(with bodies: [[UInt8]]) -> [UInt8] {
+    package func encode(with bodies: [[UInt8]]) -> [UInt8] {
         var bodies: ArraySlice<[UInt8]> = bodies[...]
         var writer = ByteWriter(capacity: 8192)
         writer.writeCount(sections.count)
@@ -95,7 +105,7 @@ public struct AccountBundle: Sendable {
 
 extension AccountBundle {
     /// Decodes what the log has read; `nil` if it is unreadable.
-    init?(of whole: Address, read body: [UInt8]?) {
+    package init?(of whole: Address, read body: [UInt8]?) {
         guard let body else { return nil }
         do throws(ByteReaderError) {
             self = try AccountBundle(of: whole, decoding: body)
@@ -149,15 +159,15 @@ extension AccountBundle {
 /// The records of a loaded bundle have locations in a segment that does not exist. So they live and die like all
 /// others, and the log only counts the bundle.
 extension LogLocation {
-    static let bundleSegment: UInt32 = .max
+    package static let bundleSegment: UInt32 = .max
 
     /// The location of a record whose body is in these bytes of its bundle.
-    static func inBundle(_ range: Range<Int> = 0..<0) -> LogLocation {
+    package static func inBundle(_ range: Range<Int> = 0..<0) -> LogLocation {
         LogLocation(segment: bundleSegment, blockOffset: UInt32(range.lowerBound), index: UInt32(range.count))
     }
 
     /// `nil` for a record of its own.
-    var rangeInBundle: Range<Int>? {
+    package var rangeInBundle: Range<Int>? {
         segment == LogLocation.bundleSegment ? Int(blockOffset)..<Int(blockOffset) + Int(index) : nil
     }
 }

@@ -283,7 +283,7 @@ public struct GatewayReply: Equatable, Sendable {
 extension GatewayReply.Kind {
     /// Whether every slot in the reply meets a condition. True if there is none. A peer may name any number, so a reply
     /// is ignored if the ring does not have one of its slots.
-    func namesOnly(_ isValid: (Slot) -> Bool) -> Bool {
+    package func namesOnly(_ isValid: (Slot) -> Bool) -> Bool {
         switch self {
         case .push(let push): isValid(push.slot)
         case .announce(let slot, _, _, _, _), .receipt(let slot, _), .seen(let slot, _, _, _),

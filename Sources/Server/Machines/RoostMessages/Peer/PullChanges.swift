@@ -57,7 +57,9 @@ extension CopyCursor {
     private static let endMark = StreamKey(device: 0, stream: 2)
 
     /// The position after an account and all its parts.
-    init(afterAllOf whole: Address) { self.init(user: whole, part: .lastSeen, key: CopyCursor.endMark, reader: whole) }
+    package init(afterAllOf whole: Address) {
+        self.init(user: whole, part: .lastSeen, key: CopyCursor.endMark, reader: whole)
+    }
 
-    var isAfterAll: Bool { part == .lastSeen && key == CopyCursor.endMark }
+    package var isAfterAll: Bool { part == .lastSeen && key == CopyCursor.endMark }
 }

@@ -14,7 +14,7 @@ public enum CopyItem: Equatable, Sendable {
     case lastSeen(Address, at: WallTime)
 
     /// The user of the mailbox; `nil` for a register.
-    var mailboxUser: Address? {
+    package var mailboxUser: Address? {
         switch self {
         case .register: nil
         case .stream(let user, _): user
@@ -24,7 +24,7 @@ public enum CopyItem: Equatable, Sendable {
     }
 
     /// Its size on the wire, with two bytes for each number of a stream.
-    var bytes: Int {
+    package var bytes: Int {
         switch self {
         case .register(let key, let state): 48 + key.length + state.value.count
         case .stream(let user, let stream):
@@ -38,7 +38,7 @@ public enum CopyItem: Equatable, Sendable {
     }
 
     /// The position of this item, to continue after it.
-    var cursor: CopyCursor {
+    package var cursor: CopyCursor {
         switch self {
         case .register(let user, _):
             CopyCursor(user: user, part: .register, key: StreamKey(device: 0, stream: 0), reader: user)
@@ -157,7 +157,7 @@ public struct CopyPage: Equatable, Sendable {
     public static let bytesMax = 64 * 1024
 
     /// Its size on the wire.
-    var bytes: Int {
+    package var bytes: Int {
         items.reduce(0) { $0 + $1.bytes } + bundles.reduce(0) { $0 + 35 + $1.head.whole.length + $1.body.count }
     }
 

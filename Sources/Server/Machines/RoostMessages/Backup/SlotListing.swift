@@ -7,14 +7,14 @@ public struct SlotListing: Sendable {
         /// Its address.
         public let whole: Address
         /// Each owner's digest, the quickest owner first.
-        var copies: [(owner: NodeID, digest: UInt64)] = []
-        var messageBytes: Int = 0
+        package fileprivate(set) var copies: [(owner: NodeID, digest: UInt64)] = []
+        package fileprivate(set) var messageBytes: Int = 0
 
         /// Changes with the account, but not with its owners.
         public var version: UInt64 { Set(copies.map(\.digest)).reduce(0, &+) }
 
         /// One owner for each different copy. Together they have all that a majority has stored.
-        var sources: [NodeID] {
+        package var sources: [NodeID] {
             var seen: Set<UInt64> = []
             return copies.filter { seen.insert($0.digest).inserted }.map(\.owner)
         }
