@@ -208,11 +208,16 @@ let package = Package(
         library(
             "Server/Shells/RoostTransport",
             [
-                "RoostCore", "RoostTyping", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec",
-                "RoostFiles", "RoostRing", "RoostControl", "RoostRegisters", "RoostPeerCodec", "RoostPush",
-                "RoostMedia", "COpenSSL", "CZlib", "CWebFiles", "RoostConsensus", "RoostMessages", nioCore, nioPosix,
-                nioEmbedded, nioHTTP1, nioWebSocket, nioTLS, nioSSL, logging, hummingbird, hummingbirdCore, httpTypes,
-                nioHTTPTypes, nioHTTPTypesHTTP1,
+                "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrameCodec", "RoostControl", "RoostPeerCodec",
+                "RoostMedia", "COpenSSL", "RoostMessages", nioCore, nioPosix, nioEmbedded, nioHTTP1, nioWebSocket,
+                nioTLS, nioSSL, logging, hummingbirdCore, httpTypes, nioHTTPTypes, nioHTTPTypesHTTP1,
+            ]),
+        library(
+            "Server/Shells/RoostAPI",
+            [
+                "CWebFiles", "CZlib", "RoostConsensus", "RoostCore", "RoostFiles", "RoostFrameCodec", "RoostFrames",
+                "RoostMedia", "RoostMessages", "RoostPush", "RoostRegisters", "RoostRing", "RoostServerCore",
+                "RoostTransport", "RoostTyping", hummingbird, hummingbirdCore, logging, nioCore,
             ]),
         library("Server/Shells/RoostHTTP", ["RoostTLS", nioCore, nioSSL, httpClient]),
         library("Server/Shells/RoostS3", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient]),
@@ -233,8 +238,8 @@ let package = Package(
                 "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
                 "RoostRegisters", "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3",
                 "RoostPushSender", "COpenSSL", "RoostOIDC", "RoostACME", "RoostOverview", "RoostPeerCodec",
-                "RoostMessages", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals, hummingbird,
-                hummingbirdCore, crypto, yaml,
+                "RoostMessages", "RoostAPI", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals,
+                hummingbird, hummingbirdCore, crypto, yaml,
             ]),
 
         system("Commands/CQRCode", debian: "libqrcodegen-dev"),
@@ -252,8 +257,8 @@ let package = Package(
             [
                 "RoostCore", "RoostTyping", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient",
                 "RoostNode", "RoostStorage", "RoostTransport", "RoostServer", "RoostOperator", "RoostBackup", "RoostS3",
-                "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia", "RoostMessages", nioCore, nioPosix,
-                nioHTTP1, arguments,
+                "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia", "RoostMessages", "RoostAPI", nioCore,
+                nioPosix, nioHTTP1, arguments,
             ], settings: unoptimized, linker: [standalone]),
 
         library(
@@ -363,7 +368,7 @@ let package = Package(
             ]),
         tests("Server/Shells/RoostACMETests", ["RoostCore", "RoostACME"]),
         tests("Server/Shells/RoostS3Tests", ["RoostS3", nioCore, nioPosix, nioHTTP1]),
-        tests("Server/Shells/RoostServerTests", ["RoostCore", "RoostTransport", "RoostServer", metrics]),
+        tests("Server/Shells/RoostServerTests", ["RoostCore", "RoostTransport", "RoostServer", "RoostAPI", metrics]),
         tests(
             "Server/Shells/RoostStorageTests",
             ["RoostCore", "RoostServerCore", "RoostFiles", "RoostLog", "RoostMedia", "RoostStorage", nioCore, logging]),
@@ -372,8 +377,8 @@ let package = Package(
             [
                 "RoostCore", "RoostServerCore", "RoostFrameCodec", "RoostFiles", "RoostRing", "RoostConsensus",
                 "RoostControl", "RoostRegisters", "RoostPeerCodec", "RoostMedia", "RoostTransport", "RoostPush",
-                "RoostFuzzing", "RoostMessages", nioCore, nioPosix, nioEmbedded, logging, lifecycle, hummingbird,
-                httpTypes, crypto,
+                "RoostFuzzing", "RoostMessages", "RoostAPI", nioCore, nioPosix, nioEmbedded, logging, lifecycle,
+                hummingbird, httpTypes, crypto,
             ]),
         tests("Commands/RoostBackupTests", ["RoostCore", "RoostBackup"]),
         tests("Commands/RoostOperatorTests", ["RoostOperator"]),

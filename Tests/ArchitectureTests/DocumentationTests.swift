@@ -9,7 +9,7 @@ import Testing
         let page = try Repository.text("Sources/Docs/Apps/Protocol.md")
         let listed = Set(
             Prose.lines(of: page).filter { $0.hasPrefix("| `") }.map { $0.dropFirst(3).prefix { $0 != "`" } })
-        let registry = try Repository.text("Sources/Server/Shells/RoostTransport/Resources/ErrorAnswer.swift")
+        let registry = try Repository.text("Sources/Server/Shells/RoostTransport/ClientPort/HTTP/ErrorAnswer.swift")
         let codes = registry.matches(of: /case \w+ = "([A-Z_]+)"/).map(\.output.1)
         #expect(codes.count > 10)
         #expect(codes.filter { !listed.contains($0) } == [])

@@ -50,6 +50,7 @@ enum Layering {
         "RoostOIDC": "it needs a provider: Tests/operators/single_sign_on has one",
         "RoostFrames": "only values: RoostFrameCodecTests encode each of them",
         "RoostMessages": "only values: RoostPeerCodecTests encode them, and RoostNodeTests use them",
+        "RoostAPI": "RoostTransportTests reach it through a real port",
         "roost": "a thin command: RoostConnectionTests and ClusterTests cover the code behind it",
         "roost-sim": "a thin command over RoostSimulator",
         "roost-bench": "a benchmark tool: Tests/run runs it briefly",

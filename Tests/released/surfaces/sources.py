@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from .build import Build
 
-SERVER = ["RoostServer/**/*.swift", "RoostTransport/**/*.swift"]
+SERVER = ["RoostServer/**/*.swift", "RoostTransport/**/*.swift", "RoostAPI/**/*.swift"]
 
 
 def error_codes(build: Build) -> Iterator[str]:

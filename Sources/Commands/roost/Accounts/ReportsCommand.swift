@@ -1,6 +1,5 @@
 import ArgumentParser
 import RoostServer
-import RoostTransport
 
 /// `roost reports`
 struct ReportsCommand: AsyncParsableCommand {

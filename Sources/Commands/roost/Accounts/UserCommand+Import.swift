@@ -1,10 +1,10 @@
 import ArgumentParser
 import Foundation
 import Glibc
+import RoostAPI
 import RoostConnection
 import RoostCore
 import RoostOperator
-import RoostTransport
 
 extension UserCommand {
     /// `roost user import`

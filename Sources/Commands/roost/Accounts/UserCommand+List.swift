@@ -1,9 +1,9 @@
 import ArgumentParser
 import Foundation
+import RoostAPI
 import RoostConnection
 import RoostCore
 import RoostOperator
-import RoostTransport
 
 /// Which accounts a list contains.
 struct UserSelection: ParsableArguments {

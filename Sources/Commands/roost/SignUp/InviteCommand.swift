@@ -1,9 +1,9 @@
 import ArgumentParser
 import Foundation
+import RoostAPI
 import RoostConnection
 import RoostCore
 import RoostOperator
-import RoostTransport
 
 /// `roost invite`
 struct InviteCommand: AsyncParsableCommand {

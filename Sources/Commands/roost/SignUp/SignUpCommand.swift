@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostTransport
+import RoostAPI
 
 /// `roost sign-up`
 struct SignUpCommand: AsyncParsableCommand {

@@ -3,5 +3,5 @@ import RoostCore
 
 extension Instant {
     /// The monotonic clock.
-    static var now: Instant { Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds) }
+    package static var now: Instant { Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds) }
 }

@@ -2,7 +2,7 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import NIOCore
-import RoostTransport
+import RoostAPI
 import ServiceLifecycle
 
 /// A part of the admin port. One with work in the background is also a `Service`.

@@ -4,6 +4,7 @@ import HummingbirdCore
 import Logging
 import NIOCore
 import NIOPosix
+import RoostAPI
 import RoostCore
 import RoostServerCore
 import RoostStorage

@@ -1,8 +1,8 @@
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostControl
 import RoostRing
-import RoostTransport
 
 /// Why an operator's request fails: a code for programs and a sentence for people.
 struct AdminRefusal: Error {

@@ -2,6 +2,7 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostTransport
 import Synchronization
@@ -33,7 +34,7 @@ final class AdminResponder: HTTPResponder {
     func respond(to request: Request, context: ResourceContext) async throws -> Response {
         var response: Response
         do {
-            let hasTLS: Bool = await encryption.secures(request.head, context)
+            let hasTLS: Bool = await encryption.secures(request.head, from: context.clientAddress, on: context.channel)
             let caller: AdminCaller = try operators.caller(of: request.head, at: context.localAddress, hasTLS: hasTLS) {
                 readToken.matches($0) ? .reader : door.holder(of: $0)
             }

@@ -1,7 +1,7 @@
 import Hummingbird
 import Logging
+import RoostAPI
 import RoostOverview
-import RoostTransport
 import ServiceLifecycle
 
 /// The features of the admin port, joined to a node.

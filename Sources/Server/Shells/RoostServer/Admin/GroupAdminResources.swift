@@ -1,8 +1,8 @@
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostRegisters
 import RoostRing
-import RoostTransport
 
 /// The admin resources for groups. Only the admin port serves them.
 struct GroupAdminResources: AdminFeature {

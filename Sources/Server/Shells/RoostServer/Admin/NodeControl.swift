@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership

@@ -1,7 +1,7 @@
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostCore
-import RoostTransport
 
 /// The answer of `GET /admin/v1/reports`, and the reports that a request has closed.
 public struct ReportsAnswer: Codable, Sendable {

@@ -1,9 +1,9 @@
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostRegisters
 import RoostRing
 import RoostStorage
-import RoostTransport
 import ServiceLifecycle
 import Synchronization
 

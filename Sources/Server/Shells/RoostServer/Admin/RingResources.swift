@@ -1,10 +1,10 @@
 import Hummingbird
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership
 import RoostOverview
 import RoostRing
-import RoostTransport
 
 /// The state of the cluster, and changes of the ring.
 struct RingResources: AdminFeature {

@@ -1,6 +1,6 @@
 import Hummingbird
 import Metrics
-import RoostTransport
+import RoostAPI
 
 /// Shows operators the mistakes in spite of which the node has started.
 struct SettingsResources: AdminFeature {

@@ -1,7 +1,7 @@
 import Hummingbird
+import RoostAPI
 import RoostControl
 import RoostRing
-import RoostTransport
 
 /// The versions of the cluster and of its members.
 struct UpgradeResources: AdminFeature {

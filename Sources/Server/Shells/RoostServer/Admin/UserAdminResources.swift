@@ -1,5 +1,6 @@
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostMembership
 import RoostMessages
@@ -7,7 +8,6 @@ import RoostNode
 import RoostRegisters
 import RoostRing
 import RoostServerCore
-import RoostTransport
 
 /// The admin resources for users. Only the admin port serves them.
 struct UserAdminResources: AdminFeature {

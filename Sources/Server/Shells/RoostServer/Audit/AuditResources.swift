@@ -1,5 +1,5 @@
 import Hummingbird
-import RoostTransport
+import RoostAPI
 import ServiceLifecycle
 
 /// Stores the record of changes, and shows it.

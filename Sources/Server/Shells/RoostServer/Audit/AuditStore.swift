@@ -1,7 +1,7 @@
 import Foundation
+import RoostAPI
 import RoostCore
 import RoostRegisters
-import RoostTransport
 
 /// The latest requests of operators, in the cluster's registers. New entries go to the open page. A full page never
 /// changes again: it replaces the oldest one of the archive, and then the next page opens. Any node can repeat a step.

@@ -1,11 +1,11 @@
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostMessages
 import RoostPeerCodec
 import RoostRing
-import RoostTransport
 
 /// Passes the calls of `roost backup` and `roost restore` on to the owners of a slot.
 struct AccountRelay: AdminFeature {

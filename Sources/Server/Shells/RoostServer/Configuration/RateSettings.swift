@@ -1,5 +1,5 @@
+import RoostAPI
 import RoostCore
-import RoostTransport
 
 /// Rate limits for expensive requests; 0 means no limit. Each limit allows bursts of a multiple of its rate.
 public struct RateSettings: Equatable, Sendable {

@@ -1,8 +1,8 @@
 import Crypto
 import Foundation
+import RoostAPI
 import RoostCore
 import RoostStorage
-import RoostTransport
 
 /// The TURN server that relays calls.
 public struct RelaySettings: Equatable, Sendable {

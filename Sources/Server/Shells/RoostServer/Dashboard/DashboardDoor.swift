@@ -1,6 +1,7 @@
 import Foundation
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostStorage
 import RoostTransport

@@ -1,10 +1,10 @@
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership
 import RoostRing
-import RoostTransport
 
 /// Sends this node's clients to other nodes.
 protocol Draining: Sendable {

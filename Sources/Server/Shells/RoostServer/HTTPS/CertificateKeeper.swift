@@ -2,6 +2,7 @@ import Foundation
 import Logging
 import Metrics
 import RoostACME
+import RoostAPI
 import RoostCore
 import RoostRegisters
 import RoostTransport

@@ -1,6 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostACME
+import RoostAPI
 import RoostTransport
 
 /// The admin resources for the client port's certificate.

@@ -2,6 +2,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import RoostACME
+import RoostAPI
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle

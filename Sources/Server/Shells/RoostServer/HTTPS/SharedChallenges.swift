@@ -1,6 +1,6 @@
 import RoostACME
+import RoostAPI
 import RoostRegisters
-import RoostTransport
 
 extension ChallengeAnswers: ClusterRecord {
     /// The name of its register.

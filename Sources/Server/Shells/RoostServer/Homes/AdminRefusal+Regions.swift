@@ -1,7 +1,7 @@
 import HTTPTypes
+import RoostAPI
 import RoostCore
 import RoostRing
-import RoostTransport
 
 extension AdminRefusal {
     /// A failure that may pass.

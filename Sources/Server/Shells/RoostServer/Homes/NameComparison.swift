@@ -1,6 +1,6 @@
+import RoostAPI
 import RoostCore
 import RoostRing
-import RoostTransport
 
 /// Finds the names and handles of a new region that other regions have too. It keeps only the new region's in memory.
 struct NameComparison {

@@ -1,6 +1,5 @@
 import RoostCore
 import RoostRing
-import RoostTransport
 
 extension NodeControl {
     /// The home of a user or a group, if it is another region.

@@ -1,13 +1,13 @@
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership
 import RoostPushSender
 import RoostRegisters
 import RoostRing
-import RoostTransport
 import ServiceLifecycle
 
 /// This cluster's part when regions are linked and unlinked. Each answer may be asked for again.

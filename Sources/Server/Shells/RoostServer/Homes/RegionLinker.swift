@@ -1,5 +1,6 @@
 import HTTPTypes
 import NIOCore
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostRegisters

@@ -1,9 +1,9 @@
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostRegisters
 import RoostRing
-import RoostTransport
 
 /// The admin resources for regions, and for the homes of users.
 struct RegionResources: AdminFeature {

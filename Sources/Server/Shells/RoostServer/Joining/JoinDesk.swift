@@ -1,6 +1,7 @@
 import Foundation
 import Logging
 import NIOCore
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostRing

@@ -1,6 +1,6 @@
 import Foundation
+import RoostAPI
 import RoostRegisters
-import RoostTransport
 
 /// The cluster's open join tokens, without their secrets.
 struct JoinTickets: ClusterRecord {

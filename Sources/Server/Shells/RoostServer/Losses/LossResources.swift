@@ -1,12 +1,12 @@
 import HTTPTypes
 import Hummingbird
 import Logging
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership
 import RoostOverview
 import RoostServerCore
-import RoostTransport
 import ServiceLifecycle
 
 /// The answer of `GET /admin/v1/losses`.

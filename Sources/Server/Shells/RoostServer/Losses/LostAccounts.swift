@@ -1,8 +1,8 @@
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostOverview
 import RoostRing
-import RoostTransport
 
 /// Takes the names of lost accounts out of the groups and contacts of all regions, before an acceptance opens them.
 struct LostAccounts: Sendable {

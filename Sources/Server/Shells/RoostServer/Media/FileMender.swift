@@ -9,7 +9,6 @@ import RoostRing
 import RoostS3
 import RoostServerCore
 import RoostStorage
-import RoostTransport
 import Synchronization
 
 /// Fetches what is damaged or missing in this node's files, and records the loss of what nobody has.

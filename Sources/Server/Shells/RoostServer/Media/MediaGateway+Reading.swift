@@ -1,9 +1,9 @@
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostRing
-import RoostTransport
 
 /// Requests to one node, whether or not it is an owner.
 extension MediaGateway {

@@ -1,8 +1,8 @@
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMessages
 import RoostRing
-import RoostTransport
 
 /// Takes the members' releases from their latest hellos.
 struct KnownReleases: MemberReleases {

@@ -1,4 +1,5 @@
 import Metrics
+import RoostAPI
 import RoostFrames
 import RoostTransport
 import Synchronization

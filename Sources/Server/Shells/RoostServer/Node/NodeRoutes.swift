@@ -1,10 +1,10 @@
 import Hummingbird
 import Logging
 import Metrics
+import RoostAPI
 import RoostCore
 import RoostOverview
 import RoostRing
-import RoostTransport
 import ServiceLifecycle
 
 /// Joins a node's parts to the HTTP resources of its client port and its admin port.

@@ -1,7 +1,7 @@
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostMessages
-import RoostTransport
 
 /// Forwards questions about mailboxes to the shards; those about one user always go to the same shard.
 struct ShardMailboxes: MailboxService {

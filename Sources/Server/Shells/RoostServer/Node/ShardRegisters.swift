@@ -1,9 +1,9 @@
 import NIOCore
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostRegisters
 import RoostRing
-import RoostTransport
 
 /// Forwards register requests to the shards. Each address always goes to the same shard, so that rounds on one register
 /// seldom collide.

@@ -1,6 +1,5 @@
 import RoostCore
 import RoostOverview
-import RoostTransport
 
 extension BackupRunReport {
     private static let textBytesMax: Int = 400

@@ -1,7 +1,7 @@
+import RoostAPI
 import RoostCore
 import RoostOverview
 import RoostRegisters
-import RoostTransport
 
 /// The part of the overview that is stored in registers: the last backup and the actions of operators. It keeps what
 /// it has read, because the overview cannot wait for a majority.

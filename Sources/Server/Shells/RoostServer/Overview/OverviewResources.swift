@@ -1,8 +1,8 @@
 import Hummingbird
 import Logging
+import RoostAPI
 import RoostCore
 import RoostOverview
-import RoostTransport
 import ServiceLifecycle
 
 /// The admin resources of the overview, and the work that keeps it current.

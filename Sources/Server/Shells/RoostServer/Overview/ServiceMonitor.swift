@@ -1,6 +1,5 @@
 import RoostOverview
 import RoostS3
-import RoostTransport
 import Synchronization
 
 /// Collects the results of this node's requests to outside services. Safe on any thread.

@@ -1,5 +1,6 @@
 import Glibc
 import NIOPosix
+import RoostAPI
 import RoostCore
 import RoostServerCore
 import RoostTransport

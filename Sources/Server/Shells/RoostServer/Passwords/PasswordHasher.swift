@@ -1,5 +1,6 @@
 import COpenSSL
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostServerCore
 import RoostTransport

@@ -1,6 +1,7 @@
 import Logging
 import NIOCore
 import NIOPosix
+import RoostAPI
 import RoostCore
 import RoostMailbox
 import RoostNode

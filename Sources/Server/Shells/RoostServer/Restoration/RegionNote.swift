@@ -1,5 +1,5 @@
+import RoostAPI
 import RoostRegisters
-import RoostTransport
 
 /// Says that the cluster is one of several regions. A backup has this record, but not the ring.
 ///

@@ -1,10 +1,10 @@
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMessages
 import RoostRing
-import RoostTransport
 
 /// Describes the cluster for a backup, and takes it through the stages of a restore. Each request may be repeated.
 ///

@@ -1,10 +1,10 @@
 import HTTPTypes
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostMembership
 import RoostOverview
 import RoostRing
-import RoostTransport
 
 /// Takes what a restore lacks into the new cluster's record of losses. Requests add up, and may be repeated.
 struct RestoredLosses: AdminFeature {

@@ -1,4 +1,5 @@
 import NIOCore
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostNode

@@ -1,6 +1,6 @@
 import Logging
+import RoostAPI
 import RoostOIDC
-import RoostTransport
 
 /// Joins the OpenID Connect client to the resources. Operators read in the log why a login has failed.
 struct OIDCProvider: SignOnProvider {

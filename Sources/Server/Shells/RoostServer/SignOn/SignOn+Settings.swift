@@ -1,7 +1,7 @@
 import Logging
+import RoostAPI
 import RoostOIDC
 import RoostStorage
-import RoostTransport
 
 extension SignOn {
     /// Returns `nil` if the settings name no provider.

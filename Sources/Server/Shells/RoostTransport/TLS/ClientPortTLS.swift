@@ -36,7 +36,7 @@ public final class ClientPortTLS: Sendable {
     }
 
     /// Whether a client's connection is encrypted.
-    static func secures(_ channel: any Channel) async -> Bool {
+    package static func secures(_ channel: any Channel) async -> Bool {
         do {
             try await channel.pipeline.containsHandler(type: NIOSSLServerHandler.self).get()
             return true

@@ -1,4 +1,5 @@
 import HTTPTypes
+import RoostAPI
 import RoostCore
 import RoostTransport
 import Testing

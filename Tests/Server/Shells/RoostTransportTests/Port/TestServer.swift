@@ -2,6 +2,7 @@ import Hummingbird
 import Logging
 import NIOCore
 import NIOPosix
+import RoostAPI
 import RoostCore
 import RoostFrameCodec
 import RoostTransport

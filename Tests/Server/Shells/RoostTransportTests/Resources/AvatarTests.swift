@@ -1,4 +1,5 @@
 import Foundation
+import RoostAPI
 import RoostCore
 import RoostFiles
 import RoostMedia

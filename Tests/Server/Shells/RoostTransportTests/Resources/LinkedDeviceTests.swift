@@ -1,5 +1,6 @@
 import Crypto
 import Foundation
+import RoostAPI
 import RoostCore
 import RoostPush
 import RoostRegisters

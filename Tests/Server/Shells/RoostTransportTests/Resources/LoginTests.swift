@@ -1,4 +1,5 @@
 import Foundation
+import RoostAPI
 import RoostCore
 import RoostTransport
 import Testing

@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostConsensus
 import RoostCore
 import RoostMessages

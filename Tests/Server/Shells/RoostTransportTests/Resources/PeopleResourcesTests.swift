@@ -1,4 +1,5 @@
 import Foundation
+import RoostAPI
 import RoostCore
 import RoostMessages
 import RoostRegisters

@@ -1,6 +1,5 @@
 import RoostCore
 import RoostStorage
-import RoostTransport
 
 /// The result of `roost config check`. It opens the files that the settings name, but no port, and writes nothing.
 public struct SettingsCheck: Sendable {

@@ -2,7 +2,6 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostRing
-import RoostTransport
 
 /// Copies files from other regions to their owners in this one. Callers who want the same file share one copy.
 actor FileFetcher {

@@ -1,12 +1,12 @@
 import Foundation
 import NIOCore
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostMembership
 import RoostRing
-import RoostTransport
 import Synchronization
 
 /// The files of all regions. A file's id names no region, so one that is missing here is looked for in all others.

@@ -1,13 +1,13 @@
 import HTTPTypes
 import Hummingbird
 import NIOCore
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostMessages
 import RoostRing
-import RoostTransport
 
 /// The admin resources that list, read and restore stored files. Each request holds one part of a file at most.
 struct FileBackupResources: AdminFeature {

@@ -2,13 +2,13 @@ import NIOHTTP1
 import RoostCore
 
 /// Checks the target of a request before any code reads it as a path.
-enum RequestTarget {
+package enum RequestTarget {
     /// Whether a target is an unambiguous path: ASCII that begins with `/`, without empty segments, dot segments or
     /// encoded slashes.
     ///
     /// Browsers and proxies resolve `/v1/groups/~g/members/..` and join `//`, some before they decode `%2E` and `%2F`,
     /// some after. Such a path may be what is left of another one, and ask for something that the client did not mean.
-    static func isPlain(_ target: String) -> Bool {
+    package static func isPlain(_ target: String) -> Bool {
         guard target.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }), target.utf8.first == UInt8(ascii: "/") else {
             return false
         }
@@ -22,7 +22,7 @@ enum RequestTarget {
     }
 
     /// The bytes of a segment with each `%XX` decoded once; `nil` if a `%` is not followed by two hex digits.
-    static func decoded(_ segment: some Collection<UInt8>) -> [UInt8]? {
+    package static func decoded(_ segment: some Collection<UInt8>) -> [UInt8]? {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(segment.count)
         var rest = segment[...]

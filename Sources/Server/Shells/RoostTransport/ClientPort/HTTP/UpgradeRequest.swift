@@ -3,7 +3,7 @@ import NIOHTTP1
 import RoostFrameCodec
 
 /// Classifies the first request of a connection.
-enum UpgradeRequest {
+package enum UpgradeRequest {
     /// The path of the WebSocket resource.
     static let path = "/v1/connect"
 
@@ -52,7 +52,7 @@ enum UpgradeRequest {
     }
 
     /// The bearer token of an `Authorization` header (RFC 6750 section 2.1).
-    static func bearerToken(in authorization: String?) -> String? {
+    package static func bearerToken(in authorization: String?) -> String? {
         guard let authorization, authorization.prefix(7).lowercased() == "bearer " else { return nil }
         return String(authorization.dropFirst(7))
     }

@@ -1,0 +1,53 @@
+import HTTPTypes
+import Hummingbird
+import RoostCore
+import RoostTransport
+
+/// A short-lived login at the relay for calls, in the form of WebRTC's `RTCIceServer`.
+public struct RelayLogin: Encodable, Sendable {
+    let urls: [String]
+    let username: String
+    let credential: String
+
+    /// Creates a login.
+    public init(urls: [String], username: String, credential: String) {
+        self.urls = urls
+        self.username = username
+        self.credential = credential
+    }
+}
+
+/// `GET /v1/calls/relay`. It is all that nodes do for calls: the signals are encrypted messages.
+public struct CallResources: Sendable {
+    /// Makes a user's login, which ends at a time in seconds since 1970; `nil` without a relay.
+    public typealias Logins = @Sendable (UserName, _ end: Int) -> RelayLogin?
+
+    private struct Answer: Encodable {
+        let iceServers: [RelayLogin]
+        let lifetimeS: Int
+    }
+
+    /// coturn checks the time only when a client connects, so a call may last longer.
+    private static let lifetimeSeconds = 600
+
+    private let access: AccountAccess
+    private let logins: Logins
+
+    /// Creates the resource.
+    public init(registers: any RegisterService, logins: @escaping Logins) {
+        access = AccountAccess(registers: registers, limits: nil)
+        self.logins = logins
+    }
+
+    /// Adds it to the router of the client port.
+    public func add(to router: Router<ResourceContext>) {
+        ResourceRouter.add("/v1/calls/relay", [(.get, read)], to: router)
+    }
+
+    private func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request)
+        let login: RelayLogin? = logins(caller.name, WallClock.seconds + CallResources.lifetimeSeconds)
+        let answer = Answer(iceServers: login.map { [$0] } ?? [], lifetimeS: CallResources.lifetimeSeconds)
+        return try .uncached(answer, request, context)
+    }
+}

@@ -1,0 +1,109 @@
+import HTTPTypes
+import RoostCore
+import RoostMessages
+import RoostRegisters
+import RoostTransport
+
+/// Lists the accounts of the whole cluster. It asks the owners of each slot, so no index can be out of date.
+public struct AccountDirectory: Sendable {
+    /// The accounts of consecutive slots.
+    public struct Page: Codable, Sendable {
+        /// The accounts, in the order of the ring.
+        public var users: [ListedAccount] = []
+        /// The cursor of the next page; `nil` after the last one.
+        public var next: Int?
+
+        /// The names of the accounts that are not deleted.
+        public var names: [UserName] { users.compactMap { $0.state == "deleted" ? nil : UserName($0.user) } }
+    }
+
+    private let registers: any RegisterService
+    private let mailboxes: any MailboxService
+    private let slotCount: @Sendable () async -> SlotCount?
+
+    /// A page ends with the slots in which it reaches this size.
+    private static let pageAccounts = 2000
+    private static let pageSlotsMax = 1024
+    /// Clients' messages wait behind the steps of these slots.
+    private static let slotsAtOnce = 8
+
+    /// Creates a directory. `slotCount` returns `nil` while the node has no ring.
+    public init(
+        registers: any RegisterService, mailboxes: any MailboxService,
+        slotCount: @escaping @Sendable () async -> SlotCount?
+    ) {
+        self.registers = registers
+        self.mailboxes = mailboxes
+        self.slotCount = slotCount
+    }
+
+    /// The names of all accounts that are not deleted.
+    public func names() async throws -> [UserName] {
+        var names: [UserName] = []
+        var next: Int? = 0
+        while let cursor = next {
+            let page: Page = try await page(at: cursor)
+            names += page.names
+            next = page.next
+        }
+        return names
+    }
+
+    /// One page; the first has the cursor 0. Throws if a slot has no majority, because the list would be incomplete.
+    public func page(at cursor: Int) async throws -> Page {
+        guard let count = await slotCount()?.value else {
+            throw ResourceError(.serviceUnavailable, .unavailable, "this node has no ring yet: run roost init")
+        }
+        guard (0..<count).contains(cursor) else {
+            throw ResourceError.badRequest("cursor must be the field next of the page before")
+        }
+        // The slots of a small ring are large.
+        let width: Int = min(Self.slotsAtOnce, max(1, count / 64))
+        var (page, end) = (Page(), cursor)
+        while end < min(count, cursor + Self.pageSlotsMax), page.users.count < Self.pageAccounts {
+            try Task.checkCancellation()
+            let slots: Range<Int> = end..<min(count, end + width)
+            // Detached tasks do not run on the caller's event loop.
+            let tasks = slots.map { index in Task.detached { try await accounts(of: Slot(index)) } }
+            for task in tasks { page.users += try await task.value }
+            end = slots.upperBound
+        }
+        page.next = end < count ? end : nil
+        return page
+    }
+
+    private func accounts(of slot: Slot) async throws -> [ListedAccount] {
+        var values: [Address: [UInt8]] = [:]
+        var after: Address?
+        repeat {
+            guard case .accounts(let page) = await mailboxes.ask(.accounts(slot, after: after)) else {
+                throw ResourceError(
+                    .serviceUnavailable, .unavailable,
+                    "the list of accounts would be incomplete, because too few owners of slot \(slot.index) answer:"
+                        + " check the nodes with roost status")
+            }
+            values.merge(page.values) { $1 }
+            after = page.next
+        } while after != nil
+        return values.compactMap { address, value in
+            guard let name = address.user else { return nil }
+            return ListedAccount(name, stored: value, createdAt: values[address.part(.created)].flatMap(Self.time))
+        }
+    }
+
+    // MARK: The time of creation
+
+    /// Stores the current time as that of an account's creation. After a failure the account exists without one.
+    public func noteCreation(_ name: UserName) async {
+        let (address, time) = (Address(name).part(.created), Array(String(WallClock.now.milliseconds).utf8))
+        // Only a name that was given out again has a time already.
+        guard case .refused = await registers.perform(.change(address, .replace([], with: time))),
+            case .value(let former) = await registers.perform(.read(address))
+        else { return }
+        _ = await registers.perform(.change(address, .replace(former, with: time)))
+    }
+
+    private static func time(_ digits: [UInt8]) -> WallTime? {
+        UInt64(String(decoding: digits, as: UTF8.self)).flatMap { WallTime(exactly: $0) }
+    }
+}

@@ -1,0 +1,20 @@
+import HTTPTypes
+import Hummingbird
+import RoostTransport
+
+/// `/livez` and `/readyz` on connections that have requested another resource before. The port answers all others
+/// itself.
+struct HealthResources: Sendable {
+    let health: any HealthService
+
+    func check(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let query: Substring = Substring(request.uri.query ?? "")
+        guard let answer = HealthAnswer(path: request.uri.path, query: query, health: health) else {
+            throw ResourceError(.notFound, .notFound, "no such path")
+        }
+        return Response(
+            status: answer.isGood ? .ok : .serviceUnavailable,
+            headers: [.contentType: answer.contentType, .cacheControl: "no-store"],
+            body: ResponseBody(byteBuffer: answer.body))
+    }
+}

@@ -1,0 +1,101 @@
+import Foundation
+import Hummingbird
+import NIOCore
+import RoostCore
+import RoostTransport
+
+/// `POST /v1/keys`: the keys of many users. Each name has the permissions, and counts as the work, of a single request.
+extension KeyResources {
+    private struct Question: Decodable {
+        let users: [String]
+        let from: [Int]?
+    }
+
+    private struct Refusal: Encodable, Sendable {
+        let user: String
+        let error: ErrorAnswer.Fault
+    }
+
+    private enum Outcome: Encodable, Sendable {
+        case found(Keys)
+        case refused(Refusal)
+
+        var keyBytes: Int {
+            guard case .found(let keys) = self else { return 0 }
+            return keys.entries.count * ChainEntry.byteCount + (keys.prekeys?.count ?? 0) * Prekey.byteCount
+        }
+
+        func encode(to encoder: any Encoder) throws {
+            switch self {
+            case .found(let keys): try keys.encode(to: encoder)
+            case .refused(let refusal): try refusal.encode(to: encoder)
+            }
+        }
+    }
+
+    private struct Answer: ResponseEncodable {
+        let keys: [Outcome]
+    }
+
+    private static let usersMax = 512
+    private static let readsAtOnce = 16
+    /// An answer ends early beyond this many bytes of keys, or after half of the time that it may take.
+    private static let keyBytesMax = 1024 * 1024
+    private static let timeMax = TimeSpan.seconds(15)
+
+    func readMany(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        // A stolen device can use up the account's share, and must not keep the others from writing.
+        let caller = try await access.caller(of: request, share: .device)
+        let wanted = try KeyResources.wanted(try await RequestBody.decode(Question.self, request, context))
+        let end = Instant.now + KeyResources.timeMax
+        var outcomes: [Outcome] = []
+        var bytes = 0
+        repeat {
+            let next = Array(wanted[outcomes.count...].prefix(KeyResources.readsAtOnce))
+            let work = ExtraWork(units: next.count * Limits.requestWork, client: context.clientAddress)
+            do {
+                try await context.channel.triggerUserOutboundEvent(work).get()
+            } catch {
+                throw ResourceError.unavailable  // The client has gone.
+            }
+            for outcome in await readTogether(next, for: caller) {
+                outcomes.append(outcome)
+                bytes += outcome.keyBytes
+            }
+        } while outcomes.count < wanted.count && bytes < KeyResources.keyBytesMax && Instant.now < end
+        return try Answer(keys: outcomes).response(from: request, context: context)
+    }
+
+    private static func wanted(_ question: Question) throws(ResourceError) -> [(name: UserName, from: Int)] {
+        guard (1...usersMax).contains(question.users.count) else { throw .badRequest("name 1 to \(usersMax) users") }
+        let starts = question.from ?? question.users.map { _ in 0 }
+        guard starts.count == question.users.count else { throw .badRequest("from needs one number for each user") }
+        var wanted: [(name: UserName, from: Int)] = []
+        for (text, start) in zip(question.users, starts) {
+            guard let name = UserName(text) else { throw .badUserName }
+            wanted.append((name, try entryNumber(String(start))))
+        }
+        return wanted
+    }
+
+    private func readTogether(
+        _ wanted: [(name: UserName, from: Int)], for caller: AccountAccess.Caller
+    ) async -> [Outcome] {
+        await withTaskGroup(of: (Int, Outcome).self) { group in
+            for (place, user) in wanted.enumerated() {
+                group.addTask { (place, await outcome(of: user.name, from: user.from, for: caller)) }
+            }
+            var outcomes = [Outcome?](repeating: nil, count: wanted.count)
+            for await (place, found) in group { outcomes[place] = found }
+            return outcomes.compactMap { $0 }
+        }
+    }
+
+    private func outcome(of name: UserName, from: Int, for caller: AccountAccess.Caller) async -> Outcome {
+        do throws(ResourceError) {
+            return .found(try await shownKeys(of: name, from: from, for: caller))
+        } catch {
+            return .refused(Refusal(user: name.text, error: error.answer.error))
+        }
+    }
+}

@@ -1,0 +1,103 @@
+import HTTPTypes
+import RoostCore
+import RoostFiles
+import RoostMedia
+import RoostRegisters
+import RoostRing
+import RoostTransport
+
+/// Keeps the pictures of profiles and groups, which are files like any other.
+struct AvatarKeeping: Sendable {
+    /// `nil` on a node without media.
+    let media: (any MediaService)?
+
+    /// The first hold of a picture ends after this time. The owners of the file prolong it when they see that the
+    /// picture is shown. So nobody can keep many files by showing one after the other.
+    private static let firstHold = TimeSpan.days(2)
+
+    /// Keeps a picture that is about to be shown. Throws if the account has not uploaded such a file, or if it is too
+    /// long. Other references, which only clients understand, need no file.
+    func keep(_ avatar: AvatarID, for owner: Address, by account: UserName) async throws(ResourceError) {
+        guard let media, let file = FileID(avatar.text) else { return }
+        let found = await media.ask(.find(file), goal: .one)
+        guard case .file(var record) = found.accepted.first?.answer.answer else { throw found.fileError }
+        guard record.length <= StoredFile.avatarBytesMax else {
+            throw ResourceError(
+                .contentTooLarge, .mediaTooLarge, "a picture has at most \(StoredFile.avatarBytesMax) bytes: shrink it")
+        }
+        let now = WallClock.now
+        if !record.mayBeAvatar(of: owner, setBy: account, at: now) {
+            // This owner may have missed the upload.
+            let others = await media.ask(.find(file), goal: .quorum)
+            if let known = others.record { record.merge(known) }
+            guard record.mayBeAvatar(of: owner, setBy: account, at: now) else {
+                guard others.end == .reached else { throw others.fileError }
+                throw ResourceError(.notFound, .mediaGone, "you have not uploaded this picture: upload it first")
+            }
+        }
+        record.keep(asAvatarOf: owner, until: now + AvatarKeeping.firstHold, at: now)
+        let kept = await media.ask(.copy(file, record), goal: .quorum)
+        guard kept.end == .reached else { throw kept.error }
+    }
+
+    /// Deletes the picture of an account that is being deleted. If that fails, it goes with the account's other files,
+    /// see ``DeletedHolders``.
+    func end(for account: Account) async {
+        guard let media, let file = FileID(account.profile.avatar.text),
+            var record = await media.ask(.find(file), goal: .quorum).record
+        else { return }
+        let now = WallClock.now
+        record.endHolds(of: account.name, at: now)
+        _ = await media.ask(.copy(file, record), goal: .quorum)
+        // Only this request reaches the object in a bucket.
+        _ = await media.ask(.delete(file, by: account.name, at: now), goal: .quorum)
+    }
+}
+
+extension CallResult where Answer == MediaReply {
+    /// What the owners that have a file know of it together.
+    fileprivate var record: StoredFile? {
+        var merged: StoredFile?
+        for vote in accepted {
+            guard case .file(var record) = vote.answer.answer else { continue }
+            if let merged { record.merge(merged) }
+            merged = record
+        }
+        return merged
+    }
+}
+
+extension RegisterService {
+    /// The record of a file, with longer holds of the profiles and groups that still show it as their picture.
+    ///
+    /// Each hold is checked in the second half of its life. So there are days left if the registers cannot be read.
+    /// - Parameters:
+    ///   - record: the record.
+    ///   - file: the file.
+    ///   - lifetime: how long a hold lasts from now on, in milliseconds.
+    ///   - now: the time, in milliseconds since 1970.
+    /// - Returns: the record, changed or not.
+    public func prolonged(
+        _ record: StoredFile, of file: FileID, lifetime: TimeSpan, at now: WallTime
+    ) async -> StoredFile {
+        var record = record
+        for owner in record.avatarOwners(endingBefore: now + TimeSpan(nanoseconds: lifetime.nanoseconds / 2))
+        where await shows(file, asAvatarOf: owner) {
+            record.keep(asAvatarOf: owner, until: now + lifetime, at: now)
+        }
+        return record
+    }
+
+    /// Whether a profile or a group shows this file as its picture. False if its owners cannot be reached.
+    func shows(_ file: FileID, asAvatarOf owner: Address) async -> Bool {
+        guard case .value(let value) = await perform(.read(owner)) else { return false }
+        if owner.isGroup {
+            guard let group = Group(stored: value), !group.isDissolved else { return false }
+            return FileID(group.avatar.text) == file
+        }
+        guard case .account(let account?) = AccountAnswer(.value(value)), account.state != .deleted else {
+            return false
+        }
+        return FileID(account.profile.avatar.text) == file
+    }
+}

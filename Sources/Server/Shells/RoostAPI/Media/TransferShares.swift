@@ -1,0 +1,42 @@
+import HTTPTypes
+import RoostTransport
+import Synchronization
+
+/// Limits the uploads and downloads that one client has running at this node. Each holds pieces of its file in memory
+/// for as long as the client chooses, and competes with all others for the disks.
+final class TransferShares: Sendable {
+    /// A running transfer. It ends with the last reference, because a response may be dropped without being written.
+    final class Transfer: Sendable {
+        private let shares: TransferShares
+        private let client: LimitKey
+
+        fileprivate init(of client: LimitKey, in shares: TransferShares) {
+            self.shares = shares
+            self.client = client
+        }
+
+        deinit { shares.end(of: client) }
+    }
+
+    /// Six browsers open 36 connections. This many transfers hold about 64 MiB.
+    private static let countMax = 64
+
+    private let counts = Mutex<[LimitKey: Int]>([:])
+
+    /// Throws if the client has used up its share.
+    func begin(for client: LimitKey) throws(ResourceError) -> Transfer {
+        try counts.withLock { counts throws(ResourceError) in
+            guard counts[client, default: 0] < TransferShares.countMax else {
+                throw ResourceError(
+                    .tooManyRequests, .rateLimited, "too many uploads and downloads at once: wait until one has ended",
+                    headers: [.retryAfter: "2"])
+            }
+            counts[client, default: 0] += 1
+        }
+        return Transfer(of: client, in: self)
+    }
+
+    private func end(of client: LimitKey) {
+        counts.withLock { counts in counts[client] = counts[client].flatMap { $0 > 1 ? $0 - 1 : nil } }
+    }
+}

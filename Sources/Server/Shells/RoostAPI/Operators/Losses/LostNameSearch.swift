@@ -1,0 +1,141 @@
+import HTTPTypes
+import RoostCore
+import RoostMessages
+import RoostServerCore
+import RoostTransport
+import Synchronization
+
+/// Finds what still names lost accounts in one region. No index says that, so it reads all groups and lists of people.
+///
+/// On its way, it gives each member who has an account the group back, because that person's own list may be lost.
+public final class LostNameSearch: Sendable {
+    /// The names whose records may be lost.
+    public struct Scope: Codable, Sendable {
+        private let listed: Set<String>
+        /// `nil` for all.
+        private let slots: Set<UInt16>?
+        /// Of the region that has the loss.
+        private let slotCount: Int
+        /// The scopes of losses that stay open. Their names must wait for their acceptance.
+        public var exceptions: [Scope] = []
+
+        /// Creates a scope of these names, and of all names in `slots`. Without `slots`, it has every name.
+        public init(names: Set<String>, slots: Set<UInt16>?, of slotCount: SlotCount) {
+            (listed, self.slots, self.slotCount) = (names, slots, slotCount.value)
+        }
+
+        /// Those that are known without a search.
+        var names: [String] { listed.filter { UserName($0).map(contains) == true } }
+
+        /// A group that has gone back to an earlier list may have a deleted member again, whatever slot that name has.
+        fileprivate func contains(_ name: UserName, listedBy holder: Address?) -> Bool {
+            if contains(name) { return true }
+            guard let holder, holder.isGroup, !exceptions.contains(where: { $0.contains(name) }) else { return false }
+            return SlotCount(slotCount).map { slots?.contains($0.slot(of: holder).index) == true } == true
+        }
+
+        fileprivate func contains(_ name: UserName) -> Bool {
+            // The acceptance erases this list, and no later search may find the name.
+            if listed.contains(name.text) { return !exceptions.contains { $0.listed.contains(name.text) } }
+            guard !exceptions.contains(where: { $0.contains(name) }) else { return false }
+            guard let slots, let count = SlotCount(slotCount) else { return true }
+            return slots.contains(count.slot(of: Address(name)).index)
+        }
+    }
+
+    /// A name without an account in use.
+    public struct Mention: Codable, Sendable {
+        let name: String
+        /// The group or the person that lists it; `nil` for the name's own remains.
+        let holder: String?
+    }
+
+    /// What consecutive slots have.
+    public struct Page: Codable, Sendable {
+        /// What was found.
+        public let mentions: [Mention]
+        /// The cursor of the next page; `nil` after the last one.
+        public let next: Int?
+    }
+
+    private static let pagesMax: Int = 64
+
+    private let scope: Scope
+    private let groups: GroupAccess
+    private let mailboxes: any MailboxService
+    private let slotCount: SlotCount
+    private let isPerson = Mutex<[UserName: Bool]>([:])
+
+    /// Begins a search in this region, whose ring has `slotCount` slots.
+    public init(for scope: Scope, admission: Admission, mailboxes: any MailboxService, slotCount: SlotCount) {
+        (self.scope, groups, self.mailboxes, self.slotCount) = (scope, admission.groups, mailboxes, slotCount)
+    }
+
+    /// One page; the first has the cursor 0. Throws if a slot has no majority.
+    public func page(at cursor: Int) async throws -> Page {
+        let count: Int = slotCount.value
+        guard (0..<count).contains(cursor) else { throw ResourceError.badRequest("the cursor is not in the ring") }
+        let end: Int = min(count, cursor + max(1, count / Self.pagesMax))
+        let wholes: [[Address]] = try await Array(cursor..<end).mapSideBySide { try await self.wholes(of: Slot($0)) }
+        var found: [[Mention]] = try await wholes.flatMap { $0 }.mapSideBySide { try await self.mentions(in: $0) }
+        if cursor == 0 {
+            let invitations: [InvitationStore.Listed] = try await InvitationStore(registers: groups.registers).all()
+            let inviters: [UserName] = invitations.compactMap { $0.invitation.inviter.flatMap { UserName($0) } }
+            found.append(try await mentions(of: inviters, by: nil))
+        }
+        return Page(mentions: found.flatMap { $0 }, next: end < count ? end : nil)
+    }
+
+    private func wholes(of slot: Slot) async throws -> [Address] {
+        var listing = SlotListing(slot)
+        while let call = listing.call {
+            guard case .relayed(let answers) = await mailboxes.ask(.backup(call)) else {
+                throw ResourceError(.serviceUnavailable, .unavailable, "too few owners of slot \(slot.index) answer")
+            }
+            try listing.answered(answers)
+        }
+        return listing.accounts.map(\.whole)
+    }
+
+    private func mentions(in whole: Address) async throws -> [Mention] {
+        if let user = whole.user {
+            let people: People = try await groups.accounts.people(of: user)
+            let known: [UserName] = people.contacts + (people.accepted.entries + people.declined.entries).map(\.name)
+            return try await mentions(of: [user], by: nil) + mentions(of: known, by: whole)
+        }
+        guard whole.isGroup, let group = try await groups.group(whole) else { return [] }
+        for name in group.presentMembers.compactMap(\.address.user) where scope.contains(name) {
+            if try await hasAccount(name) { try await groups.giveBack(whole, to: name) }
+        }
+        // Those who have just left count too: messages may still be on their way to them.
+        return try await mentions(of: group.members.compactMap(\.address.user), by: whole)
+    }
+
+    private func mentions(of names: [UserName], by holder: Address?) async throws -> [Mention] {
+        var found: [Mention] = []
+        for name in Set(names) where scope.contains(name, listedBy: holder) {
+            if try await !hasAccount(name) { found.append(Mention(name: name.text, holder: holder?.text)) }
+        }
+        return found
+    }
+
+    private func hasAccount(_ name: UserName) async throws -> Bool {
+        if let known = isPerson.withLock({ $0[name] }) { return known }
+        let found: Bool = try await groups.accounts.account(named: name)?.isPerson ?? false
+        isPerson.withLock { $0[name] = found }
+        return found
+    }
+}
+
+extension GroupAccess {
+    /// Puts a group into a member's own list, unless it is there.
+    func giveBack(_ group: Address, to member: UserName) async throws(ResourceError) {
+        guard let id = group.group, try await !accounts.joined(by: member).contains(id) else { return }
+        do throws(ResourceError) {
+            try await note(group, for: member)
+        } catch {
+            guard error == .tooManyGroups else { throw error }
+            throw ResourceError(.conflict, .tooManyGroups, "\(member) is in too many groups, and must leave one")
+        }
+    }
+}

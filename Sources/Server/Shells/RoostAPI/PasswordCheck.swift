@@ -1,0 +1,70 @@
+import RoostCore
+import RoostTransport
+
+/// Checks and hashes passwords within the rate limits.
+struct PasswordCheck: Sendable {
+    let passwords: any PasswordService
+    let limits: RequestLimits
+    /// With single sign-on, a ticket can stand for the password.
+    var signOn: SignOnAccess?
+
+    /// Throws unless the password or ticket lets a device log in to the account.
+    func logIn(
+        _ text: String, to account: Account?, counting key: LimitKey, client: LimitKey
+    ) async throws(ResourceError) {
+        let person: Account? = account?.isPerson == true ? account : nil
+        if let signOn, let ticket = SignOnTicket(text) {
+            try limits.take(.login, key)
+            return try await signOn.check(ticket, for: person, mustBeFresh: false)
+        }
+        guard signOn?.settings.isOnlyLogin != true else { throw .passwordsOff }
+        try await check(text, person?.password, counting: key, client: client)
+    }
+
+    /// Throws unless the password matches `record`. Without a record it takes just as long.
+    /// - Parameters:
+    ///   - text: the password to check.
+    ///   - record: the account's password record.
+    ///   - key: the key that counts the attempts.
+    ///   - client: the key of the client's queue.
+    /// - Throws: the error for the client.
+    func check(
+        _ text: String, _ record: PasswordRecord?, counting key: LimitKey, client: LimitKey
+    ) async throws(ResourceError) {
+        guard let password = Password(text) else { throw .wrongCredentials }
+        let matches = try await limits.counting(.login, key) { () async throws(ResourceError) in
+            try await PasswordCheck.hashing { () async throws(PasswordServiceError) in
+                try await passwords.matches(password, record?.isUnset == true ? nil : record, for: client)
+            }
+        }
+        guard matches else { throw .wrongCredentials }
+    }
+
+    /// Throws unless a logged-in device has sent its account's password. Each device has its own attempts: guesses
+    /// elsewhere cannot block the owner.
+    func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(ResourceError) {
+        guard let password else { throw .passwordNeeded }
+        if let signOn, let ticket = SignOnTicket(password) {
+            return try await signOn.check(ticket, for: caller.account, mustBeFresh: true)
+        }
+        let key = LimitKey.device(caller.name, caller.device)
+        try await check(password, caller.account.password, counting: key, client: key)
+    }
+
+    /// The record of a new password.
+    func record(of password: Password, client: LimitKey) async throws(ResourceError) -> PasswordRecord {
+        try await PasswordCheck.hashing { () async throws(PasswordServiceError) in
+            try await passwords.record(of: password, for: client)
+        }
+    }
+
+    private static func hashing<Value>(
+        _ body: () async throws(PasswordServiceError) -> Value
+    ) async throws(ResourceError) -> Value {
+        do {
+            return try await body()
+        } catch {
+            throw .overloaded
+        }
+    }
+}

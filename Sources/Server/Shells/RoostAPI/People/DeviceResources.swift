@@ -1,0 +1,56 @@
+import HTTPTypes
+import Hummingbird
+import RoostCore
+import RoostRegisters
+import RoostTransport
+
+/// `/v1/devices`: the devices of the caller.
+struct DeviceResources: Sendable {
+    let access: AccountAccess
+    let linked: LinkedDevices
+
+    struct Devices: ResponseEncodable {
+        let devices: [DeviceAnswer]
+    }
+
+    struct NewName: Decodable {
+        let name: String
+    }
+
+    /// `GET /v1/devices`
+    func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request)
+        var devices = caller.account.devices.map { DeviceAnswer($0, askedBy: caller.device) }
+        // Clients that know no recovery code would remove it from the chain, like a device that is logged out.
+        for id in try await linked.all(of: caller.name) where id.isRecoveryCode {
+            devices.append(DeviceAnswer(recoveryCode: id, at: WallClock.now))
+        }
+        return try Devices(devices: devices).response(from: request, context: context)
+    }
+
+    /// `PATCH /v1/devices/{device}`
+    func rename(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request)
+        let device = try DeviceResources.device(of: context)
+        let body = try await RequestBody.decode(NewName.self, request, context)
+        guard let name = DeviceName(body.name) else { throw ResourceError.badDeviceName }
+        try await access.change(caller.name, .renameDevice(device, name))
+        return Response(status: .noContent)
+    }
+
+    /// `DELETE /v1/devices/{device}`
+    func remove(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request, share: .device)
+        let device = try DeviceResources.device(of: context)
+        try await linked.allowEnding(device, by: caller, request, context)
+        try await access.change(caller.name, .removeDevice(device))
+        return Response(status: .noContent)
+    }
+
+    static func device(of context: ResourceContext) throws(ResourceError) -> DeviceID {
+        guard let device = DeviceID(context.pathPart("device")) else {
+            throw .badRequest("device must be a decimal number")
+        }
+        return device
+    }
+}

@@ -1,0 +1,73 @@
+import HTTPTypes
+import Hummingbird
+import RoostCore
+import RoostServerCore
+import RoostTransport
+import RoostTyping
+
+/// `GET /v1/users…`: finds one person by the full name, e-mail address or telephone number. There is no listing.
+struct LookupResources: Sendable {
+    let access: AccountAccess
+    let limits: RequestLimits
+
+    struct Person: ResponseEncodable {
+        let user: String
+        let displayName: String
+        let avatar: String
+        /// When the name was given out again, after the deletion of another account.
+        var releasedAtMs: UInt64?
+
+        init(_ account: Account) {
+            user = account.name.text
+            displayName = account.profile.displayName.text
+            avatar = account.profile.avatar.text
+        }
+    }
+
+    /// `GET /v1/users/{name}`
+    func byName(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request)
+        let typed: [UInt8] = context.parameters.get("name").flatMap { RequestTarget.decoded($0.utf8) } ?? []
+        guard let name = Typed.name(String(decoding: typed, as: UTF8.self)) else { throw ResourceError.badUserName }
+        guard let account = try await access.person(named: name, for: caller.name, counting: .all) else {
+            throw ResourceError.unknownUser
+        }
+        var person = Person(account)
+        person.releasedAtMs = try await access.releaseTime(of: name)?.milliseconds
+        return try person.response(from: request, context: context)
+    }
+
+    /// `GET /v1/users?email=…` and `GET /v1/users?mobile=…`
+    func byHandle(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request)
+        try limits.take(.lookup, .account(caller.name))
+        let handle: Handle
+        switch (request.uri.queryParameters["email"], request.uri.queryParameters["mobile"]) {
+        case (let text?, nil):
+            guard let email = Typed.email(String(text)) else { throw ResourceError.badEmail }
+            handle = email
+        case (nil, let text?):
+            guard let mobile = Typed.mobile(String(text)) else { throw ResourceError.badMobile }
+            handle = mobile
+        default:
+            throw ResourceError.badRequest("give exactly one email or one mobile")
+        }
+        // The response is the same for no account, a user who does not want to be found, and one who has blocked the
+        // caller.
+        guard let account = try await access.account(with: handle), account.isPerson else {
+            throw ResourceError.unknownUser
+        }
+        if account.name != caller.name {
+            let people = try await access.people(of: account.name)
+            guard people.belongs(caller.name, to: account.profile.privacy.audience(of: handle.kind)),
+                !people.has(caller.name, on: .blocked)
+            else { throw ResourceError.unknownUser }
+        }
+        return try Person(account).response(from: request, context: context)
+    }
+}
+
+extension Account {
+    /// Whether the account belongs to somebody, even if it is disabled for now.
+    var isPerson: Bool { state == .active || state == .disabled }
+}

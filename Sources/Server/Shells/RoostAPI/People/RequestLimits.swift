@@ -1,0 +1,132 @@
+import HTTPTypes
+import RoostCore
+import RoostServerCore
+import RoostTransport
+import Synchronization
+
+/// Rate limits for requests that are costly for others; `nil` for no limit.
+public struct RequestRates: Equatable, Sendable {
+    /// Account lookups, for each account.
+    public var lookups: Rate?
+    /// Login attempts, for each name and address.
+    public var logins: Rate?
+    /// New accounts, for each address.
+    public var accounts: Rate?
+    /// New groups, for each account.
+    public var groups: Rate?
+    /// Requests for unread messages, message status and joined groups, for each account.
+    public var mailboxes: Rate?
+    /// All requests that can change something, for each account. Each change is synced to three disks, twice.
+    public var changes: Rate?
+    /// Changes of a device chain, for each device. Contacts store the chain for ever.
+    public var chains: Rate?
+
+    /// Creates rates without limits.
+    public init() {}
+
+    /// The default limits: enough for a large telephone book, for typing errors, and for an office behind one address.
+    public static let standard = {
+        var rates = RequestRates()
+        rates.lookups = Rate(burst: 500, interval: .seconds(6))
+        rates.logins = Rate(burst: 20, interval: .seconds(6))
+        rates.accounts = Rate(burst: 200, interval: .seconds(6))
+        rates.groups = Rate(burst: 50, interval: .seconds(60))
+        rates.mailboxes = Rate(burst: 120, interval: .milliseconds(500))
+        rates.changes = Rate(burst: 600, interval: .milliseconds(500))
+        rates.chains = Rate(burst: 20, interval: .seconds(24 * 60 * 60 / 20))
+        return rates
+    }()
+}
+
+/// Counts requests against the limits. Each node counts on its own, in memory. Changes of a chain that are made also
+/// count in the account's `Quotas`.
+public final class RequestLimits: Sendable {
+    /// The limited kinds of request.
+    public enum Kind: String, CaseIterable, Sendable {
+        /// An account lookup.
+        case lookup
+        /// A login attempt.
+        case login
+        /// A new account.
+        case account
+        /// A new group.
+        case group
+        /// A read of the caller's mailbox or groups.
+        case mailbox
+        /// A change.
+        case change
+        /// A change of the device chain.
+        case chain
+    }
+
+    /// A table with its own lock. The lock is held for a short time that does not depend on the number of requests.
+    private final class Counter: Sendable {
+        let table: Mutex<RateTable>
+
+        init(_ rate: Rate) {
+            table = Mutex(RateTable(rate))
+        }
+    }
+
+    /// No limits.
+    static let none = RequestLimits(RequestRates())
+
+    private let counters: [Kind: Counter]
+    private let onLimited: @Sendable (Kind) -> Void
+
+    /// Creates the limits.
+    /// - Parameters:
+    ///   - rates: the rates.
+    ///   - onLimited: called for each refused request, on any thread.
+    public init(_ rates: RequestRates = .standard, onLimited: @escaping @Sendable (Kind) -> Void = { _ in }) {
+        let pairs: [(Kind, Rate?)] = [
+            (.lookup, rates.lookups), (.login, rates.logins), (.account, rates.accounts), (.group, rates.groups),
+            (.mailbox, rates.mailboxes), (.change, rates.changes), (.chain, rates.chains),
+        ]
+        counters = Dictionary(uniqueKeysWithValues: pairs.compactMap { kind, rate in rate.map { (kind, Counter($0)) } })
+        self.onLimited = onLimited
+    }
+
+    /// Counts one or more requests under `key`. Throws when there were too many.
+    public func take(_ kind: Kind, _ key: LimitKey, count: Int = 1) throws(ResourceError) {
+        guard count > 0, let counter = counters[kind] else { return }
+        let now = Instant.now
+        let tableKey = key.tableKey
+        guard let wait = counter.table.withLock({ $0.take(tableKey, UInt64(count), now: now) }) else { return }
+        throw refusal(kind, for: wait)
+    }
+
+    /// The rate of a kind; `nil` for no limit.
+    func rate(of kind: Kind) -> Rate? { counters[kind]?.table.withLock { $0.rate } }
+
+    /// Reports a refused request, and returns its error.
+    func refusal(_ kind: Kind, for wait: TimeSpan) -> ResourceError {
+        onLimited(kind)
+        return .rateLimited(wait)
+    }
+
+    /// How long until the limit allows another request; `nil` if it does now. Counts nothing.
+    func wait(_ kind: Kind, _ key: LimitKey) -> TimeSpan? {
+        let now = Instant.now
+        let tableKey = key.tableKey
+        return counters[kind]?.table.withLock { $0.wait(tableKey, now: now) }
+    }
+
+    /// Counts a request, and uncounts it when the node or the cluster could not carry it out.
+    func counting<Value>(
+        _ kind: Kind, _ key: LimitKey, count: Int = 1, _ body: () async throws(ResourceError) -> Value
+    ) async throws(ResourceError) -> Value {
+        try take(kind, key, count: count)
+        do throws(ResourceError) {
+            return try await body()
+        } catch {
+            if error.status == .serviceUnavailable {
+                let tableKey = key.tableKey
+                counters[kind]?.table.withLock { table in
+                    for _ in 0..<count { table.giveBack(tableKey) }
+                }
+            }
+            throw error
+        }
+    }
+}

@@ -1,0 +1,160 @@
+import Foundation
+import HTTPTypes
+import Hummingbird
+import RoostCore
+import RoostFiles
+import RoostMedia
+import RoostRegisters
+import RoostRing
+import RoostTransport
+
+/// `/v1/me/backup`: the files that the nodes keep for the encrypted backups of an account's devices.
+struct ChatBackupResources: Sendable {
+    let access: AccountAccess
+    let keys: KeyAccess
+    let media: any MediaService
+
+    private struct Listing: Encodable {
+        struct Backup: Encodable {
+            let device: String
+            let code: String
+            let head: String
+        }
+
+        let prekey: Data?
+        let backups: [Backup]
+        /// Those of the calling device, by their short ids.
+        let files: [String]
+        let bytes: Int
+        let bytesMax: Int
+    }
+
+    private struct Change: Decodable {
+        let code: String
+        var parts: [String]?
+        var attachments: [String]?
+        var head: String?
+        var remove: [String]?
+        var drop: [String]?
+    }
+
+    private static let listMax = 100
+
+    /// `GET /v1/me/backup`
+    func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request)
+        try access.limits.take(.mailbox, .device(caller.name, caller.device))
+        let all: ChatBackups = try await access.registers.chatBackups(of: caller.name)
+        let own: Set<[UInt8]> = all.backups.first { $0.device == caller.device }?.files ?? []
+        let listing = Listing(
+            prekey: try await keys.keys(of: caller.name)?.recoveryCode?.prekey.map { Data($0.bytes) },
+            backups: all.backups.compactMap { backup in
+                backup.head.map { .init(device: String(backup.device), code: String(backup.code), head: "\($0)") }
+            },
+            files: own.map { Base64URL.encode($0) }.sorted(), bytes: all.bytes, bytesMax: media.limits.backupBytes)
+        return try .uncached(listing, request, context)
+    }
+
+    /// `PATCH /v1/me/backup`. The list changes before the holds, so no file is kept beyond the limit.
+    func change(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller = try await access.caller(of: request, share: .device)
+        let body = try await RequestBody.decode(Change.self, request, context)
+        let head: [FileID] = try Self.list(body.head.map { [$0] }, "head") { FileID($0) }
+        let parts: [FileID] = try Self.list(body.parts, "parts") { FileID($0) } + head
+        let files: [FileID] = try parts + Self.list(body.attachments, "attachments") { FileID($0) }
+        let removed: [[UInt8]] = try Self.list(body.remove, "remove") { Base64URL.decode($0.utf8) }
+        let dropped: [DeviceID] = try Self.list(body.drop, "drop") { DeviceID($0) }
+        guard let published = try await keys.keys(of: caller.name), published.device(caller.device) != nil else {
+            throw ResourceError.noKeys
+        }
+        guard let code = published.recoveryCode?.id, code == DeviceID(body.code) else {
+            throw ResourceError.changedMeanwhile
+        }
+        try access.limits.take(.change, .device(caller.name, caller.device), count: (files.count + removed.count) / 10)
+        let listed: [DeviceID] = published.devices.map(\.id)
+        let records: [StoredFile?] = try await files.mapSideBySide { try await find($0) }
+        let missing: [FileID] = zip(files, records).filter { $0.1 == nil }.map { $0.0 }
+        let kept: [FileID] = try await keep(records, of: files, parts: parts.count, caller, code: code, listed: listed)
+        if parts.allSatisfy(kept.contains) {
+            let after: ChatBackups = try await access.registers.updateChatBackups(of: caller.name) { all in
+                all.select(caller.device, code: code, listed: listed)
+                if let file = head.first { all.setHead(file, code: code) }
+                all.remove(removed + missing.map(\.bytes), backupsOf: dropped.filter { !listed.contains($0) })
+            }
+            let unused: [FileID] = removed.compactMap { FileID($0) }.filter { !after.contains($0) }
+            _ = try await unused.mapSideBySide { await release($0, of: caller.name) }
+        }
+        let full: [FileID] = files.filter { !kept.contains($0) && !missing.contains($0) }
+        return try .uncached(
+            ["missing": missing.map(\.description), "full": full.map(\.description)], request, context)
+    }
+
+    /// Lists and holds the files for which there is room, and returns them. The first `parts` are no attachments.
+    private func keep(
+        _ records: [StoredFile?], of files: [FileID], parts: Int, _ caller: AccountAccess.Caller, code: DeviceID,
+        listed: [DeviceID]
+    ) async throws -> [FileID] {
+        let (user, now, limits) = (caller.name, WallClock.now, media.limits)
+        var held: [(file: FileID, record: StoredFile)] = []
+        var foreignBytes: Int = 0
+        func add(to all: inout ChatBackups) {
+            (held, foreignBytes) = ([], 0)
+            all.select(caller.device, code: code, listed: listed)
+            for (index, file) in files.enumerated() {
+                guard var record = records[index] else { continue }
+                let isCounted: Bool = all.contains(file) || record.isUpload(of: user, at: now)
+                guard record.keep(inBackupOf: user, at: now),
+                    all.add(file, length: record.length, isAttachment: index >= parts, bytesMax: limits.backupBytes)
+                else { continue }
+                held.append((file, record))
+                if !isCounted { foreignBytes += record.length }
+            }
+        }
+        var trial: ChatBackups = try await access.registers.chatBackups(of: user)
+        add(to: &trial)
+        // Otherwise an account could keep any number of files, by listing one after the other.
+        if foreignBytes > 0 {
+            let id = UInt64.random(in: 1...UInt64.max)
+            let use = QuotaChange.upload(id: id, bytes: foreignBytes, limit: limits.bytesPerDay, at: now)
+            guard try await access.change(quotasOf: user, use) else { return [] }
+        }
+        try await access.registers.updateChatBackups(of: user, add)
+        return try await held.mapSideBySide { entry in
+            let result = await media.askWhenFree(.copy(entry.file, entry.record), goal: .quorum)
+            guard result.end == .reached else { throw result.error }
+            return entry.file
+        }
+    }
+
+    private func find(_ file: FileID) async throws(ResourceError) -> StoredFile? {
+        let found = await media.askWhenFree(.find(file), goal: .one)
+        if case .file(let record) = found.accepted.first?.answer.answer { return record }
+        guard found.isGone else { throw found.error }
+        return nil
+    }
+
+    /// If this fails, the owners end the hold at their next check.
+    private func release(_ file: FileID, of user: UserName) async {
+        guard case .file(var record) = await media.ask(.find(file), goal: .one).accepted.first?.answer.answer else {
+            return
+        }
+        record.release(fromBackupOf: user, at: WallClock.now)
+        _ = await media.ask(.copy(file, record), goal: .quorum)
+    }
+
+    private static func list<Value>(
+        _ texts: [String]?, _ field: String, _ read: (String) -> Value?
+    ) throws(ResourceError) -> [Value] {
+        let values: [Value] = (texts ?? []).compactMap(read)
+        guard values.count == texts?.count ?? 0, values.count <= listMax else {
+            throw .badRequest("\(field) has something that is no id, or more than \(listMax) ids")
+        }
+        return values
+    }
+}
+
+extension StoredFile {
+    fileprivate func isUpload(of user: UserName, at now: WallTime) -> Bool {
+        holds.contains { $0.account == Address(user) && !$0.isDeleted && $0.until > now }
+    }
+}

@@ -1,0 +1,104 @@
+import HTTPTypes
+import RoostCore
+import RoostRegisters
+import RoostServerCore
+import RoostTransport
+
+/// Frees the name of a deleted account. `StoredKind` gives the steps. Each can be repeated.
+struct NameRelease: Sendable {
+    let name: UserName
+    let access: AccountAccess
+
+    /// Throws unless the account is deleted.
+    func check() async throws(ResourceError) {
+        guard let account = try await access.account(named: name) else {
+            throw ResourceError(.notFound, .unknownUser, "no account has the name \(name): it is free")
+        }
+        guard account.state == .deleted else {
+            throw ResourceError(.conflict, .nameTaken, "\(name) is not deleted: run roost user delete \(name) first")
+        }
+    }
+
+    /// Frees the name. Returns how many of `everybody` had it as a contact, or had accepted or declined it.
+    func run(among everybody: [UserName]) async throws -> Int {
+        try await release(StoredKind.allCases, among: everybody)
+    }
+
+    fileprivate func release(_ kinds: [StoredKind], among everybody: [UserName]) async throws -> Int {
+        let user = Address(name)
+        var knew: Int = 0
+        for kind in kinds.sorted(by: { $0.rules.release < $1.rules.release }) {
+            switch kind.rules.release {
+            case .keep, .byOwners:
+                break
+            case .markReleased:
+                try await write(ReleaseMark(time: WallClock.now).encode(), to: user.part(kind))
+            case .makeStranger:
+                knew += try await everybody.mapSideBySide { try await makeStranger(to: $0) }.count { $0 }
+            case .endInvitations:
+                let invitations = InvitationStore(registers: access.registers)
+                try await invitations.remove(try await invitations.all(of: name.text).map { $0.id }, of: name.text)
+            case .emptyPages:
+                // A page is stored before the keys count it.
+                let pages: Int = try await KeyAccess(registers: access.registers).keys(of: name)?.pagesMax ?? 0
+                for page in 0..<min(pages + 1, Limits.chainEntriesMax / ChainPage.entryCount) {
+                    try await write([], to: user.chainPage(page))
+                }
+            case .empty:
+                try await write([], to: user.part(kind))
+            case .emptyLast:
+                try await write([], to: user)
+            }
+        }
+        return knew
+    }
+
+    private func makeStranger(to other: UserName) async throws(ResourceError) -> Bool {
+        let before: People = try await access.people(of: other)
+        var after: People = before
+        after.forget(name)
+        guard after != before else { return false }
+        try await access.change(other, PeopleChange.forget(name))
+        return true
+    }
+
+    /// The check between the read and the swap keeps a second, slower release away from the next holder's data.
+    private func write(_ value: [UInt8], to address: Address) async throws(ResourceError) {
+        let old: [UInt8] = try await access.registers.perform(.read(address)).value()
+        guard old != value else { return }
+        try await check()
+        let answer = await access.registers.carryOut(.change(address, .replace(old, with: value)))
+        _ = try answer.value { _ in .changedMeanwhile }
+    }
+}
+
+extension RegisterService {
+    /// Removes a name that another region releases from these people's contacts, and ends its invitations here.
+    public func forget(_ name: UserName, among people: [UserName]) async throws -> Int {
+        let kinds: [StoredKind] = StoredKind.allCases.filter(\.rules.release.isInEachRegion)
+        return try await NameRelease(name: name, access: AccountAccess(registers: self)).release(kinds, among: people)
+    }
+}
+
+extension AccountAccess {
+    /// When a name was last given out again; `nil` if never.
+    func releaseTime(of name: UserName) async throws(ResourceError) -> WallTime? {
+        ReleaseMark(stored: try await registers.perform(.read(Address(name).part(ReleaseMark.part))).value())?.time
+    }
+
+    /// The same for a name without an account. It needs all regions, as a sign-up does.
+    func releaseTime(ofFree name: UserName) async throws(ResourceError) -> WallTime? {
+        guard !registers.otherRegions.isEmpty else { return try await releaseTime(of: name) }
+        do {
+            let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
+                // A region that the former holder has left refuses the second read.
+                let home = HomeMark(stored: try await region.perform(.read(Address(name).part(HomeMark.part))).value())
+                guard home?.stage ?? .here == .here else { return nil }
+                return try await AccountAccess(registers: region).releaseTime(of: name)
+            }
+            return times.compactMap { $0 }.max()
+        } catch {
+            throw error as? ResourceError ?? .internalError
+        }
+    }
+}

@@ -1,0 +1,60 @@
+import HTTPTypes
+import RoostCore
+import RoostFiles
+import RoostMedia
+import RoostRegisters
+import RoostTransport
+
+extension RegisterService {
+    func chatBackups(of user: UserName) async throws(ResourceError) -> ChatBackups {
+        let value: [UInt8] = try await perform(.read(ChatBackups.address(of: user))).value()
+        do {
+            return try ChatBackups(stored: value)
+        } catch {
+            throw .internalError
+        }
+    }
+
+    /// `change` runs again after a conflict.
+    @discardableResult
+    func updateChatBackups(of user: UserName, _ change: (inout ChatBackups) -> Void) async throws -> ChatBackups {
+        let value: [UInt8] = try await update(ChatBackups.address(of: user)) { stored in
+            var backups = try ChatBackups(stored: stored)
+            change(&backups)
+            return backups.encode()
+        }
+        return try ChatBackups(stored: value)
+    }
+
+    /// Throws if a device has set the password lately. Its thief must not be able to end the owner's way back.
+    func allowEndingRecoveryCode(of user: UserName) async throws(ResourceError) {
+        let (end, now) = (try await chatBackups(of: user).protectedUntil, ExpiryClock.now)
+        guard now < end else { return }
+        throw ResourceError(
+            .forbidden, .codeProtected,
+            "the password was set without the old one, so the recovery code stays for "
+                + "\((end.seconds - now.seconds) / 3600 + 1) more hours: wait, or set the password with the code")
+    }
+
+    /// The record of a file with the due holds of backups renewed or ended. A list that cannot be read changes nothing.
+    public func checkingBackups(_ record: StoredFile, of file: FileID, at now: WallTime) async -> StoredFile {
+        var record = record
+        for user in record.backupsToCheck(at: now) {
+            do throws(ResourceError) {
+                if try await chatBackups(of: user).contains(file) {
+                    record.keep(inBackupOf: user, at: now)
+                } else {
+                    record.release(fromBackupOf: user, at: now)
+                }
+            } catch {
+                continue  // The next round asks again.
+            }
+        }
+        return record
+    }
+}
+
+extension PublishedKeys {
+    /// The account's recovery code.
+    var recoveryCode: Device? { devices.first { $0.id.isRecoveryCode } }
+}

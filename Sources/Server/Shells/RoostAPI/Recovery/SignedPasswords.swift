@@ -1,0 +1,66 @@
+import Foundation
+import HTTPTypes
+import Hummingbird
+import RoostCore
+import RoostMedia
+import RoostRegisters
+import RoostTransport
+
+/// `POST /v1/recovery`: the recovery code or a linked device sets a new password with its signature.
+struct SignedPasswords: Sendable {
+    let access: AccountAccess
+    let keys: KeyAccess
+    let passwords: PasswordCheck
+
+    private struct Change: Decodable {
+        let name: String
+        let device: String
+        /// Without them, the answer is the challenge.
+        var password: String?
+        var signature: Data?
+    }
+
+    /// The time that the owner of a stolen device has to use the code.
+    private static let protection = TimeSpan.days(3)
+
+    func set(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let body = try await RequestBody.decode(Change.self, request, context)
+        guard let name = UserName(body.name), let id = DeviceID(body.device) else {
+            throw ResourceError.wrongCredentials
+        }
+        let client: LimitKey = .address(context.clientAddress.limitKey)
+        let published: PublishedKeys? = try await keys.keys(of: name)
+        guard let signer = published?.device(id), let account = try await access.account(named: name), account.isPerson
+        else {
+            try access.limits.take(.login, .login(name, from: context.clientAddress.limitKey))
+            throw ResourceError.wrongCredentials
+        }
+        try access.limits.take(.login, .knownDevice(name, id, from: context.clientAddress.limitKey))
+        if !id.isRecoveryCode {
+            // A device that was logged out can still be in the chain.
+            let caller = try await access.caller(of: request, share: .device)
+            guard caller.name == name, caller.device == id else { throw ResourceError.wrongCredentials }
+        }
+        // Somebody whom the provider no longer admits must not get in by a password.
+        if let signOn = passwords.signOn, signOn.settings.isOnlyLogin || account.password.isUnset {
+            throw ResourceError.passwordsOff
+        }
+        // It changes with the password, so a signature works once.
+        let challenge: [UInt8] = SHA256.hash(Array("Roost 1 password challenge".utf8) + account.password.salt)
+        guard let text = body.password, let signature = body.signature else {
+            return try .uncached(["challenge": Data(challenge)], request, context)
+        }
+        let signed: [UInt8] = challenge + Array(text.utf8)
+        guard Ed25519.isSignature(Array(signature), by: signer.signingKey, label: "Roost 1 password", signed) else {
+            throw ResourceError.wrongCredentials
+        }
+        guard account.state == .active else { throw ResourceError.accountDisabled }
+        let record = try await passwords.record(of: try Password(new: text), client: client)
+        if published?.recoveryCode != nil {
+            let end: WallTime = id.isRecoveryCode ? 0 : WallClock.now + SignedPasswords.protection
+            try await access.registers.updateChatBackups(of: name) { $0.protectedUntil = end }
+        }
+        try await access.change(name, .setPassword(from: account.password, to: record, keepingOnly: nil))
+        return Response(status: .noContent)
+    }
+}

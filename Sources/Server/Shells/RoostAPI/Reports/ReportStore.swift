@@ -1,0 +1,65 @@
+import Foundation
+import HTTPTypes
+import RoostCore
+import RoostRegisters
+import RoostTransport
+
+/// The open reports of the cluster. All reports of one person are in the same register, which so can count them.
+public struct ReportStore: Sendable {
+    private struct Shelf: ClusterRecord {
+        static let kind: StoredKind = .reports
+        var reports: [MessageReport]
+    }
+
+    /// Part of the stored format.
+    private static let shelves: UInt64 = 64
+    private static let shelfBytesMax = 72 * 1024
+    private static let reportsPerPersonMax = 5
+
+    private let registers: any RegisterService
+
+    /// Creates a store on the cluster's registers.
+    public init(registers: any RegisterService) {
+        self.registers = registers
+    }
+
+    /// Stores a report. Returns `false` if it was there before.
+    func add(_ report: MessageReport) async throws -> Bool {
+        var isNew = false
+        try await registers.update(Shelf.self, key: Self.key(of: report)) { shelf in
+            let reports: [MessageReport] = shelf?.reports ?? []
+            guard !reports.contains(report) else { return }
+            guard reports.count(where: { $0.reporter == report.reporter }) < Self.reportsPerPersonMax else {
+                throw Self.refusal("you have \(Self.reportsPerPersonMax) open reports")
+            }
+            shelf = Shelf(reports: reports + [report])
+            guard try JSONEncoder().encode(shelf).count <= Self.shelfBytesMax else {
+                throw Self.refusal("this server has too many open reports")
+            }
+            isNew = true
+        }
+        return isNew
+    }
+
+    /// All open reports, oldest first.
+    public func all() async throws -> [MessageReport] {
+        var reports: [MessageReport] = []
+        for key in 0..<Self.shelves { reports += try await registers.record(Shelf.self, key: "\(key)")?.reports ?? [] }
+        return reports.sorted { ($0.reportedAtMs, $0.id) < ($1.reportedAtMs, $1.id) }
+    }
+
+    /// Deletes reports.
+    public func close(_ reports: [MessageReport]) async throws {
+        for (key, closed) in Dictionary(grouping: reports, by: Self.key) {
+            try await registers.update(Shelf.self, key: key) { shelf in
+                shelf?.reports.removeAll { closed.contains($0) }
+            }
+        }
+    }
+
+    private static func key(of report: MessageReport) -> String { "\(SHA256.hash64(of: report.reporter) % shelves)" }
+
+    private static func refusal(_ cause: String) -> ResourceError {
+        ResourceError(.tooManyRequests, .tooManyReports, "\(cause): try again when the operators have handled them")
+    }
+}

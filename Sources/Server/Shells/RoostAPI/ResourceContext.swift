@@ -1,0 +1,38 @@
+import Hummingbird
+import NIOCore
+import RoostCore
+import RoostTransport
+
+/// The request context for hummingbird.
+public struct ResourceContext: RequestContext {
+    /// hummingbird's own part of the context.
+    public var coreContext: CoreRequestContextStorage
+
+    /// The longest accepted body, in bytes.
+    public var maxUploadSize: Int { Limits.httpBodyBytesMax }
+
+    /// The client's IP address.
+    public var clientAddress: IPAddress
+
+    /// The client's connection.
+    let channel: any Channel
+
+    /// The address of this machine at which the request arrived.
+    public let localAddress: IPAddress
+
+    /// A path parameter with `%XX` decoded; empty when it is not ASCII, because no resource has such a name.
+    public func pathPart(_ name: String) -> String {
+        guard let part = parameters.get(name), let bytes = RequestTarget.decoded(part.utf8),
+            bytes.allSatisfy({ $0 < 0x80 })
+        else { return "" }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+
+    /// Called by hummingbird for each request.
+    public init(source: ApplicationRequestContextSource) {
+        coreContext = CoreRequestContextStorage(source: source)
+        channel = source.channel
+        clientAddress = IPAddress(of: source.channel.remoteAddress)
+        localAddress = IPAddress(of: source.channel.localAddress)
+    }
+}

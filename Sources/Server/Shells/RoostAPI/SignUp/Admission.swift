@@ -1,0 +1,166 @@
+import Foundation
+import RoostCore
+import RoostRegisters
+import RoostTransport
+
+/// Decides who gets an account, and creates it. Every new account passes here.
+public struct Admission: Sendable {
+    /// What an invitation has brought about.
+    struct Welcome: Sendable {
+        var inviter: String?
+        /// The names of the invitation's groups that did not take the person in.
+        var groupsNotJoined: [String] = []
+    }
+
+    let access: AccountAccess
+    let groups: GroupAccess
+    let random: any PasswordService
+    let publicURL: String
+    let takesPasswords: Bool
+    private let defaultMode: SignUpMode
+    private let claims: ClaimQueue
+    private let joins: JoinQueue
+    /// Runs after an account was created.
+    public var onCreated: @Sendable (UserName) async -> Void = { _ in }
+    /// Whether the nodes have memory for another account.
+    public var hasRoom: @Sendable () async -> Bool = { true }
+    /// Whether a free name may have belonged to an account that is lost. Only operators give out such a name.
+    public var isLost: @Sendable (UserName) async -> Bool = { _ in false }
+    /// Whether an open loss of this region may have undone changes.
+    public var hasOpenLoss: @Sendable () async -> Bool = { false }
+
+    var registers: any RegisterService { access.registers }
+
+    /// Creates the service. `defaultMode` holds while the cluster has stored none. Links begin with `publicURL`.
+    public init(
+        registers: any RegisterService, passwords: any PasswordService, limits: RequestLimits,
+        defaultMode: SignUpMode = .open, takesPasswords: Bool = true, publicURL: String = "",
+        groupMembersMax: Int = Limits.groupMembersMax
+    ) {
+        access = AccountAccess(registers: registers, limits: limits)
+        groups = GroupAccess(accounts: access, passwords: passwords, membersMax: groupMembersMax)
+        random = passwords
+        claims = ClaimQueue(registers: registers)
+        joins = JoinQueue(groups: groups)
+        self.defaultMode = defaultMode
+        self.takesPasswords = takesPasswords
+        self.publicURL = publicURL
+    }
+
+    // MARK: Who may join
+
+    /// The rules in force. They are read each time, so a node that cannot read them admits nobody.
+    func policy() async throws(ResourceError) -> (mode: SignUpMode, usersInvite: Bool) {
+        let stored: SignUpPolicy? = try await registers.record(SignUpPolicy.self)
+        return (stored?.mode ?? defaultMode, stored?.usersInvite ?? false)
+    }
+
+    /// Throws unless a person with this code may sign up now. Changes nothing. With a `name`, a place counts as free if
+    /// an unfinished request for that name holds it.
+    @discardableResult
+    func check(
+        invitation code: String?, for name: UserName? = nil
+    ) async throws(ResourceError) -> InvitationStore.Listed? {
+        let (mode, usersInvite) = try await policy()
+        guard mode != .closed else { throw .signUpClosed }
+        guard let code, !code.isEmpty else {
+            guard mode == .open else { throw .invitationNeeded }
+            return nil
+        }
+        guard let secret = LinkSecret(LinkSecret.code(in: code)),
+            let invitation = try await registers.holder(of: Invitation.self, key: secret.id)
+                .record(Invitation.self, key: secret.id),
+            invitation.secretHash == secret.hash
+        else { throw .badInvitation }
+        guard WallClock.now.milliseconds < invitation.expiresAtMs else { throw .invitationExpired }
+        if invitation.inviter != nil {
+            guard usersInvite, try await inviter(of: invitation)?.state == .active else { throw .badInvitation }
+        }
+        if invitation.used >= invitation.uses {
+            guard let name, invitation.hasRoom(for: try await claim(for: name, in: invitation)) else {
+                throw .invitationUsedUp
+            }
+        }
+        return (secret.id, invitation)
+    }
+
+    func inviter(of invitation: Invitation) async throws(ResourceError) -> Account? {
+        guard let name = invitation.inviter.flatMap({ UserName($0) }) else { return nil }
+        return try await access.account(named: name)
+    }
+
+    private func claim(for name: UserName, in invitation: Invitation) async throws(ResourceError) -> Invitation.Claim {
+        invitation.claim(
+            for: name, releasedAt: try await access.releaseTime(ofFree: name), attempt: random.randomBytes(8))
+    }
+
+    // MARK: Creating accounts
+
+    /// Creates an account if the mode or the invitation allows it. `make` may be costly: it runs after the checks.
+    @discardableResult
+    func signUp(
+        _ name: UserName, invitation code: String?, from address: IPAddress,
+        _ make: () async throws(ResourceError) -> Account
+    ) async throws(ResourceError) -> Welcome {
+        // First, so that a stranger neither learns which names exist nor uses up the limit of a shared address.
+        let found = try await check(invitation: code, for: name)
+        // It runs once the name was found free: that read may be what finds the loss.
+        func makeUnlessLost() async throws(ResourceError) -> Account {
+            guard await !isLost(name) else { throw .nameLost }
+            return try await make()
+        }
+        return try await access.limits.counting(.account, .address(address.limitKey)) {
+            () async throws(ResourceError) -> Welcome in
+            guard let (id, invitation) = found else {
+                try await create(name, makeUnlessLost)
+                return Welcome()
+            }
+            try await store(try await prepare(name, makeUnlessLost), with: invitation, id: id)
+            return Welcome(inviter: invitation.inviter, groupsNotJoined: await joins.enter(invitation.doors, as: name))
+        }
+    }
+
+    /// Creates an account, whatever the mode is.
+    func create(_ name: UserName, _ make: () async throws(ResourceError) -> Account) async throws(ResourceError) {
+        try await store(try await prepare(name, make))
+    }
+
+    private func prepare(
+        _ name: UserName, _ make: () async throws(ResourceError) -> Account
+    ) async throws(ResourceError) -> Account {
+        guard try await access.account(named: name) == nil else { throw .nameTaken }
+        guard await hasRoom() else { throw .serverFull }
+        return try await make()
+    }
+
+    private func store(_ account: Account, with invitation: Invitation, id: String) async throws(ResourceError) {
+        let claim = try await claim(for: account.name, in: invitation)
+        guard let claimed = try await claims.set(claim, isWanted: true, in: id).get() else { throw .badInvitation }
+        guard claimed.claims.contains(claim) else { throw .invitationUsedUp }
+        do throws(ResourceError) {
+            try await store(account)
+        } catch {
+            // After any other error the account may exist, so the place stays with its name.
+            if error == .nameTaken { _ = await claims.set(claim, isWanted: false, in: id) }
+            throw error
+        }
+    }
+
+    private func store(_ account: Account) async throws(ResourceError) {
+        let released: WallTime? =
+            registers.otherRegions.isEmpty ? nil : try await access.releaseTime(ofFree: account.name)
+        do throws(ResourceError) {
+            try await access.change(account.name, .create(account))
+        } catch {
+            // A retried register round can meet its own first attempt. The salt tells whether the account is ours.
+            guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
+            else { throw error }
+        }
+        if let released {
+            // The former holder may have lived in another region.
+            let mark: Address = Address(account.name).part(ReleaseMark.part)
+            _ = await registers.carryOut(.change(mark, .replace([], with: ReleaseMark(time: released).encode())))
+        }
+        await onCreated(account.name)
+    }
+}

@@ -1,0 +1,100 @@
+import Foundation
+import HTTPTypes
+import Hummingbird
+import RoostCore
+import RoostTransport
+
+/// `/v1/invitations` and `/admin/v1/invitations`: making, listing and revoking invitations.
+struct InvitationResources: Sendable {
+    let admission: Admission
+    /// Whether the admin port serves them.
+    let isForOperators: Bool
+
+    private struct Terms: Decodable {
+        var uses: Int?
+        var lifetimeS: Int?
+        var groups: [String]?
+        var from: String?
+    }
+
+    private static let groupsMax = 10
+    private static let daysDefault = 7
+
+    private var usesMax: Int { isForOperators ? Invitation.usesMax : 100 }
+    private var daysMax: Int { isForOperators ? 365 : 30 }
+    private var store: InvitationStore { InvitationStore(registers: admission.registers) }
+
+    /// The user who asks; `nil` for an operator.
+    private func caller(of request: Request) async throws(ResourceError) -> UserName? {
+        isForOperators ? nil : try await admission.access.caller(of: request).name
+    }
+
+    /// `POST /v1/invitations`
+    func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let user: UserName? = try await caller(of: request)
+        let terms = try await RequestBody.decode(Terms.self, request, context, empty: Terms())
+        let (mode, usersInvite) = try await admission.policy()
+        if let user {
+            guard usersInvite, mode != .closed else { throw ResourceError.invitationsOff }
+            // Like a group, each invitation leaves a register behind.
+            try admission.access.limits.take(.group, .account(user))
+        } else if mode == .closed {
+            throw ResourceError(
+                .forbidden, .signUpClosed, "sign-up is closed, so no invitation works: run roost sign-up invitation")
+        }
+        let secret = LinkSecret(random: admission.random)
+        let invitation: Invitation = try await invitation(terms, secret, by: user)
+        try await store.add(invitation, id: secret.id)
+        var answer = InvitationAnswer(invitation, id: secret.id)
+        answer.code = secret.text
+        answer.link = "\(admission.publicURL)/#invite=\(secret.text)"
+        return try .uncached(answer, status: .created, request, context)
+    }
+
+    private func invitation(
+        _ terms: Terms, _ secret: LinkSecret, by user: UserName?
+    ) async throws(ResourceError) -> Invitation {
+        let uses: Int = terms.uses ?? 1
+        guard (1...usesMax).contains(uses) else { throw .badRequest("an invitation is for 1 to \(usesMax) people") }
+        let end = try LinkSecret.end(after: terms.lifetimeS, daysDefault: Self.daysDefault, daysMax: daysMax)
+        guard let from = DisplayName(isForOperators ? terms.from ?? "" : "") else { throw .badDisplayName }
+        let groups: [String] = terms.groups ?? []
+        guard groups.count <= Self.groupsMax else {
+            throw .badRequest("an invitation has at most \(Self.groupsMax) groups")
+        }
+        var doors: [Invitation.Door] = []
+        for text in groups {
+            guard let address = Address(text), address.kind == .group else {
+                throw .badRequest("a group's address is ~ and 16 hexadecimal digits")
+            }
+            let door = try await admission.groups.door(to: address, for: user)
+            if !doors.contains(door) { doors.append(door) }
+        }
+        return Invitation(
+            secretHash: secret.hash, salt: Data(admission.random.randomBytes(16)), inviter: user?.text,
+            from: from.isEmpty ? nil : from.text, uses: uses, expiresAtMs: end, doors: doors)
+    }
+
+    /// `GET /v1/invitations`
+    func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let user: UserName? = try await caller(of: request)
+        if let user { try admission.access.limits.take(.mailbox, .account(user)) }
+        let all = isForOperators ? try await store.all() : try await store.allInRegions(of: user?.text)
+        let now: UInt64 = WallClock.now.milliseconds
+        let shown = all.filter { now < $0.invitation.expiresAtMs }.map { InvitationAnswer($0.invitation, id: $0.id) }
+        return try .uncached(InvitationAnswer.List(invitations: shown), request, context)
+    }
+
+    /// `DELETE /v1/invitations/{id}`
+    func revoke(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let user: UserName? = try await caller(of: request)
+        let id: String = context.pathPart("id")
+        let store = InvitationStore(registers: try await admission.registers.holder(of: Invitation.self, key: id))
+        guard let invitation = try await store.registers.record(Invitation.self, key: id),
+            isForOperators || invitation.inviter == user?.text
+        else { throw ResourceError.unknownInvitation }
+        try await store.remove([id], of: invitation.inviter)
+        guard isForOperators else { return Response(status: .noContent) }
+        return try .uncached(InvitationAnswer(invitation, id: id), request, context)
+    }
+}
