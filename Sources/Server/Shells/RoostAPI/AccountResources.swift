@@ -7,7 +7,7 @@ import RoostTransport
 import RoostTyping
 
 /// `/v1/users` and `/v1/sessions`: accounts and their logged-in devices.
-struct AccountResources: Sendable {
+struct AccountResources: ClientFeature {
     let access: AccountAccess
     let passwords: PasswordCheck
     let linked: LinkedDevices
@@ -57,6 +57,13 @@ struct AccountResources: Sendable {
     }
 
     // MARK: Accounts
+
+    var routes: [Route] {
+        [
+            Route("/v1/users", [(.post, createUser)]),
+            Route("/v1/sessions", [(.post, createSession), (.delete, deleteSession)]),
+        ]
+    }
 
     /// `POST /v1/users`
     func createUser(_ request: Request, _ context: ResourceContext) async throws -> Response {

@@ -4,8 +4,17 @@ import RoostTransport
 
 /// `/livez` and `/readyz` on connections that have requested another resource before. The port answers all others
 /// itself.
-struct HealthResources: Sendable {
-    let health: any HealthService
+package struct HealthResources: ClientFeature {
+    private let health: any HealthService
+
+    package init(_ health: any HealthService) { self.health = health }
+
+    package var routes: [Route] {
+        [
+            Route("/livez", [(.get, check)]),
+            Route("/readyz", [(.get, check)]),
+        ]
+    }
 
     func check(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let query: Substring = Substring(request.uri.query ?? "")

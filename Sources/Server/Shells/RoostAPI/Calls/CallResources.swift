@@ -18,7 +18,7 @@ public struct RelayLogin: Encodable, Sendable {
 }
 
 /// `GET /v1/calls/relay`. It is all that nodes do for calls: the signals are encrypted messages.
-public struct CallResources: Sendable {
+public struct CallResources: ClientFeature {
     /// Makes a user's login, which ends at a time in seconds since 1970; `nil` without a relay.
     public typealias Logins = @Sendable (UserName, _ end: Int) -> RelayLogin?
 
@@ -39,10 +39,7 @@ public struct CallResources: Sendable {
         self.logins = logins
     }
 
-    /// Adds it to the router of the client port.
-    public func add(to router: Router<ResourceContext>) {
-        ResourceRouter.add("/v1/calls/relay", [(.get, read)], to: router)
-    }
+    package var routes: [Route] { [Route("/v1/calls/relay", [(.get, read)])] }
 
     private func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)

@@ -3,7 +3,7 @@ import Hummingbird
 import RoostCore
 
 /// `/v1/groups/{group}/members`, `/admins`, `/link` and `/join`: a group's members and admins, and links to join it.
-struct GroupMemberResources: Sendable {
+struct GroupMemberResources: ClientFeature {
     let access: GroupAccess
 
     struct NewMembers: Decodable {
@@ -22,6 +22,17 @@ struct GroupMemberResources: Sendable {
 
     struct Entrance: Decodable {
         let secret: String
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/groups/:group/members", [(.post, add)]),
+            Route("/v1/groups/:group/members/:name", [(.put, addOne), (.delete, remove)]),
+            Route("/v1/groups/:group/invitations/:name", [(.delete, withdraw)]),
+            Route("/v1/groups/:group/admins/:name", [(.put, promote), (.delete, demote)]),
+            Route("/v1/groups/:group/link", [(.post, makeLink), (.delete, revokeLink)]),
+            Route("/v1/groups/:group/join", [(.post, join)]),
+        ]
     }
 
     /// `POST /v1/groups/{group}/members`

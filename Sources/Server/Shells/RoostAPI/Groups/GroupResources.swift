@@ -6,7 +6,7 @@ import RoostServerCore
 import RoostTransport
 
 /// `/v1/groups`: the caller's groups, and changes to a group as a whole.
-struct GroupResources: Sendable {
+struct GroupResources: ClientFeature {
     let access: GroupAccess
     let limits: RequestLimits
     let avatars: AvatarKeeping
@@ -30,6 +30,16 @@ struct GroupResources: Sendable {
     /// A list entry that the group does not confirm is removed after this time: the group's list may be about to be
     /// written.
     private static let pendingTimeMax = TimeSpan.seconds(3600)
+
+    var routes: [Route] {
+        [
+            Route("/v1/groups", [(.post, create), (.get, list)]),
+            Route("/v1/groups/:group", [(.get, show), (.patch, edit)]),
+            Route("/v1/groups/:group/dissolve", [(.post, dissolve)]),
+            Route("/v1/groups/:group/hand-over", [(.post, handOver)]),
+            Route("/v1/groups/:group/preview", [(.post, preview)]),
+        ]
+    }
 
     /// `POST /v1/groups`
     func create(_ request: Request, _ context: ResourceContext) async throws -> Response {

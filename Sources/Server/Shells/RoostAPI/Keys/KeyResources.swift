@@ -6,7 +6,7 @@ import RoostRegisters
 import RoostTransport
 
 /// `/v1/users/{name}/keys` and `/v1/me/keys`: the signed list of a user's devices, and their prekeys.
-struct KeyResources: Sendable {
+struct KeyResources: ClientFeature {
     let access: AccountAccess
     let keys: KeyAccess
     let passwords: PasswordCheck
@@ -55,6 +55,16 @@ struct KeyResources: Sendable {
     private static let entriesPerChange = 4
 
     // MARK: Reading
+
+    var routes: [Route] {
+        [
+            Route("/v1/users/:name/keys", [(.get, read)]),
+            Route("/v1/keys", [(.post, readMany)]),
+            Route("/v1/me/keys/:n", [(.put, append)]),
+            Route("/v1/me/identity", [(.post, restart)]),
+            Route("/v1/me/prekey", [(.put, putPrekey)]),
+        ]
+    }
 
     /// `GET /v1/users/{name}/keys`
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {

@@ -6,7 +6,7 @@ import RoostRegisters
 import RoostTransport
 
 /// `/v1/me/link`: a new device asks to be added to the device chain, and an old one answers.
-struct LinkResources: Sendable {
+struct LinkResources: ClientFeature {
     let access: AccountAccess
     let keys: KeyAccess
     let limits: RequestLimits
@@ -26,6 +26,8 @@ struct LinkResources: Sendable {
         var device: String?
         var answer: Data?
     }
+
+    var routes: [Route] { [Route("/v1/me/link", [(.get, read), (.put, put)])] }
 
     /// `GET /v1/me/link`
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {

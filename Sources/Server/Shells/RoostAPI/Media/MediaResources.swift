@@ -8,7 +8,7 @@ import RoostRing
 import RoostTransport
 
 /// `/v1/media/{id}`: reads and deletes files, and makes links to them.
-struct MediaResources: Sendable {
+struct MediaResources: ClientFeature {
     let access: AccountAccess
     let media: any MediaService
     let transfers: TransferShares
@@ -19,6 +19,14 @@ struct MediaResources: Sendable {
 
     struct LinkAnswer: ResponseEncodable {
         let path: String
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/media", [(.get, limits)], isOverridable: true),
+            Route("/v1/media/:id", [(.get, read), (.delete, delete)]),
+            Route("/v1/media/:id/link", [(.post, link)]),
+        ]
     }
 
     /// `GET /v1/media/{id}`, with a token or by a link.

@@ -11,7 +11,7 @@ import RoostTransport
 /// `/v1/media` and `/v1/media/uploads/{upload}`: uploads by the TUS protocol.
 ///
 /// Any node takes any part of an upload, because all state is with the owners of the file.
-struct UploadResources: Sendable {
+struct UploadResources: ClientFeature {
     static let path = "/v1/media/uploads/"
 
     /// Bytes of a slow client are passed on after this time, so that little is lost if the node stops.
@@ -20,6 +20,14 @@ struct UploadResources: Sendable {
     let access: AccountAccess
     let media: any MediaService
     let transfers: TransferShares
+
+    var routes: [Route] {
+        [
+            Route("/v1/media", [(.post, create), (.options, describe)], isOverridable: true),
+            Route(
+                "/v1/media/uploads/:upload", [(.head, status), (.patch, append), (.delete, end)], isOverridable: true),
+        ]
+    }
 
     /// `OPTIONS /v1/media`
     func describe(_ request: Request, _ context: ResourceContext) async throws -> Response {

@@ -5,7 +5,7 @@ import RoostRegisters
 import RoostTransport
 
 /// `/v1/devices`: the devices of the caller.
-struct DeviceResources: Sendable {
+struct DeviceResources: ClientFeature {
     let access: AccountAccess
     let linked: LinkedDevices
 
@@ -15,6 +15,13 @@ struct DeviceResources: Sendable {
 
     struct NewName: Decodable {
         let name: String
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/devices", [(.get, list)]),
+            Route("/v1/devices/:device", [(.patch, rename), (.delete, remove)]),
+        ]
     }
 
     /// `GET /v1/devices`

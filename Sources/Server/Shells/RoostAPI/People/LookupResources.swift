@@ -6,7 +6,7 @@ import RoostTransport
 import RoostTyping
 
 /// `GET /v1/users…`: finds one person by the full name, e-mail address or telephone number. There is no listing.
-struct LookupResources: Sendable {
+struct LookupResources: ClientFeature {
     let access: AccountAccess
     let limits: RequestLimits
 
@@ -22,6 +22,13 @@ struct LookupResources: Sendable {
             displayName = account.profile.displayName.text
             avatar = account.profile.avatar.text
         }
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/users", [(.get, byHandle)]),
+            Route("/v1/users/:name", [(.get, byName)]),
+        ]
     }
 
     /// `GET /v1/users/{name}`

@@ -5,7 +5,7 @@ import RoostMessages
 import RoostTransport
 
 /// `/v1/unread` and `/v1/messages/{id}`: a user's unread messages, and the delivery status of its sent ones.
-struct MailboxResources: Sendable {
+struct MailboxResources: ClientFeature {
     let access: AccountAccess
     let groups: GroupAccess
     let mailboxes: any MailboxService
@@ -46,6 +46,14 @@ struct MailboxResources: Sendable {
         let id: String
         let to: String
         let readers: [Reader]
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/unread", [(.get, unread)]),
+            Route("/v1/messages/:id", [(.get, message)]),
+            Route("/v1/conversations/:name", [(.delete, erase)]),
+        ]
     }
 
     /// `GET /v1/unread`

@@ -7,7 +7,7 @@ import RoostServerCore
 import RoostTransport
 
 /// `/v1/contacts` and `/v1/blocks`: the caller's contacts and block list.
-struct PeopleResources: Sendable {
+struct PeopleResources: ClientFeature {
     let access: AccountAccess
     let mailboxes: any MailboxService
     let limits: RequestLimits
@@ -18,6 +18,15 @@ struct PeopleResources: Sendable {
 
     struct Blocked: ResponseEncodable {
         let blocked: [String]
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/contacts", [(.get, contacts)]),
+            Route("/v1/contacts/:name", [(.put, addContact), (.delete, removeContact)]),
+            Route("/v1/blocks", [(.get, blocked)]),
+            Route("/v1/blocks/:name", [(.put, block), (.delete, unblock)]),
+        ]
     }
 
     /// `GET /v1/contacts`

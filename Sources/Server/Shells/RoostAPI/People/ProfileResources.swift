@@ -6,7 +6,7 @@ import RoostTransport
 import RoostTyping
 
 /// `/v1/me`: the caller's own profile, and the deletion of its account.
-struct ProfileResources: Sendable {
+struct ProfileResources: ClientFeature {
     let access: AccountAccess
     let passwords: PasswordCheck
     let limits: RequestLimits
@@ -70,6 +70,15 @@ struct ProfileResources: Sendable {
     struct NewHandle: Decodable {
         var email: String?
         var mobile: String?
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/me", [(.get, read), (.patch, edit), (.delete, delete)]),
+            Route("/v1/me/email", [(.put, putEmail), (.delete, dropEmail)]),
+            Route("/v1/me/mobile", [(.put, putMobile), (.delete, dropMobile)]),
+            Route("/v1/me/password", [(.put, putPassword)]),
+        ]
     }
 
     /// `GET /v1/me`

@@ -9,7 +9,7 @@ import RoostServerCore
 import RoostTransport
 
 /// `/v1/requests`: people who want to write to the caller, or to add it to a group, and must ask first.
-struct RequestResources: Sendable {
+struct RequestResources: ClientFeature {
     let access: AccountAccess
     let groups: GroupAccess
     let mailboxes: any MailboxService
@@ -38,6 +38,13 @@ struct RequestResources: Sendable {
         let name: String
         let from: String
         let sentAtMs: String
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/requests", [(.get, list)]),
+            Route("/v1/requests/:from", [(.get, show), (.put, accept), (.delete, decline)]),
+        ]
     }
 
     /// `GET /v1/requests`

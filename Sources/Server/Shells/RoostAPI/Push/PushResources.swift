@@ -6,7 +6,7 @@ import RoostRegisters
 import RoostTransport
 
 /// `/v1/push/key` and `/v1/devices/{device}/push`: subscriptions to push notifications.
-struct PushResources: Sendable {
+struct PushResources: ClientFeature {
     let access: AccountAccess
     let linked: LinkedDevices
     let provider: any PushProvider
@@ -37,6 +37,13 @@ struct PushResources: Sendable {
         let webPush: Web?
         let apns: Native?
         let fcm: Native?
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/push/key", [(.get, key)]),
+            Route("/v1/devices/:device/push", [(.get, read), (.put, put), (.delete, remove)]),
+        ]
     }
 
     /// `GET /v1/push/key`

@@ -9,7 +9,7 @@ import RoostRing
 import RoostTransport
 
 /// `/v1/me/backup`: the files that the nodes keep for the encrypted backups of an account's devices.
-struct ChatBackupResources: Sendable {
+struct ChatBackupResources: ClientFeature {
     let access: AccountAccess
     let keys: KeyAccess
     let media: any MediaService
@@ -39,6 +39,8 @@ struct ChatBackupResources: Sendable {
     }
 
     private static let listMax = 100
+
+    var routes: [Route] { [Route("/v1/me/backup", [(.get, read), (.patch, change)])] }
 
     /// `GET /v1/me/backup`
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {

@@ -6,7 +6,7 @@ import RoostRegisters
 import RoostTransport
 
 /// Links with which a person chooses a new password. A code is the user's name, a dot and a ``LinkSecret``.
-struct PasswordResets: Sendable {
+struct PasswordResets: ClientFeature {
     let accounts: AccountResources
 
     /// An account's latest link. Its key is the user's name.
@@ -43,6 +43,8 @@ struct PasswordResets: Sendable {
         .forbidden, .badResetLink, "this link is incomplete, used or expired: ask the operator for a new one")
 
     private var access: AccountAccess { accounts.access }
+
+    var routes: [Route] { [Route("/v1/password-reset", [(.post, use)])] }
 
     /// `POST /admin/v1/users/{name}/reset`
     func create(_ request: Request, _ context: ResourceContext) async throws -> Response {

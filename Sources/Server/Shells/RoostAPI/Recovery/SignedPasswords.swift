@@ -7,7 +7,7 @@ import RoostRegisters
 import RoostTransport
 
 /// `POST /v1/recovery`: the recovery code or a linked device sets a new password with its signature.
-struct SignedPasswords: Sendable {
+struct SignedPasswords: ClientFeature {
     let access: AccountAccess
     let keys: KeyAccess
     let passwords: PasswordCheck
@@ -22,6 +22,8 @@ struct SignedPasswords: Sendable {
 
     /// The time that the owner of a stolen device has to use the code.
     private static let protection = TimeSpan.days(3)
+
+    var routes: [Route] { [Route("/v1/recovery", [(.post, set)])] }
 
     func set(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let body = try await RequestBody.decode(Change.self, request, context)

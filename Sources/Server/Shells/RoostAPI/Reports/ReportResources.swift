@@ -4,7 +4,7 @@ import RoostCore
 import RoostTransport
 
 /// `POST /v1/reports`: a person shows a message to the operators.
-public struct ReportResources: Sendable {
+public struct ReportResources: ClientFeature {
     private struct Receipt: ResponseEncodable {
         let id: String
     }
@@ -20,10 +20,7 @@ public struct ReportResources: Sendable {
         self.onReport = onReport
     }
 
-    /// Adds the resource to the router of the client port.
-    public func add(to router: Router<ResourceContext>) {
-        ResourceRouter.add("/v1/reports", [(.post, create)], to: router)
-    }
+    package var routes: [Route] { [Route("/v1/reports", [(.post, create)])] }
 
     private func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let reporter: UserName = try await access.caller(of: request).name

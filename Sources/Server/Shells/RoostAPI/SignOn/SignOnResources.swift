@@ -5,7 +5,7 @@ import RoostCore
 import RoostTransport
 
 /// `/v1/sso` and `/v1/me/sso`: a login at the provider becomes a ticket, and a ticket gets an account.
-struct SignOnResources: Sendable {
+struct SignOnResources: ClientFeature {
     /// Longer than the creation of an account can take.
     private static let creationSeconds = 60
 
@@ -57,13 +57,15 @@ struct SignOnResources: Sendable {
         self.admission = admission
     }
 
-    func add(to router: Router<ResourceContext>) {
-        ResourceRouter.add("/v1/sso", [(.get, describe)], to: router)
-        ResourceRouter.add("/v1/sso/start", [(.post, start)], to: router)
-        ResourceRouter.add(RouterPath(SignOn.returnPath), [(.get, passToPage)], to: router)
-        ResourceRouter.add("/v1/sso/finish", [(.post, finish)], to: router)
-        ResourceRouter.add("/v1/sso/users", [(.post, createUser)], to: router)
-        ResourceRouter.add("/v1/me/sso", [(.get, connection), (.put, connect)], to: router)
+    var routes: [Route] {
+        [
+            Route("/v1/sso", [(.get, describe)]),
+            Route("/v1/sso/start", [(.post, start)]),
+            Route(SignOn.returnPath, [(.get, passToPage)]),
+            Route("/v1/sso/finish", [(.post, finish)]),
+            Route("/v1/sso/users", [(.post, createUser)]),
+            Route("/v1/me/sso", [(.get, connection), (.put, connect)]),
+        ]
     }
 
     // MARK: Logins

@@ -5,7 +5,7 @@ import RoostCore
 import RoostTransport
 
 /// `/v1/invitations` and `/admin/v1/invitations`: making, listing and revoking invitations.
-struct InvitationResources: Sendable {
+struct InvitationResources: ClientFeature {
     let admission: Admission
     /// Whether the admin port serves them.
     let isForOperators: Bool
@@ -23,6 +23,13 @@ struct InvitationResources: Sendable {
     private var usesMax: Int { isForOperators ? Invitation.usesMax : 100 }
     private var daysMax: Int { isForOperators ? 365 : 30 }
     private var store: InvitationStore { InvitationStore(registers: admission.registers) }
+
+    var routes: [Route] {
+        [
+            Route("/v1/invitations", [(.get, list), (.post, create)]),
+            Route("/v1/invitations/:id", [(.delete, revoke)]),
+        ]
+    }
 
     /// The user who asks; `nil` for an operator.
     private func caller(of request: Request) async throws(ResourceError) -> UserName? {

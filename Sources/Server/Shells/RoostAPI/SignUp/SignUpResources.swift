@@ -21,7 +21,7 @@ public struct SignUpAnswer: Codable, Sendable {
 }
 
 /// `/v1/sign-up`: what a client shows to a person without an account.
-struct SignUpResources: Sendable {
+struct SignUpResources: ClientFeature {
     let admission: Admission
 
     private struct Question: Decodable {
@@ -33,6 +33,13 @@ struct SignUpResources: Sendable {
         let inviterName: String?
         let groups: [String]
         let expiresAtMs: UInt64
+    }
+
+    var routes: [Route] {
+        [
+            Route("/v1/sign-up", [(.get, read)]),
+            Route("/v1/sign-up/invitation", [(.post, greet)]),
+        ]
     }
 
     /// `GET /v1/sign-up`

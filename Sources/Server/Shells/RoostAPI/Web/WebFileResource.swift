@@ -4,7 +4,7 @@ import NIOCore
 import RoostTransport
 
 /// `GET` for one file of the browser client.
-struct WebFileResource: Sendable {
+package struct WebFileResource: ClientFeature {
     let file: WebFile
 
     /// Nothing inline, and nothing from other origins. Files that people have sent are blobs of the page.
@@ -12,6 +12,11 @@ struct WebFileResource: Sendable {
         default-src 'self'; img-src 'self' blob:; media-src 'self' blob:; object-src 'none'; base-uri 'none'; \
         form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types worker
         """
+
+    /// The files of the browser client.
+    package static var all: [any ClientFeature] { WebFile.all.map(WebFileResource.init) }
+
+    package var routes: [Route] { [Route(file.path, [(.get, read)])] }
 
     func read(_ request: Request, _ context: ResourceContext) -> Response {
         let tag = "\"\(file.hash)\""

@@ -40,17 +40,20 @@ struct NodeRoutes {
         admission.hasOpenLoss = { [losses] in await losses.openLosses().contains(where: \.lost.mayUndoChanges) }
 
         let files = RegionalMedia(media, control: control)
-        clients = ResourceRouter.make(
-            registers: registers, mailboxes: mailboxes, passwords: passwords, health: health, limits: limits,
-            groupMembersMax: settings.conversations.groupMembers, media: files, push: push, departures: departures,
-            allowedOrigins: settings.access.allowedOrigins, servesWeb: settings.access.servesWeb, admission: admission,
-            signOn: try SignOn(settings, logger: logger))
-        CallResources(registers: registers, logins: try settings.relay.open()).add(to: clients)
+        let signOn: SignOn? = try SignOn(settings, logger: logger)
         let reports = Counter(label: "roost_reports_total")
-        ReportResources(registers: registers, limits: limits) { report in
-            reports.increment()
-            logger.notice("somebody has reported a message: see roost reports", metadata: ["id": "\(report.id)"])
-        }.add(to: clients)
+        let others: [any ClientFeature] = [
+            HealthResources(health),
+            CallResources(registers: registers, logins: try settings.relay.open()),
+            ReportResources(registers: registers, limits: limits) { report in
+                reports.increment()
+                logger.notice("somebody has reported a message: see roost reports", metadata: ["id": "\(report.id)"])
+            },
+        ]
+        clients = ResourceRouter.make(
+            admission: admission, mailboxes: mailboxes, media: files, push: push, departures: departures,
+            signOn: signOn, allowedOrigins: settings.access.allowedOrigins,
+            others: others + (settings.access.servesWeb ? WebFileResource.all : []))
 
         let drain = ClientDrain(node: settings.name, shards: control.shards, health: health, logger: logger)
         let meter = NodeMeter(

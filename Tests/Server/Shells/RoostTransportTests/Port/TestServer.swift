@@ -84,10 +84,13 @@ final class TestServer: Sendable {
         logger.logLevel = .critical
         let application = Application(
             router: ResourceRouter.make(
-                registers: registers, mailboxes: mailboxes, passwords: passwords, health: health,
-                limits: RequestLimits(rates), groupMembersMax: groupMembersMax, media: media, push: SilentPush(),
+                admission: Admission(
+                    registers: registers, passwords: passwords, limits: RequestLimits(rates),
+                    groupMembersMax: groupMembersMax),
+                mailboxes: mailboxes, media: media, push: SilentPush(),
                 departures: departures + [GroupDeparture(registers: registers, passwords: passwords)],
-                allowedOrigins: allowedOrigins, servesWeb: servesWeb),
+                allowedOrigins: allowedOrigins,
+                others: [HealthResources(health)] + (servesWeb ? WebFileResource.all : [])),
             server: clients.server(), configuration: .init(address: .hostname(host, port: 0)),
             onServerRunning: { channel in
                 announce.yield(channel)
