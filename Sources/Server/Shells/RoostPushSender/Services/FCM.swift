@@ -32,7 +32,8 @@ public struct FCM: Sendable {
             let endpoint = Endpoint("\(endpoint.origin)/v1/projects/\(account.projectId)/messages:send")
         else { throw wrongFile }
         do {
-            key = try _RSA.Signing.PrivateKey(pemRepresentation: account.privateKey)
+            // Google also issues keys of 1024 bits.
+            key = try _RSA.Signing.PrivateKey(unsafePEMRepresentation: account.privateKey)
         } catch {
             throw wrongFile
         }
