@@ -56,6 +56,17 @@ struct LostNameTests {
         #expect(try await [knowsSomebody(alice), knowsSomebody(bob)] == [false, false])
     }
 
+    @Test func `a group in a lost slot brings its members into the search, unless their own loss stays open`() throws {
+        let (count, group): (SlotCount, Address) = (.standard, Address(group: 7))
+        let slots: [Slot] = [group, Address(alice), Address(bob), Address(group: 8)].map { count.slot(of: $0) }
+        try #require(Set(slots).count == 4)
+        var scope = LostNameSearch.Scope(names: [], slots: [slots[0].index, slots[1].index], of: count)
+        let holders: [Address?] = [group, Address(group: 8), Address(alice), nil]
+        #expect(holders.map { scope.contains(bob, listedBy: $0) } == [true, false, false, false])
+        scope.exceptions = [LostNameSearch.Scope(names: ["bob"], slots: [], of: count)]
+        #expect(!scope.contains(bob, listedBy: group))
+    }
+
     @Test func `an account that is given back at the last moment stays as it is`() async throws {
         let account = Account(name: bob, password: .none)
         registers.overtake(Address(bob), with: account.encode())

@@ -28,7 +28,7 @@ public final class LostNameSearch: Sendable {
         var names: [String] { listed.filter { UserName($0).map(contains) == true } }
 
         /// A group that has gone back to an earlier list may have a deleted member again, whatever slot that name has.
-        fileprivate func contains(_ name: UserName, listedBy holder: Address?) -> Bool {
+        package func contains(_ name: UserName, listedBy holder: Address?) -> Bool {
             if contains(name) { return true }
             guard let holder, holder.isGroup, !exceptions.contains(where: { $0.contains(name) }) else { return false }
             return SlotCount(slotCount).map { slots?.contains($0.slot(of: holder).index) == true } == true
