@@ -64,7 +64,7 @@ public enum StoredKind: String, CaseIterable, Sendable {
             Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, restore: .copy)
         // The time of creation. It is not in the account, because older nodes refuse an account with another field.
         case .created:
-            Rules(.ofUser, check: nil, deletion: .keep, release: .keep, move: .follow, restore: .copy)
+            Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, restore: .copy)
         case .released:
             Rules(.ofUser, check: nil, deletion: .keep, release: .markReleased, move: .follow, restore: .copy)
         // A mailbox with the losses that senders must not learn of yet.

@@ -96,7 +96,7 @@ public struct AccountDirectory: Sendable {
     /// Stores the current time as that of an account's creation. After a failure the account exists without one.
     public func noteCreation(_ name: UserName) async {
         let (address, time) = (Address(name).part(.created), Array(String(WallClock.now.milliseconds).utf8))
-        // Only a name that was given out again has a time already.
+        // Release 0.7 leaves the former holder's time when it gives a name out again.
         guard case .refused = await registers.perform(.change(address, .replace([], with: time))),
             case .value(let former) = await registers.perform(.read(address))
         else { return }

@@ -67,6 +67,20 @@ struct LostNameTests {
         #expect(!scope.contains(bob, listedBy: group))
     }
 
+    @Test func `a release leaves no register to the next holder but its mark`() async throws {
+        let parts: [StoredKind] = StoredKind.allCases.filter { $0.rules.place == .ofUser }
+        // The release decodes the first two, and the last is a mailbox.
+        for part in parts where ![.keys, .home, .withheld].contains(part) {
+            _ = await registers.perform(.change(Address(bob).part(part), .replace([], with: [1])))
+        }
+        try await release()
+        var left: [StoredKind] = []
+        for part in parts where await registers.perform(.read(Address(bob).part(part))) != .value([]) {
+            left.append(part)
+        }
+        #expect(left == [.released])
+    }
+
     @Test func `an account that is given back at the last moment stays as it is`() async throws {
         let account = Account(name: bob, password: .none)
         registers.overtake(Address(bob), with: account.encode())

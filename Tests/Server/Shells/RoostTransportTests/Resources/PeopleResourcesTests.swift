@@ -273,6 +273,8 @@ import Testing
             _ = try await server.ask("PUT", "/v1/me/mobile", #"{"mobile":"+4930123456"}"#, token: ada)
             server.mailboxes.answer(.erased)
             _ = try await server.ask("PUT", "/v1/blocks/bob", token: ada)
+            let created: Address = Address(try #require(UserName("ada"))).part(.created)
+            #expect(await server.registers.perform(.change(created, .replace([], with: [1]))) == .value([1]))
             let password = #"{"password":"correct horse"}"#
             #expect(try await server.ask("DELETE", "/v1/me", #"{"password":"wrong horse"}"#, token: ada).status == 401)
             #expect(try await server.ask("GET", "/v1/me", token: ada).status == 200)
@@ -297,6 +299,7 @@ import Testing
                 try await server.ask("PUT", "/v1/me/mobile", #"{"mobile":"+4930123456"}"#, token: bob).status == 200)
             let people = await server.registers.perform(.read(Address(try #require(UserName("ada"))).part(People.part)))
             #expect(people == .value([]))
+            #expect(await server.registers.perform(.read(created)) == .value([]))
         }
     }
 
