@@ -314,9 +314,8 @@ public struct ShardMachine: Sendable {
     ) {
         switch message {
         case .subscribeAgain:
-            gateway.resubscribe(at: peer, now: now, into: &actions)
             // An `elsewhere` for a receipt may be lost, and nothing else would lead that receipt to the new home.
-            if regions.areLinked { gateway.resendReceipts(to: peer, now: now, into: &actions) }
+            gateway.resubscribe(at: peer, withReceipts: regions.areLinked, now: now, into: &actions)
             // What the peer sent to any slot may be lost, while other owners received it.
             handoff.compareAll(with: nil, replica: &replica, now: now)
             presence.resubscribed(by: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
@@ -445,9 +444,7 @@ public struct ShardMachine: Sendable {
         _ token: UInt64, locations: [LogLocation], now: Instant, into actions: inout [ShardAction]
     ) {
         replica.appended(token, locations: locations, into: &actions)
-        while let user = replica.takeNewIdentity() {
-            gateway.tellIdentity(of: user, answer: nil, now: now, into: &actions)
-        }
+        while let user = replica.takeNewIdentity() { gateway.tellIdentity(of: user, now: now, into: &actions) }
         reportLosses(into: &actions)
         catchUp?.confirm(replica.justMergedSlots())
         handoff.logAnswered(replica: &replica, now: now, into: &actions)
@@ -550,7 +547,7 @@ public struct ShardMachine: Sendable {
         gateway.count(into: &counts)
         replica.count(into: &counts)
         handoff.count(into: &counts)
-        (counts.homeSearches, counts.homeMoves) = (gateway.searchCount, regions.moves.count)
+        counts.homeMoves = regions.moves.count
         return counts
     }
 }

@@ -166,7 +166,7 @@ struct DeletionCheck: Sendable {
         mismatch.count += 1
         if mismatch.count >= mismatch.limit {
             mismatch = Mismatch(limit: mismatch.limit * 2, isDeciding: true)
-            gateway.propose(.keep, key: user, for: .deletionCheck(user), now: now, into: &actions)
+            gateway.operate(.keep, key: user, for: .deletionCheck(user), now: now, into: &actions)
         }
         mismatches[user] = mismatch
     }

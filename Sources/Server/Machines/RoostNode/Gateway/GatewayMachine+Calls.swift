@@ -1,83 +1,73 @@
 import RoostCore
+import RoostFrames
 import RoostMessages
 import RoostRing
+import RoostServerCore
+import RoostSession
 
-/// The gateway's calls to owners. `OwnerCalls` counts the answers, retries, and restarts on a new ring.
+/// Passes events to ``GatewayCalls``, and the results to those who have asked.
 extension GatewayMachine {
-    typealias Calls = OwnerCalls<GatewayCall, Slot, GatewayReply.Kind>
-    typealias Answers = CallResult<GatewayReply.Kind>
-
     /// Starts a call to the owners of a mailbox.
-    mutating func call(
-        _ caller: GatewayCall, goal: CallGoal = .quorum, timeout: TimeSpan = GatewayMachine.operationDeadline,
-        now: Instant, into actions: inout [ShardAction]
-    ) {
-        guard var slot = ring?.slot(of: caller.mailbox) else {
-            return finished(caller, Answers(.noRing), now: now, into: &actions)
+    mutating func call(_ caller: GatewayCall, now: Instant, into actions: inout [ShardAction]) {
+        guard var slot = view.ring?.slot(of: caller.mailbox) else {
+            return finished(caller, GatewayCalls.Answers(.noRing), now: now, into: &actions)
         }
-        if ring?.hasRegions == true, let ring {
-            slot = self.slot(of: caller.mailbox, in: ring)
-            doubt(caller.mailbox, at: slot, for: GatewayToken(calls.nextID.number), in: ring, now: now, into: &actions)
+        if view.ring?.hasRegions == true, let ring = view.ring {
+            slot = view.slot(of: caller.mailbox, in: ring)
+            registers.doubt(caller.mailbox, at: slot, for: calls.nextToken, &view, now: now, into: &actions)
         }
-        stepCalls(now: now, into: &actions) { calls, output in
-            calls.start(slot, slot: slot, goal: goal, for: caller, timeout: timeout, now: now, into: &output)
+        stepCalls(now: now, into: &actions) { $0.start(caller, at: slot, now: now, into: &$1) }
+    }
+
+    /// Starts a request of the shell. A listing and a backup name their slot, and all others name a mailbox.
+    mutating func start(_ request: MailboxRequest, token: UInt64, now: Instant, into actions: inout [ShardAction]) {
+        let caller = GatewayCall.mailbox(MailboxQuestion(request), token: token)
+        switch request {
+        case .accounts(let slot, _):
+            stepCalls(now: now, into: &actions) { $0.start(caller, at: slot, now: now, into: &$1) }
+        case .backup(let call):
+            guard let ring = view.ring, ring.contains(call.slot), case let owners = ring.owners(of: call.slot),
+                owners.allSatisfy({ view.offers(.backup, $0) }), call.owner.map({ owners.contains($0) }) ?? true
+            else { return actions.append(.mailboxAnswer(token: token, .unavailable)) }
+            stepCalls(now: now, into: &actions) { $0.start(caller, at: call.slot, now: now, into: &$1) }
+        default:
+            call(caller, now: now, into: &actions)
         }
+    }
+
+    /// Asks all owners of a mailbox to close a gap.
+    mutating func close(_ gap: Gap, now: Instant, into actions: inout [ShardAction]) {
+        guard let ring = view.ring, ring.restoration?.isUnderWay != true,
+            ring.members.allSatisfy({ view.offers(.gaps, $0.id) }),
+            view.unreachable.isDisjoint(with: ring.owners(of: ring.slot(of: gap.user)))
+        else { return }
+        call(.gap(gap), now: now, into: &actions)
     }
 
     /// Handles an owner's answer to a call.
     mutating func answered(_ reply: GatewayReply, by owner: NodeID, now: Instant, into actions: inout [ShardAction]) {
-        let id = CallID(number: reply.token.rawValue)
-        var isAccepted = true
         switch reply.kind {
         case .stale(let epoch):
-            if let time = retryTime(afterStale: epoch, now: now) { calls.retry(id, by: time) }
-            return
+            if let time = view.retryTime(afterStale: epoch, now: now) { calls.retry(reply.token, by: time) }
         case .refused(.blocked, _):
-            return checkBlock(id, now: now, into: &actions)
-        case .refused, .behind:
-            isAccepted = false
-        case .fetched(let answer):
-            if case .fetch(_, let from, _, _) = calls.caller(of: id), answer.continues(at: from) {
-                calls.settleForQuorum(id)
-            }
-        case .facts(let facts):
-            if case .question(.checkRead(_, let upTo, _), _) = calls.caller(of: id), upTo <= facts.watermark {
-                calls.settleForQuorum(id)
-            }
+            guard let people = calls.checkBlock(reply.token.call) else { return }
+            registers.read(people, for: .block(reply.token.call), &view, now: now, into: &actions)
         default:
-            break
+            stepCalls(now: now, into: &actions) { $0.answered(reply, by: owner, now: now, into: &$1) }
         }
-        stepCalls(now: now, into: &actions) { calls, output in
-            calls.answered(id, by: owner, reply.kind, isAccepted: isAccepted, now: now, into: &output)
-        }
-    }
-
-    /// When to ask an owner again that uses another version of the slot. If this node's ring is newer, the owner will
-    /// have it in a moment. Otherwise `nil`: the operation restarts when the newer ring arrives.
-    func retryTime(afterStale epoch: Epoch, now: Instant) -> Instant? {
-        epoch < ring?.epoch ?? 0 ? now + GatewayMachine.staleRetryInterval : nil
     }
 
     /// Passes an event to the calls and carries out the resulting actions.
     mutating func stepCalls(
-        now: Instant, into actions: inout [ShardAction], _ event: (inout Calls, inout [Calls.Action]) -> Void
+        now: Instant, into actions: inout [ShardAction],
+        _ event: (inout GatewayCalls, inout [GatewayCalls.Calls.Action]) -> Void
     ) {
         // Moved out and back: with a second reference, each event would allocate a new buffer.
         var output = exchange(&callActions, with: [])
         event(&calls, &output)
         var next = 0
-        // The owners of a call share one message.
-        var latest: (id: CallID, message: PeerMessage)?
-        while next < output.count {
-            switch output[next] {
-            case .send(let id, let slot, let owner), .resend(let id, let slot, let owner):
-                if latest?.id != id {
-                    let isFirst = if case .send = output[next] { true } else { false }
-                    latest = message(of: id, to: slot, isRepeated: !isFirst).map { (id, $0) }
-                }
-                if let latest { actions.append(.send(owner, latest.message)) }
-                if unreachable.contains(owner) { calls.failed(id, at: owner, now: now, into: &output) }
-            case .finished(let caller, let answers):
+        while next < output.count, calls.send(&output, from: &next, &view, now: now, into: &actions) {
+            if case .finished(let caller, let answers) = output[next] {
                 finished(caller, answers, now: now, into: &actions)
             }
             next += 1
@@ -86,25 +76,37 @@ extension GatewayMachine {
         callActions = output
     }
 
-    private mutating func message(of id: CallID, to slot: Slot, isRepeated: Bool) -> PeerMessage? {
-        guard let version = ring?.version(of: slot), let caller = calls.caller(of: id) else { return nil }
-        let kind = caller.request(token: GatewayToken(id.number), isRepeated: isRepeated)
-        let isPinned = isRepeated && homes.pinnedCalls.contains(id)
-        return .request(ReplicaRequest(slot: slot, version: version, kind: kind).pinned(isPinned))
-    }
-
     mutating func finished(
-        _ caller: GatewayCall, _ answers: Answers, now: Instant, into actions: inout [ShardAction]
+        _ caller: GatewayCall, _ answers: GatewayCalls.Answers, now: Instant, into actions: inout [ShardAction]
     ) {
         switch caller {
         case .batch(let batch):
-            replicated(batch, answers, now: now, into: &actions)
+            if let need = batch.need(after: answers, now: now) {
+                return meet(need, of: batch.session, now: now, into: &actions)
+            }
+            advance(batch.session, now: now, into: &actions) { session, _, output in
+                if session.batches.stored(batch.key) { session.machine.batchSent(batch.key, into: &output) }
+                return nil
+            }
         case .question(let purpose, let asker):
-            answered(purpose, of: asker, answers, now: now, into: &actions)
+            guard sessions.index(forKey: asker.session) != nil else { return }
+            let facts = answers.accepted.map(\.answer).facts
+            let error: ErrorFrame? =
+                answers.end == .reached
+                ? contactLimits.refusal(of: purpose, facts, by: asker.user, now: now)
+                : ErrorFrame(.unavailable, "only \(answers.tally) answered in time: try again")
+            advance(asker.session, now: now, into: &actions) { session, view, output in
+                guard let error else {
+                    return session.answered(purpose, of: asker, facts, &view, now: now, into: &output)
+                }
+                return session.failed(purpose, error, isTimeout: answers.end == .timedOut, now: now, into: &output)
+            }
         case .fetch(let key, let from, _, let asker):
             fetched(key, from: from, for: asker.session, answers, now: now, into: &actions)
         case .gap(let gap):
-            promised(gap, answers, into: &actions)
+            // If an owner's promise is missing, the next look for gaps begins again.
+            guard answers.end == .reached, answers.accepted.count == answers.owners?.count else { return }
+            view.sendToOwners(of: gap.user, .closeGap(.init(token: 0, gap: gap, isFinal: true)), into: &actions)
         case .mailbox(let question, let token):
             switch question.outcome(of: answers) {
             case .answer(let answer): actions.append(.mailboxAnswer(token: token, answer))
@@ -112,9 +114,4 @@ extension GatewayMachine {
             }
         }
     }
-}
-
-extension CallResult {
-    /// Says how many owners have accepted, such as `1 of 3 nodes`.
-    var tally: String { "\(accepted.count) of \(owners?.count ?? 0) nodes" }
 }

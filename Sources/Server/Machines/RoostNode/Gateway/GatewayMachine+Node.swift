@@ -1,8 +1,6 @@
-import OrderedCollections
 import RoostCore
 import RoostFrames
 import RoostMessages
-import RoostRing
 import RoostServerCore
 import RoostSession
 
@@ -11,7 +9,7 @@ extension GatewayMachine {
     mutating func limitSends(device: Rate?, account: Rate?, unknownRecipients: Rate?) {
         deviceRate = device
         accountSends = account.map { KeyedBuckets($0) }
-        unknownRecipientLimit = unknownRecipients.map { KeyedBuckets($0) }
+        contactLimits.limitUnknownRecipients(to: unknownRecipients)
         watchers.limitGuesses(to: unknownRecipients)
     }
 
@@ -19,16 +17,15 @@ extension GatewayMachine {
 
     mutating func setDeviceIdleDays(_ days: Int) { deviceIdleDays = days }
 
-    mutating func setLoopIdle(_ isIdle: Bool) { isLoopIdle = isIdle }
+    mutating func setLoopIdle(_ isIdle: Bool) { receipts.isLoopIdle = isIdle }
+
+    mutating func adopt(_ times: ExpiryTimes, clock: WallTime) { view.clock.adopt(times, clock: clock) }
 
     var clientCount: Int { sessions.count }
 
-    /// Whether the link to a node is up, or is still being dialled.
-    func mayReach(_ peer: NodeID) -> Bool { !unreachable.contains(peer) }
-
     func count(into counts: inout ShardMachine.Counts) {
-        counts.sessions = sessions.count
-        counts.operations = calls.count + registers.reads.count + registers.rounds.count
+        (counts.sessions, counts.homeSearches) = (sessions.count, registers.searchCount)
+        counts.operations = calls.count + registers.count
     }
 
     /// Closes all sessions because the node is stopping, each with its own random reconnect delay.
@@ -54,12 +51,12 @@ extension GatewayMachine {
     /// Closes the next portion of the sessions that the node sends away, if it is due.
     mutating func dismiss(now: Instant, into actions: inout [ShardAction]) {
         for token in dismissals.take(now: now) {
-            guard let farewell else {
+            if let farewell {
+                sayBye(to: token, farewell, now: now, into: &actions)
+            } else {
                 let error = ErrorFrame(.unavailable, "this node cannot reach the cluster: connect to another node")
-                step(token, now: now, into: &actions) { $0.expel(.unavailable, error, into: &$1) }
-                continue
+                expel(token, error, now: now, into: &actions)
             }
-            sayBye(to: token, farewell, now: now, into: &actions)
         }
     }
 
@@ -79,7 +76,7 @@ extension GatewayMachine {
         to token: GatewayToken, _ farewell: (reason: String, spreadMilliseconds: UInt32), now: Instant,
         into actions: inout [ShardAction]
     ) {
-        reportAcks(of: token, into: &actions)
+        receipts.reportAll(of: token, &sessions, &view, into: &actions)
         let pause = UInt32(random.below(Int(farewell.spreadMilliseconds) + 1))
         step(token, now: now, into: &actions) { machine, output in
             machine.drain(reason: farewell.reason, reconnectAfterMilliseconds: pause, into: &output)

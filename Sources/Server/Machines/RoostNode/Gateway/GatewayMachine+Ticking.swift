@@ -1,7 +1,4 @@
-import OrderedCollections
 import RoostCore
-import RoostFrames
-import RoostRing
 import RoostServerCore
 import RoostSession
 
@@ -15,20 +12,19 @@ extension GatewayMachine {
     var nextDeadline: Instant {
         // At most three at a time: with more, `min` takes an array.
         let sweeps = min(sessionSweep.nextDeadline, lastSeen.nextDeadline, watchers.nextShowing)
-        let portions = min(renewals.nextDeadline, dismissals.nextDeadline, sentReceipts.nextDeadline)
-        let retries = min(subscriptionSweep.nextDeadline, gapSweep.nextDeadline, nextTick)
-        return min(min(retries, nextSessionTick, basket.nextDeadline), sweeps, portions)
+        let parts = min(subscriptions.nextDeadline, dismissals.nextDeadline, receipts.nextDeadline)
+        return min(min(gapSweep.nextDeadline, nextTick, nextSessionTick), sweeps, parts)
     }
 
     /// Sets the timers that there is work for. Call it after each event.
     mutating func schedule(now: Instant) {
         if nextTick == .distantFuture,
-            calls.count > 0 || !sessionsWithGaps.isEmpty || !unsubscribedSessions.isEmpty || registers.isBusy
-                || identityAnswers > 0 || !formerMembers.isEmpty || homes.isBusy
+            calls.count > 0 || !sessionsWithGaps.isEmpty || subscriptions.isBusy || registers.isBusy
+                || identityNotices.holdsAnswers || !laterReads.isEmpty
         {
             nextTick = now + GatewayMachine.tickInterval
         }
-        if nextSessionTick == .distantFuture, !sessions.isEmpty || !sentReceipts.refusedMailboxes.isEmpty {
+        if nextSessionTick == .distantFuture, !sessions.isEmpty || receipts.hasRefusals {
             nextSessionTick = now + GatewayMachine.sessionTickInterval
         }
     }
@@ -37,64 +33,38 @@ extension GatewayMachine {
     mutating func timerFired(now: Instant, into actions: inout [ShardAction]) {
         if now >= nextTick {
             nextTick = .distantFuture
-            stepCalls(now: now, into: &actions) { calls, output in calls.timerFired(now: now, into: &output) }
-            subscriptionSweep.begin(now: now)
+            stepCalls(now: now, into: &actions) { $0.tick(now: now, into: &$1) }
+            subscriptions.tick(now: now)
             gapSweep.begin(now: now)
-            if homes.isBusy { tickHomes(now: now, into: &actions) }
-            tickRegisters(now: now, into: &actions)
-            tickFormerMembers(now: now, into: &actions)
-            if identityAnswers > 0 { finishIdentityNotices(now: now, into: &actions) }
+            registers.tick(&view, now: now, into: &actions) { calls.mayEnd($0) }
+            takeOutcomes(now: now, into: &actions)
+            for (key, caller) in exchange(&laterReads, with: []) {
+                registers.read(key, for: caller, &view, now: now, into: &actions)
+            }
+            if identityNotices.holdsAnswers { identityNotices.finish(view, now: now, into: &actions) }
         }
-        tickSubscriptions(now: now, into: &actions)
-        tickGaps(now: now, into: &actions)
-        sendRenewals(now: now, into: &actions)
-        resendDueReceipts(now: now, into: &actions)
+        for token in subscriptions.takeDue(now: now) {
+            guard let error = subscriptions.retry(token, &sessions, view, now: now, into: &actions) else { continue }
+            expel(token, error, now: now, into: &actions)
+        }
+        for token in gapSweep.take(from: sessionsWithGaps.keys, now: now) {
+            step(token, now: now, into: &actions) { $0.repairGaps(now: now, into: &$1) }
+            if sessions[token]?.machine.hasGap != true { sessionsWithGaps.removeValue(forKey: token) }
+        }
+        subscriptions.sendRenewals(&sessions, view, now: now, into: &actions)
+        receipts.resendDue(view, now: now, into: &actions)
         dismiss(now: now, into: &actions)
         if now >= nextSessionTick {
             nextSessionTick = .distantFuture
-            tickReceipts(now: now, into: &actions)
+            receipts.tick(view, now: now, into: &actions) { registers.isSearched($0) }
             sessionSweep.begin(now: now)
             lastSeen.begin(now: now)
         }
         for token in sessionSweep.take(from: sessions.keys, now: now) {
             step(token, now: now, into: &actions) { machine, output in machine.tick(now: now, into: &output) }
         }
-        lastSeen.report(sessions, in: ring, now: now, into: &actions)
+        lastSeen.report(sessions, in: view.ring, now: now, into: &actions)
         if now >= watchers.nextShowing { watchers.showMore(sessions: sessions, now: now, into: &actions) }
-        reportDueAcks(now: now, into: &actions)
-    }
-
-    private mutating func tickSubscriptions(now: Instant, into actions: inout [ShardAction]) {
-        for token in subscriptionSweep.take(from: unsubscribedSessions.keys, now: now) {
-            guard let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription else {
-                unsubscribedSessions.removeValue(forKey: token)
-                continue
-            }
-            guard now >= subscribed.retryAt, subscribed.unsent == 0, let ring else { continue }
-            let owners = ring.owners(of: subscribed.slot)
-            let isLive = subscribed.isLive
-            if !isLive, now >= subscribed.deadline {
-                step(token, now: now, into: &actions) { machine, output in
-                    machine.expel(
-                        .unavailable,
-                        .init(.unavailable, "this node cannot reach your mailbox: connect to another node"),
-                        into: &output)
-                }
-                continue
-            }
-            // An owner that stays away is asked again when its link returns, and occasionally before that.
-            let pause = isLive ? GatewayMachine.operationDeadline : GatewayMachine.retryInterval
-            sessions.values[index].subscription?.retryAt = now + pause
-            for (place, owner) in owners.enumerated() where !subscribed.isTaken(by: place) {
-                sendSubscribe(token, to: owner, into: &actions)
-            }
-        }
-    }
-
-    private mutating func tickGaps(now: Instant, into actions: inout [ShardAction]) {
-        for token in gapSweep.take(from: sessionsWithGaps.keys, now: now) {
-            step(token, now: now, into: &actions) { machine, output in machine.repairGaps(now: now, into: &output) }
-            if sessions[token]?.machine.hasGap != true { sessionsWithGaps.removeValue(forKey: token) }
-        }
+        receipts.reportDue(&sessions, &view, now: now, into: &actions)
     }
 }

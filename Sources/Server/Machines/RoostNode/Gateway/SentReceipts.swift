@@ -40,12 +40,6 @@ struct SentReceipts: Sendable {
     /// How long a generation lasts. A broken link is noticed well before that.
     static let generation = TimeSpan.seconds(15)
 
-    /// The token of all receipts, by which refusals are recognised.
-    let token: GatewayToken
-    /// Owners that have refused a receipt.
-    var refusingOwners: Set<NodeID> = []
-    /// Mailboxes whose home has refused a receipt with `elsewhere`.
-    var refusedMailboxes: Set<Address> = []
     private var current: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
     private var older: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
     private var nextTurn = Instant.zero
@@ -54,10 +48,6 @@ struct SentReceipts: Sendable {
     private var nextTargets = Targets()
     /// When to call `takeDue` next.
     private(set) var nextDeadline = Instant.distantFuture
-
-    init(token: GatewayToken) {
-        self.token = token
-    }
 
     var isEmpty: Bool { current.isEmpty && older.isEmpty }
 

@@ -73,7 +73,7 @@ enum MailboxQuestion: Sendable {
         }
     }
 
-    func outcome(of result: GatewayMachine.Answers) -> Outcome {
+    func outcome(of result: GatewayCalls.Answers) -> Outcome {
         guard result.end == .reached else { return .answer(.unavailable) }
         let answers = result.accepted.map(\.answer)
         switch self {

@@ -141,7 +141,7 @@ struct PresenceTracker: Sendable {
     }
 
     mutating func found(
-        _ home: GatewayMachine.FoundHome, gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction]
+        _ home: FoundHome, gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         guard let ring else { return }
         let slot: Slot? = home.exists ? gateway.slot(of: home.whole, in: ring) : nil

@@ -119,10 +119,8 @@ struct HomeMoves: Sendable {
         let (source, timeout): (Slot, TimeSpan) = (ring.slot(of: user), GatewayMachine.operationDeadline)
         let version: SlotVersion = moves.values[index].sourceVersion
         switch event(&moves.values[index].move) {
-        case .change(nil, let region):
-            gateway.read(user.part(HomeMark.part), in: region, for: .move(user), now: now, into: &actions)
-        case .change(let change?, let region):
-            gateway.propose(
+        case .change(let change, let region):
+            gateway.operate(
                 change, key: user.part(HomeMark.part), in: region, for: .move(user), now: now, into: &actions)
         case .export(let move):
             moves.values[index].sourceVersion = ring.version(of: source)

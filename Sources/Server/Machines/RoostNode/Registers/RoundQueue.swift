@@ -11,7 +11,7 @@ struct RoundQueue: Sendable {
     struct Turn: Sendable {
         let change: StoredChange
         /// Reads share a round. It begins after all of them, so its value is recent enough for each.
-        var callers: [RegisterOperations.Caller]
+        var callers: [RegisterCaller]
         let deadline: Instant
 
         fileprivate var isRead: Bool { if case .keep = change { true } else { false } }

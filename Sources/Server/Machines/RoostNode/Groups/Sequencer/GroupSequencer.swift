@@ -65,7 +65,7 @@ struct GroupSequencer: Sendable {
         return rounds.values[index].refused(member, token: token)
     }
 
-    mutating func found(_ home: GatewayMachine.FoundHome) {
+    mutating func found(_ home: FoundHome) {
         step(home.token.round) { round, output in round.found(home.whole, exists: home.exists, into: &output) }
     }
 
@@ -117,17 +117,16 @@ struct GroupSequencer: Sendable {
                 case .send(let peer, let message):
                     actions.append(.send(peer, message))
                 case .read(let key):
-                    gateway.read(key, for: .sequencer(token), now: now, into: &actions)
+                    gateway.operate(nil, key: key, for: .sequencer(token), now: now, into: &actions)
                 case .propose(let change, let key):
-                    gateway.propose(change, key: key, for: .sequencer(token), now: now, into: &actions)
+                    gateway.operate(change, key: key, for: .sequencer(token), now: now, into: &actions)
                 case .route:
                     let before: Set<Address> = rounds.values[index].progress.passedOver
                     step(token) { round, output in
                         round.route(by: { gateway.reachableSlot(of: $0, in: ring) }, now: now, into: &output)
                     }
                     for member in rounds.values[index].progress.passedOver.subtracting(before).sorted() {
-                        let slot: Slot = gateway.slot(of: member, in: ring)
-                        gateway.doubt(member, at: slot, for: token, in: ring, now: now, into: &actions)
+                        gateway.doubt(member, for: token, in: ring, now: now, into: &actions)
                     }
                 case .ended(let end):
                     let group = rounds.values[index].group

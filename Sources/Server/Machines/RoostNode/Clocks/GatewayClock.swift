@@ -1,8 +1,14 @@
 import RoostCore
 import RoostMessages
 
-/// What a gateway does differently after a jump of the clock.
-extension GatewayMachine {
+/// A gateway's time of day, and what it does differently after a jump of the clock.
+struct GatewayClock: Sendable {
+    /// The wall clock at the latest client input. Numbers sessions, so that a later connection outranks an earlier one.
+    private(set) var wallTime: WallTime = 0
+    private var expiryTimes: ExpiryTimes?
+
+    mutating func raise(to time: WallTime) { wallTime = max(wallTime, time) }
+
     mutating func adopt(_ times: ExpiryTimes, clock: WallTime) {
         expiryTimes = times
         // Client input only raises it, so it would stay ahead after the clock is put right.

@@ -2,8 +2,8 @@
 ///
 /// Owners send hints, which may be out of date or never decided. A hint to hide counts at once. Everything else counts
 /// only after the gateway has read the decided settings.
-struct SessionPrivacy: Sendable {
-    struct Settings: Hashable, Sendable {
+package struct SessionPrivacy: Sendable {
+    package struct Settings: Hashable, Sendable {
         /// Whether the person shares read receipts. If not, they do not see those of others either.
         var sharesReads = true
         /// Whether everybody may learn when a device stores a message. If not, the owners send the receipts.

@@ -1,0 +1,80 @@
+import RoostCore
+import RoostFrames
+import RoostMessages
+import RoostRing
+import RoostSession
+
+/// A session's questions about a stream. A majority of the owners answers them.
+extension GatewaySession {
+    mutating func answered(
+        _ purpose: GatewayCall.Purpose, of asker: GatewayCall.Asker, _ facts: GatewayReply.StreamFacts,
+        _ view: inout GatewayView, now: Instant, into output: inout [SessionAction]
+    ) -> SessionNeed? {
+        switch purpose {
+        case .open(let key):
+            machine.streamOpened(key, top: facts.top, keys: facts.keys, into: &output)
+            // On a stream with earlier messages the sender was already accepted.
+            if facts.top == 0, key.to.kind == .user { return .accept(key.to) }
+        case .checkRead(let key, let upTo, let sender)
+        where upTo > facts.top && view.restoration(of: asker.user) != nil:
+            // The device may have messages that the backup lacks. Its read counts for those that the nodes know.
+            let known = min(facts.top, max(facts.watermark, machine.releasedUpTo(key)))
+            guard facts.sender == sender, known > 0 else { return nil }
+            machine.readConfirmed(key, upTo: known, from: sender, watermark: facts.watermark, into: &output)
+        case .checkRead(let key, let upTo, let sender):
+            // The client claims who sent the stream. The owners know, and a receipt goes only to the real sender.
+            if facts.sender == sender, upTo > 0, upTo <= facts.watermark {
+                machine.readConfirmed(key, upTo: upTo, from: sender, watermark: facts.watermark, into: &output)
+            } else if facts.sender != sender || upTo == 0 || upTo > facts.top {
+                machine.readRefused(key, upTo: upTo, into: &output)
+            }
+        // Otherwise a crash made the owners forget what the device has stored. They send it again, and the client then
+        // repeats what the person has seen.
+        case .queryHeld(let id, let key):
+            let state = ServerFrame.StreamState(
+                id: id, to: key.to, stream: key.stream, heldUpTo: facts.top, deliveredUpTo: facts.deliveredUpTo,
+                readUpTo: 0)
+            return .ask(.queryRead(state))
+        case .queryRead(var state):
+            state.readUpTo = privacy.settings.sharesReads ? facts.receipt.readUpTo : 0
+            state.deliveredUpTo = max(state.deliveredUpTo, facts.receipt.deliveredUpTo)
+            machine.stateKnown(state, into: &output)
+        case .ordered(let key):
+            let upTo = max(facts.deliveredUpTo, facts.watermark)
+            machine.membershipEnded(key, orderedUpTo: upTo, GatewayReply.Refusal.notAMember.text, into: &output)
+        case .copyTop(let key, let batch):
+            guard batches.isCopying(key) else { return nil }
+            // A backup may have saved the copies before the originals. A floor would drop the copies that wait.
+            if view.restoration(of: asker.user) != nil, facts.watermark < facts.top,
+                facts.top.next < batch.first?.number ?? 0
+            {
+                return .fail(key, "a restore has lost a part of this stream: begin a new one", code: .sequenceReused)
+            }
+            return batches.copy(batch, of: key, after: facts.top, by: asker, now: now)
+        }
+        return nil
+    }
+
+    /// Handles a question that has no answer.
+    mutating func failed(
+        _ purpose: GatewayCall.Purpose, _ error: ErrorFrame, isTimeout: Bool = false, now: Instant,
+        into output: inout [SessionAction]
+    ) -> SessionNeed? {
+        let (code, text, wait) = (error.code, error.text, error.retryAfterMilliseconds)
+        switch purpose {
+        case .open(let key), .ordered(let key):
+            machine.streamFailed(key, code, text, retryAfterMilliseconds: wait, into: &output)
+        case .queryHeld(let id, let key):
+            machine.queryFailed(id: id, key, code, text, retryAfterMilliseconds: wait, into: &output)
+        case .queryRead(let state):
+            machine.queryFailed(id: state.id, .init(to: state.to, stream: state.stream), code, text, into: &output)
+        case .checkRead(let key, let upTo, let sender):
+            // The client is not waiting for an answer, so it would not notice the loss of its read. An overloaded node
+            // loses it. The next one covers it: receipts are maxima.
+            if isTimeout { machine.checkRead(key, upTo: upTo, from: sender, now: now, into: &output) }
+        case .copyTop(let key, _):
+            if batches.isCopying(key) { return .fail(key, text) }
+        }
+        return nil
+    }
+}
