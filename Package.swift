@@ -344,7 +344,7 @@ let package = Package(
             "Server/Machines/RoostNodeTests",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostRing", "RoostConsensus", "RoostMailbox",
-                "RoostRegisters", "RoostNode", "RoostTestSize", "RoostMessages",
+                "RoostRegisters", "RoostSession", "RoostNode", "RoostTestSize", "RoostMessages",
             ]),
         tests(
             "Server/Machines/RoostPeerCodecTests",
