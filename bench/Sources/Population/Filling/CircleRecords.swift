@@ -43,7 +43,7 @@ struct CircleRecords {
         let user = member.address
         return [
             register(user, member.account(at: time).encode()),
-            register(user.part("created"), Array(time.description.utf8)),
+            register(user.part(.created), Array(time.description.utf8)),
             register(user.part(PublishedKeys.part), try member.keys().encode()),
             register(user.part(People.part), people.encode()),
             register(user.part(JoinedGroups.part), groups.encode()),

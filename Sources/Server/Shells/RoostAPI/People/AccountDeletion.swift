@@ -12,7 +12,8 @@ public protocol AccountDeparture: Sendable {
 
 /// Deletes accounts, at the request of their users or of operators.
 ///
-/// First the account is closed: nobody can log in or send to it. `StoredKind` gives the other steps. Each can be repeated.
+/// First the account is closed: nobody can log in or send to it. `StoredKind` gives the other steps. Each can be
+/// repeated.
 public struct AccountDeletion: Sendable {
     let access: AccountAccess
     let avatars: AvatarKeeping
