@@ -4,6 +4,7 @@ import { ticks } from "../history/ticks.js";
 import { ClientSession } from "../protocol/client-session.js";
 import { forgetOldCopies } from "./copies.js";
 import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
+import { beginChecks, continueChecks } from "./going-back.js";
 import { announceDevices, takeFetchedGroup } from "./groups.js";
 import { forgetRemovedDevices, takeFetchedKeys } from "./keys.js";
 import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
@@ -65,7 +66,8 @@ export class Device {
     /** When to call `wake`. */
     get nextDeadlineMs() {
         const { link, drafts, unread, self, nowMs } = this.state;
-        const isWaiting = link.refetchAtMs.size + drafts.size + unread.size > 0 || !self.prekeys.at(-1)?.uploadedAtMs;
+        const isWaiting = link.refetchAtMs.size + link.unchecked.length + drafts.size + unread.size > 0
+            || !self.prekeys.at(-1)?.uploadedAtMs;
         const nextSecondMs = nowMs - (nowMs % second) + second;
         return Math.min(this.session.nextDeadlineMs, link.isOnline && isWaiting ? nextSecondMs : Infinity);
     }
@@ -97,6 +99,7 @@ export class Device {
         for (const name of needed.filter(isGroup)) fetchGroup(state, name);
         fetchAll(state, needed.filter((name) => !isGroup(name)));
         if (nowMs >= (link.drainedAtMs ?? Infinity) + day) this.#forgetOld();
+        continueChecks(state);
         pollLink(state);
         repair(state);
         await settleDoubts(state);
@@ -113,6 +116,7 @@ export class Device {
         if (this.#hasDrained && state.link.fetching.size === 0) {
             this.#hasDrained = false;
             this.#forgetOld();
+            beginChecks(state);
             state.actions.push({ type: "drained" });
         }
         await announceDevices(state);
@@ -177,6 +181,7 @@ export class Device {
             case "online":
                 state.link.isOnline = true;
                 state.link.hasLargeGroups = !!action.welcome.largeGroups;
+                state.link.restoredAtMs = action.welcome.restoredAtMs ?? 0;
                 this.session.hold(new Set(reporting(state)));
                 this.#takeRestore(action.welcome);
                 this.#askAgain();
@@ -199,7 +204,8 @@ export class Device {
     /** Repeats the questions of the last connection. Held messages ask theirs when the own chain is here. */
     #askAgain() {
         const { state } = this;
-        const doubted = state.people.entries.filter(([, person]) => person.mismatch || person.chainsDiffer)
+        const doubted = state.people.entries
+            .filter(([, person]) => person.mismatch || person.chainsDiffer || person.newIdentity || person.hasGoneBack)
             .flatMap(([user, { mismatch }]) => [user, mismatch?.to ?? user]);
         for (const user of new Set([state.user, ...doubted])) fetchKeys(state, user);
     }

@@ -7,12 +7,15 @@ import { compareChains } from "../encryption/views.js";
 import { changeReaders } from "./copies.js";
 import { refuseDrafts } from "./drafts.js";
 import { awaitsPrekey, fetchKeys, fetchLater } from "./fetching.js";
+import { goesBack, noteChecked, setLatest } from "./going-back.js";
 import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
 import { day, hour, inParts } from "./state.js";
 
 // The chains and prekeys of accounts.
 
 /** @typedef {import("./state.js").State} State */
+
+const hashText = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 
 /**
  * Takes the answer to `fetchKeys`.
@@ -44,6 +47,7 @@ async function lackKeys(state, user, code = "") {
     }
     if (isUnknown) {
         refuseDrafts(state, user, code);
+        if (user !== state.user && state.contacts.get(user)) noteChecked(state, user);
         // The server's word must not end a warning that the person has got.
         if (!state.people.get(state.user)?.chainsDiffer) excuseOwnDevices(state, user);
     }
@@ -57,9 +61,12 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
     const contact = await state.contact(user);
     const known = contact.chain.entries.length;
     // A proxy may answer with something else, and the chain may have been forgotten since the request.
-    if (typeof identity !== "string" || from > known) return lackKeys(state, user);
+    if (typeof identity !== "string" || !hashText.test(identity) || from > known) return lackKeys(state, user);
     state.link.failed.delete(user);
-    if (known > 0 && identity !== toBase64(contact.chain.heads[1])) return takeIdentity(state, user, identity);
+    const pinned = known > 0 ? toBase64(contact.chain.heads[1]) : undefined;
+    if (goesBack(state, user, identity, pinned) || (pinned ?? identity) !== identity) {
+        return takeIdentity(state, user, identity);
+    }
     if (user === state.user && length < known) return uploadChain(state, length);
     let chain;
     try {
@@ -158,7 +165,7 @@ function takeIdentity(state, user, identity) {
         else forgetIdentity(state, user);
     } else if (person?.newIdentity !== identity) {
         tellOfIdentity(state, user);
-        if (person?.verified) state.people.change(user, { newIdentity: identity });
+        if (person?.verified || person?.hasGoneBack) state.people.change(user, { newIdentity: identity });
         else forgetIdentity(state, user);
     }
     return !!state.people.get(user)?.newIdentity;
@@ -173,11 +180,11 @@ function takeIdentity(state, user, identity) {
 function tellOfIdentity(state, user) {
     const groups = state.groups.entries
         .filter(([, { hasLeft, members }]) => !hasLeft && members.members.includes(user));
-    const { isAccepted, verified } = state.people.get(user) ?? {};
+    const { isAccepted, verified, hasGoneBack } = state.people.get(user) ?? {};
     for (const chat of [user, ...groups.map(([name]) => name)]) {
-        state.tell(chat, user, { event: "newIdentity" });
+        state.tell(chat, user, { event: "newIdentity", ...(hasGoneBack && { hasGoneBack }) });
         // An answer would accept a stranger. To a verified contact it would wait until the person agrees.
-        if (chat === user && (!isAccepted || verified)) continue;
+        if (chat === user && (!isAccepted || verified || hasGoneBack)) continue;
         state.updates.push({ type: "newcomer", chat, tells: chat === user });
     }
 }
@@ -196,8 +203,8 @@ function forgetIdentity(state, user) {
     for (const [name, { ownKey }] of state.groups.entries) {
         if (ownKey?.holders.some(isTheirs)) state.groups.change(name, { ownKey: undefined });
     }
-    const { isAccepted, talkedAtMs } = state.people.get(user) ?? {};
-    state.people.set(user, { isAccepted, talkedAtMs, isOutdated: true });
+    const { isAccepted, talkedAtMs, identities, checkedAfterMs } = state.people.get(user) ?? {};
+    state.people.set(user, { isAccepted, talkedAtMs, identities, checkedAfterMs, isOutdated: true });
     fetchKeys(state, user);
 }
 
@@ -208,8 +215,10 @@ function forgetIdentity(state, user) {
  * @param {string} user
  */
 export function agreeToPerson(state, user) {
-    if (state.people.get(user)?.newIdentity) forgetIdentity(state, user);
-    else state.people.change(user, { mismatch: undefined, chainsDiffer: false });
+    const { newIdentity } = state.people.get(user) ?? {};
+    if (!newIdentity) return state.people.change(user, { mismatch: undefined, chainsDiffer: false });
+    setLatest(state, user, newIdentity);
+    return forgetIdentity(state, user);
 }
 
 /**

@@ -4,6 +4,7 @@ import { openMessage } from "../encryption/message.js";
 import { placeOf } from "../history/entry.js";
 import { write } from "./drafts.js";
 import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
+import { takeLostIdentities } from "./going-back.js";
 import { neededForGroup, takeEvent } from "./groups.js";
 import { takeVerified } from "./keys.js";
 import { keepUnread, resend, showInstead, takeResent } from "./repair.js";
@@ -180,6 +181,7 @@ export async function apply(state, { place, device, kind, to }, content, message
         await openUnread(state);
     }
     if (content.type === "verified" && isOwn) takeVerified(state, content.people);
+    if (content.type === "lost identities" && isOwn) takeLostIdentities(state, content.people);
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     const repaired = content.type === "resent" && takeResent(state, writer.user, content);
     if (repaired) await apply(state, repaired.incoming, repaired.content, repaired.message);

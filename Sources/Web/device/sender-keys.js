@@ -50,7 +50,7 @@ export async function sealForGroup(state, draft) {
         || (!state.contacts.get(user) && !isFresh(state, user)));
     needKeys(state, ...outdated);
     if (outdated.length > 0) return undefined;
-    const listed = state.readers(...present);
+    const listed = state.readers(...present.filter((user) => !state.people.get(user)?.hasGoneBack));
     if (only && only.length > slotsOfBody(state)) {
         // The draft is from a connection to a node that divides messages.
         state.drafts.delete(draft.id);

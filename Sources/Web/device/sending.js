@@ -6,6 +6,7 @@ import { ticks } from "../history/ticks.js";
 import { keepCopy } from "./copies.js";
 import { write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
+import { isUnchecked } from "./going-back.js";
 import { awaitEcho } from "./reports.js";
 import { sealForGroup } from "./sender-keys.js";
 import { sealSlots, sessionsWith } from "./slots.js";
@@ -89,7 +90,9 @@ export async function sealDrafts(state, isPaused, post) {
 async function sealForPerson(state, draft) {
     const { id, to } = draft;
     const { link, user } = state;
-    if (state.isBlocked(to)) return undefined;
+    // The first backlog after a restore may tell of a lost identity.
+    if (state.isBlocked(to) || isUnchecked(state, user)) return undefined;
+    if (state.people.get(to)?.hasGoneBack) return void needKeys(state, to);
     // `STALE_KEYS` does not show a new identity.
     const asks = link.keyless.has(to) || !isFresh(state, to);
     if (asks) needKeys(state, to);

@@ -71,7 +71,10 @@ export const inParts = (items, size) =>
  * @property {boolean} [isAccepted] The user has written to this person, or accepted them.
  * @property {string} [verified] The identity whose safety number was compared.
  * @property {boolean} [isOutdated] The keys must be fetched before the next message to a group with this person.
- * @property {string} [newIdentity] Another one than that. The user has not agreed to it yet.
+ * @property {string} [newIdentity] It waits for the user: the contact was verified, or the server has gone back.
+ * @property {string[]} [identities] Those that the contact has had, oldest first; absent until the identity changes.
+ * @property {boolean} [hasGoneBack] The server has lost the last of them, and the user has not agreed to another one.
+ * @property {number} [checkedAfterMs] The restore after which the server last answered for the account.
  * @property {{ view: View, to: string }} [mismatch] A view that differs from ours.
  * @property {boolean} [chainsDiffer] The user was warned, and has not agreed yet.
  * @property {Record<string, number>} [answeredAtMs] By device.
@@ -131,6 +134,10 @@ export class Link {
     isOnline = false;
     /** Whether the node divides messages, and answers requests for many accounts' keys. */
     hasLargeGroups = false;
+    /** When the server was last restored, as its `welcome` says; 0 for never. */
+    restoredAtMs = 0;
+    /** The contacts to ask for because of that, the most recent one last. */
+    unchecked = /** @type {string[]} */ ([]);
     /** @type {number | undefined} */
     drainedAtMs;
     /** The accounts and groups that were requested, and whether the answer on its way may be too old. */

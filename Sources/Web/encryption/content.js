@@ -135,6 +135,7 @@ const types = {
     "file request": { id: hash },
     "file answer": { id: hash, "gone?": boolean },
     verified: { people: list({ user: name, identity: hash }, 200) },
+    "lost identities": { people: list({ user: name, identity: hash }, 200) },
     history: { id: hash, key: hash, size },
     "latest request": { beforeMs: long },
     "latest answer": { id },
@@ -146,7 +147,7 @@ const types = {
 const controls = [
     "latest request", "latest answer",
     "answer", "group keys", "file request", "file answer", "verified", "history", "lifetimes", "resend", "resent",
-    "call",
+    "call", "lost identities",
 ];
 
 /** @param {string} type */

@@ -2,6 +2,7 @@ import { Refusal } from "../api/api.js";
 import { write } from "../device/drafts.js";
 import { fetchGroup, fetchKeys } from "../device/fetching.js";
 import { agreeToGroup } from "../device/groups.js";
+import { lostIdentities } from "../device/going-back.js";
 import { agreeToPerson, verifiedMarks } from "../device/keys.js";
 import { firstEntry, retire } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
@@ -113,7 +114,8 @@ export class Commands {
         const head = headAfterAdding(await this.#changeChain(device, keys), device);
         await this.#do((state) => {
             state.changeSelf({ newDevices: state.self.newDevices.filter((other) => other !== link.device) });
-            for (const content of [...groupKeys, ...verifiedMarks(state)]) writeToNew(state, device, content);
+            const contents = [...groupKeys, ...verifiedMarks(state), ...lostIdentities(state)];
+            for (const content of contents) writeToNew(state, device, content);
         });
         const answer = toBase64(await linkAnswer(code, /** @type {Uint8Array} */ (head)));
         await this.#api.put("me/link", { device: link.device, answer });

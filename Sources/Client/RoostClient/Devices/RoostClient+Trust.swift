@@ -40,6 +40,19 @@ extension RoostClient {
         }
     }
 
+    /// Whether messages to `user` wait because the server has lost their latest identity. The one that it shows may be
+    /// that of the name's former holder, or one that was ended after a theft. Only a person should trust it.
+    public func hasGoneBack(_ user: String) -> Bool {
+        UserName(user).flatMap { machine?.encryption.hasGoneBack($0) } ?? false
+    }
+
+    /// The description of a notice, with the reason if the server has gone back to an earlier identity.
+    public func explanation(of notice: Notice) -> String {
+        guard case .newIdentity(let user, needsTrust: true) = notice, hasGoneBack(user) else { return "\(notice)" }
+        return "the server has gone back, and shows another identity of \(user): this may be the name's former holder"
+            + ", or an identity that was ended. Messages wait until you trust it"
+    }
+
     /// The person wants to write to a user or a group in spite of a notice. The waiting messages leave.
     public func trust(_ conversation: String) throws(Failure) {
         let address = try RoostClient.address(conversation)

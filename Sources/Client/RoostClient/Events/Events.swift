@@ -40,6 +40,10 @@ extension RoostClient {
     /// The notices that the person has not dismissed, oldest first. Show them at the start: events are not stored.
     public func notices() throws(Failure) -> [Notice] {
         try read { try $0.notices() }.filter { notice in
+            // The server can get a lost identity back.
+            if case .newIdentity(let user, needsTrust: true) = notice, let name = UserName(user) {
+                return machine?.encryption.isBlocked(name) != false
+            }
             // A member can confirm the list without the person.
             guard case .membersUnconfirmed(let group) = notice, let address = Address(group) else { return true }
             return machine?.encryption.keys.members(of: address)?.isAgreed != true

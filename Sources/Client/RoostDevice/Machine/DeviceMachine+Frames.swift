@@ -11,7 +11,9 @@ extension DeviceMachine {
             session.heldSenders = Set(encryption.reporting.map(\.text))
             // The retries leave before anything new.
             pass(frame)
-            perform(encryption.connected(hasLargeGroups: welcome.hasLargeGroups, now: wall, random: &random))
+            perform(
+                encryption.connected(
+                    hasLargeGroups: welcome.hasLargeGroups, restoredAt: welcome.restoredAt, now: wall, random: &random))
             return encryption.pause(Set(session.state.outbound.compactMap { Address($0.to) }))
         case .error(let error): return refused(error)
         case .state(let state): return positionAnswered(state)

@@ -83,7 +83,7 @@ struct PersonState: Equatable, Sendable {
     var isAccepted = false
     /// The identity whose safety number was compared. For this account: the one that linking has confirmed.
     var verifiedIdentity: [UInt8]?
-    /// A verified contact has a new identity, which the user has not accepted.
+    /// An identity that waits for the user: the contact was verified, or the server has gone back.
     var newIdentity: [UInt8]?
     var mismatch: Mismatch?
     /// When this device last replied automatically to each of their devices.
@@ -92,8 +92,10 @@ struct PersonState: Equatable, Sendable {
     var talkedAt: WallTime = 0
     /// The id at which a group said that this person's keys may have changed; 0 once they are fetched.
     var keysChangedAt: UInt64 = 0
+    var history = IdentityHistory()
 
     var isVerified: Bool { verifiedIdentity != nil }
     var hasNewIdentity: Bool { newIdentity != nil }
+    var awaitsAgreement: Bool { hasNewIdentity || history.hasGoneBack }
     var isBlocked: Bool { hasNewIdentity || mismatch?.isReported == true }
 }

@@ -72,10 +72,12 @@ extension EncryptedSession {
         guard link.fetching.remove(user) != nil else { return }
         link.refetchAt[user] = nil
         let unanswered = link.unanswered.removeValue(forKey: user) ?? 0
+        let isCheck: Bool = link.checking.remove(user) != nil
         switch answer {
         case .keys(let shown) where shown.user == user:
             // The field `identity` is only the server's word.
             let identity = (shown.from == 0 ? shown.entries.first.map(Primitives.hash) : nil) ?? shown.identity
+            if holdsBack(identity, of: user) { return }
             guard self.identity(of: user) ?? identity == identity else { return takeNewIdentity(identity, of: user) }
             if people[user]?.hasNewIdentity == true { changePerson(user) { $0.newIdentity = nil } }
             // The chain was forgotten while the answer was on its way.
@@ -97,8 +99,9 @@ extension EncryptedSession {
             {
                 changePerson(self.user) { $0.mismatch = nil }
             }
+            if code == "UNKNOWN_USER", user != self.user, identity(of: user) != nil { noteChecked(user) }
             // Each question for an unknown user counts against a limit.
-            if code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
+            if !isCheck, code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
             openWaiting(from: user, now: now)
         default:
             link.unanswered[user] = unanswered + 1

@@ -111,6 +111,7 @@ extension EncryptedSession {
         case .answer: break
         case .unknown where incoming.isControl: break
         case .verified(let marks): takeVerifiedMarks(marks, from: incoming.writer)
+        case .lostIdentities(let lost): takeLostIdentities(lost, from: incoming.writer)
         case .groupKeys(let groupKeys):
             apply(groupKeys, from: incoming.writer, now: now)
         case .resend(let ids): resend(ids, to: incoming.writer, in: nil, now: now)

@@ -108,6 +108,8 @@ extension EncryptedSession {
     private func readiness(of draft: Draft, to other: UserName, now: WallTime) -> Readiness {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
+        // The first backlog after a restore may tell of a lost identity.
+        guard !isUnchecked(user) else { return .waits }
         // `STALE_KEYS` comes only once, and does not show a new identity. So each connection needs its own answers.
         if let missing = users.first(where: { link.fetched[$0] == nil || link.unanswered[$0] != nil }) {
             return link.refetchAt[missing] == nil ? .lacksKeys([missing]) : .waits

@@ -32,8 +32,18 @@ extension EncryptedSession {
     public mutating func verify(_ user: UserName, isVerified: Bool = true) -> [Action] {
         // Only linking can verify the own chain.
         guard user != self.user, let shown = people[user]?.newIdentity ?? identity(of: user) else { return [] }
+        if isVerified, people[user]?.hasNewIdentity == true {
+            acceptNewIdentity(of: user)
+            fetchKeys(of: user)
+        }
         if isVerified { trust(shown, of: user) } else { changePerson(user) { $0.verifiedIdentity = nil } }
         return finish()
+    }
+
+    private mutating func acceptNewIdentity(of user: UserName) {
+        guard let identity = people[user]?.newIdentity else { return }
+        changePerson(user) { $0.history.accept(identity) }
+        forgetIdentity(of: user)
     }
 
     private mutating func trust(_ identity: [UInt8], of user: UserName) {
@@ -55,7 +65,7 @@ extension EncryptedSession {
     /// The person wants to write to somebody in spite of a ``Notice/newIdentity(_:mustAgree:)`` or a
     /// ``Notice/chainsDiffer(_:)``.
     public mutating func agree(to user: UserName, now: WallTime, random: inout some Randomness) -> [Action] {
-        if people[user]?.hasNewIdentity == true { forgetIdentity(of: user) }
+        acceptNewIdentity(of: user)
         changePerson(user) { $0.mismatch = nil }
         link.agreed.insert(user)
         fetchKeys(of: user)
@@ -67,6 +77,7 @@ extension EncryptedSession {
 
     mutating func sendVerifiedMarks(to device: DeviceID) {
         for content in verifiedMarks { write(content, to: user, only: [device]) }
+        sendLostIdentities(of: people.keys.sorted(), to: device)
     }
 
     var verifiedMarks: [Content] {

@@ -44,6 +44,12 @@ public struct EncryptedSession: Equatable, Sendable {
     struct Link: Equatable, Sendable {
         var isOnline = false
         var hasLargeGroups = false
+        /// When the server was last restored, as its `welcome` says; 0 for never.
+        var restoredAt: WallTime = 0
+        /// The contacts to ask for because of that, the most recent one last.
+        var unchecked: [UserName] = []
+        /// Those whose request has no other reason.
+        var checking: Set<UserName> = []
         /// When what was sent before had arrived. After a day, the same holds again.
         var drainedAt: WallTime?
         /// The accounts whose keys were requested.
@@ -171,15 +177,18 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The session with a node is authenticated.
     public mutating func connected(
-        hasLargeGroups: Bool = false, now: WallTime, random: inout some Randomness
+        hasLargeGroups: Bool = false, restoredAt: WallTime = 0, now: WallTime, random: inout some Randomness
     ) -> [Action] {
         link = Link()
         link.isOnline = true
         link.hasLargeGroups = hasLargeGroups
+        link.restoredAt = restoredAt
         // A restart may have forgotten these questions.
         let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }
-        for user in Set([user] + waiting + mismatched).sorted() { fetchKeys(of: user) }
+        // Drafts that wait for the person ask nothing, and the server may show another identity by now.
+        let held: [UserName] = people.filter { $0.value.awaitsAgreement }.map(\.key)
+        for user in Set([user] + waiting + mismatched + held).sorted() { fetchKeys(of: user) }
         continueLinking(now: now)
         pump(now: now, random: &random)
         return finish()
@@ -193,6 +202,7 @@ public struct EncryptedSession: Equatable, Sendable {
     /// The backlog has arrived.
     public mutating func drained(now: WallTime, random: inout some Randomness) -> [Action] {
         forgetOld(now: now)
+        beginChecks()
         // A later try than this was planned by a clock that has been set back since.
         let latest = now + UnreadMessage.pause
         for index in unread.indices where unread[index].message != nil && unread[index].nextTryAt ?? .highest > latest {
@@ -217,6 +227,7 @@ public struct EncryptedSession: Equatable, Sendable {
             link.refetchAt[user] = nil
             fetchKeys(of: user)
         }
+        continueChecks()
         if let drainedAt = link.drainedAt {
             if now.since(drainedAt) >= EncryptedSession.day { forgetOld(now: now) }
             if isReady { repair(now: now, random: &random) }

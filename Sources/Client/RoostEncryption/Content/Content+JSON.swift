@@ -44,6 +44,7 @@ private struct ContentFields: Codable {
     private enum Kind: String, Encodable {
         case text, file, edit, deletion, reaction, lifetime, lifetimes, erasure, answer, verified, resend, resent
         case groupKeys = "group keys"
+        case lostIdentities = "lost identities"
         case fileRequest = "file request"
         case fileAnswer = "file answer"
         case latestRequest = "latest request"
@@ -94,6 +95,7 @@ private struct ContentFields: Codable {
             case .latestRequest: .latestRequest(beforeMs: try fields.long(.beforeMs))
             case .latestAnswer: .latestAnswer(try fields.message(.id))
             case .verified: .verified(try fields.list([VerifiedPerson].self, .people))
+            case .lostIdentities: .lostIdentities(try fields.list([VerifiedPerson].self, .people))
             case .groupKeys: .groupKeys(try GroupKeys(fields))
             case .fileRequest: .fileRequest(try fields.file())
             case .fileAnswer:
@@ -150,6 +152,9 @@ private struct ContentFields: Codable {
             try fields.encode(Data(id.bytes), forKey: .id)
         case .verified(let people):
             try write(.verified)
+            try fields.encode(people, forKey: .people)
+        case .lostIdentities(let people):
+            try write(.lostIdentities)
             try fields.encode(people, forKey: .people)
         case .groupKeys(let keys):
             try write(.groupKeys)

@@ -28,6 +28,8 @@ public enum Content: Equatable, Sendable {
     case groupKeys(GroupKeys)
     /// The contacts that the person has verified, for a new device of the same account.
     case verified([VerifiedPerson])
+    /// The identities of contacts that the server has lost, for the other devices of the same account.
+    case lostIdentities([VerifiedPerson])
     /// Asks for a file that the nodes no longer have.
     case fileRequest(FileID)
     /// The file can be loaded again, or is lost.
@@ -81,7 +83,7 @@ public enum Content: Equatable, Sendable {
     public var isControl: Bool {
         switch self {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
-        case .latestRequest, .latestAnswer: true
+        case .latestRequest, .latestAnswer, .lostIdentities: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -89,7 +91,7 @@ public enum Content: Equatable, Sendable {
     /// Whether readers obey it under a sender key.
     var isForWholeGroup: Bool {
         switch self {
-        case .erasure, .groupKeys, .verified, .resend, .resent, .latestRequest, .latestAnswer: false
+        case .erasure, .groupKeys, .verified, .lostIdentities, .resend, .resent, .latestRequest, .latestAnswer: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .unknown: true
         case .answer, .lifetimes, .fileRequest, .fileAnswer: true
         }

@@ -1,11 +1,11 @@
 import Foundation
 import RoostCore
 
-/// A contact whose safety number the person has compared.
+/// A contact with an identity: one whose safety number the person has compared, or one that the server has lost.
 public struct VerifiedPerson: Equatable, Sendable, Codable {
     /// The contact.
     public let user: UserName
-    /// The identity that was compared, 32 bytes.
+    /// The identity, 32 bytes.
     public let identity: [UInt8]
 
     private struct Fields: Codable {

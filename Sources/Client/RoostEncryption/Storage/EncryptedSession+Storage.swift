@@ -167,6 +167,7 @@ extension PersonState: StoredValue {
         }
         talkedAt = try reader.readWallTime()
         keysChangedAt = try reader.readCounter()
+        if reader.left > 0 { history = try reader.read() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -181,5 +182,20 @@ extension PersonState: StoredValue {
         }
         writer.writeNumber(talkedAt)
         writer.writeCounter(keysChangedAt)
+        if history != IdentityHistory() { writer.write(history) }
+    }
+}
+
+extension IdentityHistory: StoredValue {
+    init(from reader: inout ByteReader) throws(ByteReaderError) {
+        self.init(
+            identities: try reader.readList(), checkedAfter: try reader.readWallTime(),
+            hasGoneBack: try reader.readBool())
+    }
+
+    func write(to writer: inout ByteWriter) {
+        writer.writeList(identities)
+        writer.writeNumber(checkedAfter)
+        writer.write(hasGoneBack)
     }
 }

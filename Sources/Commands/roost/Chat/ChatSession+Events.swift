@@ -109,13 +109,18 @@ extension ChatSession {
 
     private func show(_ notice: RoostClient.Notice) async throws {
         if notice.isAboutLogin, await client.state != .loggedOut { return }
-        var text = notice.description
+        var text = await client.explanation(of: notice)
         if let group = notice.group {
             text = text.replacingOccurrences(of: group, with: try await client.conversation(group).title)
         }
         note(text)
         if case .newIdentity(let user, _) = notice { await warnIfGivenOutAgain(user) }
-        if let advice = notice.advice { note(advice) }
+        if let user = notice.awaitsTrust, await client.hasGoneBack(user) {
+            note("Groups leave \(user) out meanwhile. Ask the person you mean, outside this chat, and compare:")
+            note("/safety \(user). If it is the same number: /trust \(user)")
+        } else if let advice = notice.advice {
+            note(advice)
+        }
         // While messages wait for the user's decision, each start shows the reason again.
         if notice.awaitsTrust == nil, !notice.isAboutLogin { try await client.dismiss(notice) }
         try await refreshStatus()

@@ -15,7 +15,7 @@ struct Listener {
 
     mutating func run() async throws {
         guard await client.state != .needsLink else { throw ChatFailure.notLinked }
-        for notice in try await client.takeNewNotices() { Output.warning("\(notice)") }
+        for notice in try await client.takeNewNotices() { Output.warning(await client.explanation(of: notice)) }
         try await saveFiles()
         try await printUnread(upTo: client.lastMessageAtStart)
         guard !isDone else { return }
@@ -44,7 +44,7 @@ struct Listener {
             }
             try await saveFiles()
         case .notice(let notice):
-            Output.warning("\(notice)")
+            Output.warning(await client.explanation(of: notice))
             _ = try await client.takeNewNotices()
         case .request(let sender, _): Output.warning("\(sender) has sent a request: see /requests in roost chat")
         case .connection(.stopped): try await client.failIfStopped()

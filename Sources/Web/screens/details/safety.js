@@ -73,6 +73,12 @@ export function drawHold(home, chat) {
                 + "happens when somebody loses all devices. It also happens when somebody pretends. Call or meet, and "
                 + "compare again. Messages wait until you decide."),
             button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));
+        case "goneBack":
+            return question(t("This may be another person"),
+                t("The server has gone back, and shows another identity of {name}. This may be the name's former "
+                + "holder, or an identity that was ended. Call or meet, and compare your safety number. Until you "
+                + "decide, messages wait and groups leave {name} out.", { name }),
+            button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));
         case "chainsDiffer":
             return question(t("You and {name} see different devices", { name }),
                 t("The server hides a change, or has lost one. A "

@@ -88,6 +88,10 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
             return tCount(event.count, "{count} message was lost on the server",
                 "{count} messages were lost on the server");
         case "newIdentity": {
+            if (event.hasGoneBack) {
+                return t("The server has gone back: {name} may be the name's former holder, or an identity that was "
+                    + "ended", { name });
+            }
             const { releasedAtMs } = home.known.get(author) ?? {};
             return releasedAtMs < atMs
                 ? t("The name {name} was given out again on {date}. This may be another person",

@@ -31,6 +31,8 @@ final class HostileServer {
     var devices: [Device] = []
     /// Whether messages get `sent`.
     var confirms = true
+    /// What `welcome` says of the last restore.
+    var restoredAt: WallTime = 0
     private var prekeys: [DeviceID: [UInt8]] = [:]
     private var link: (device: DeviceID, keys: [UInt8], request: [UInt8], answer: [UInt8]?) = (0, [], [], nil)
     private var now: WallTime = 1_800_000_000_000
@@ -48,14 +50,15 @@ final class HostileServer {
         return device
     }
 
-    private func connect(_ device: Device) throws {
-        try pass(to: device) { $0.connected(now: $1, random: &$2) }
+    private func connect(_ device: Device, backlog: () throws -> Void = {}) throws {
+        try pass(to: device) { $0.connected(restoredAt: restoredAt, now: $1, random: &$2) }
+        try backlog()
         try pass(to: device) { $0.drained(now: $1, random: &$2) }
     }
 
-    func restart(_ device: Device) throws {
+    func restart(_ device: Device, backlog: () throws -> Void = {}) throws {
         device.session = try EncryptedSession(device.records)
-        try connect(device)
+        try connect(device, backlog: backlog)
     }
 
     func link(by old: Device) throws -> Device {

@@ -97,9 +97,9 @@ extension EncryptedSession {
         }
     }
 
-    /// The devices that may get keys. A verified member with a new identity gets none until the person agrees.
+    /// The devices that may get keys. A member whose identity waits for the person gets none.
     private func readers(in list: MemberList) -> [Reader] {
-        keys.readers(in: list).filter { people[$0.user]?.hasNewIdentity != true }
+        keys.readers(in: list).filter { people[$0.user]?.awaitsAgreement != true }
     }
 
     private func prekey(of reader: Reader) -> [UInt8]? { link.fetched[reader.user]?.prekeys[reader] }
@@ -137,6 +137,7 @@ extension EncryptedSession {
     private mutating func postSlots(_ draft: Draft, _ list: MemberList, now: WallTime, random: inout some Randomness) {
         let slots = (draft.slots ?? []).filter {
             list.members.contains($0.user) && keys[$0.user].chain.keys(of: $0.device) != nil
+                && people[$0.user]?.history.hasGoneBack != true
         }
         guard slots.count <= slotsMax else {
             // The draft is from a connection to a node that divides messages.

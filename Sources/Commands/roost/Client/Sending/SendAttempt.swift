@@ -117,7 +117,9 @@ struct SendAttempt {
                     goesOn = try await kept.isUploading()
                 }
                 // Nobody else would tell of a new identity or a new device.
-                for notice in try await client.takeNewNotices() { Output.warning("\(notice) (see roost chat)") }
+                for notice in try await client.takeNewNotices() {
+                    Output.warning("\(await client.explanation(of: notice)) (see roost chat)")
+                }
                 try await FailureReport(client).tell()
             }
             try await client.settleTransfers()

@@ -84,9 +84,10 @@ actor SpoolWorker {
         if case .offline(let reason) = connection { return reason }
         guard connection.isConnected else { return "no node has answered" }
         if let pause = pauses[recipient] { return pause.reason }
-        let notice = try await client.notices().first { $0.awaitsTrust == recipient }
-        return notice.map { "\($0) (in roost chat)" }
-            ?? "the nodes are slow, or \(recipient) has a full mailbox or has never logged in"
+        if let notice = try await client.notices().first(where: { $0.awaitsTrust == recipient }) {
+            return "\(await client.explanation(of: notice)) (in roost chat)"
+        }
+        return "the nodes are slow, or \(recipient) has a full mailbox or has never logged in"
     }
 
     private func batch(of entry: SpoolEntry, isSubmitted: Bool = false) throws -> RoostClient.Batch? {

@@ -1,0 +1,89 @@
+import RoostCore
+
+/// A server that has lost data can show a name's former holder again, or an identity that was ended.
+extension EncryptedSession {
+    /// How many contacts are checked at a time. All devices of a restored cluster do this together.
+    private static let checksAtOnce: Int = 4
+
+    /// Whether messages to somebody wait because the server has gone back from their latest identity.
+    public func hasGoneBack(_ user: UserName) -> Bool {
+        people[user]?.history.hasGoneBack == true && people[user]?.hasNewIdentity == true
+    }
+
+    /// For this account: whether no backlog has arrived since the restore.
+    func isUnchecked(_ user: UserName) -> Bool {
+        (people[user]?.history ?? IdentityHistory()).isUnchecked(after: link.restoredAt)
+    }
+
+    mutating func noteChecked(_ user: UserName) {
+        let restoredAt: WallTime = link.restoredAt
+        if isUnchecked(user) { changePerson(user) { $0.history.checkedAfter = restoredAt } }
+    }
+
+    /// Takes the identity in an answer. Returns whether it may be an earlier one, which then waits for the person.
+    mutating func holdsBack(_ shown: [UInt8], of other: UserName) -> Bool {
+        guard other != user else { return false }
+        let before: PersonState = people[other] ?? PersonState()
+        var history: IdentityHistory = before.history
+        history.take(shown, known: before.newIdentity ?? identity(of: other), restoredAt: link.restoredAt)
+        if history != before.history { changePerson(other) { $0.history = history } }
+        guard history.hasGoneBack else {
+            if before.history.hasGoneBack { changePerson(other) { $0.newIdentity = nil } }
+            return false
+        }
+        if !before.history.hasGoneBack { sendLostIdentities(of: [other]) }
+        if before.newIdentity != shown {
+            changePerson(other) { $0.newIdentity = shown }
+            tell(.newIdentity(other, mustAgree: true))
+        }
+        return true
+    }
+
+    // MARK: After a restore
+
+    /// The backlog has arrived. A contact who is checked early can begin a new identity later, and nothing waits.
+    mutating func beginChecks() {
+        guard link.restoredAt > 0 else { return }
+        // The server may have lost these messages too.
+        if isUnchecked(user) { sendLostIdentities(of: people.keys.sorted()) }
+        noteChecked(user)
+        let talkedAt: (UserName) -> WallTime = { [people] in people[$0]?.talkedAt ?? 0 }
+        link.unchecked = keys.contacts.keys.filter(isUnchecked).sorted { (talkedAt($0), $0) < (talkedAt($1), $1) }
+        continueChecks()
+    }
+
+    mutating func continueChecks() {
+        while link.fetching.count < EncryptedSession.checksAtOnce, let other = link.unchecked.popLast() {
+            guard isUnchecked(other), !link.fetching.contains(other) else { continue }
+            fetchKeys(of: other)
+            link.withoutPrekeys.insert(other)
+            link.checking.insert(other)
+        }
+    }
+
+    // MARK: Other devices of this account
+
+    /// They may never have seen the identities that the server has lost. Without `device`, all are told.
+    mutating func sendLostIdentities(of others: [UserName], to device: DeviceID? = nil) {
+        let devices: [DeviceID] = device.map { [$0] } ?? keys.readers(of: user).map(\.device)
+        let lost: [VerifiedPerson] = others.compactMap { other in
+            guard let history = people[other]?.history, history.hasGoneBack else { return nil }
+            return history.identities.last.map { VerifiedPerson(user: other, identity: $0) }
+        }
+        for start in stride(from: 0, to: lost.count, by: Content.listMax) where !devices.isEmpty {
+            write(.lostIdentities(Array(lost[start...].prefix(Content.listMax))), to: user, only: devices)
+        }
+    }
+
+    mutating func takeLostIdentities(_ lost: [VerifiedPerson], from writer: Reader) {
+        guard writer.user == user, keys.ownChain.keys(of: writer.device) != nil else { return }
+        // This device has seen the end of an identity that it lists before the latest.
+        for entry in lost
+        where entry.user != user && people[entry.user]?.history.identities.dropLast().contains(entry.identity) != true {
+            changePerson(entry.user) { $0.history.lose(entry.identity) }
+            link.fetched[entry.user] = nil
+            expectNewKeys(of: entry.user)
+            fetchKeys(of: entry.user)
+        }
+    }
+}

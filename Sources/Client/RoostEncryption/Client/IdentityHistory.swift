@@ -1,0 +1,43 @@
+import RoostCore
+
+/// The identities that a contact has had. It shows when the server goes back to an earlier one.
+struct IdentityHistory: Equatable, Sendable {
+    static let countMax: Int = 16
+
+    /// Oldest first; empty until the identity changes. One that has come back is listed when the person agrees.
+    private(set) var identities: [[UInt8]] = []
+    /// The restore after which the server last answered for the account.
+    var checkedAfter: WallTime = 0
+    /// The server has lost the last of `identities`, and the person has not agreed to another one.
+    private(set) var hasGoneBack: Bool = false
+
+    /// Whether the server has not answered for the account since this restore; 0 is none.
+    func isUnchecked(after restoredAt: WallTime) -> Bool { restoredAt > 0 && checkedAfter != restoredAt }
+
+    /// Takes the identity in an answer of the server. `known` is the last one that the device has seen.
+    mutating func take(_ shown: [UInt8], known: [UInt8]?, restoredAt: WallTime) {
+        let latest: [UInt8] = identities.last ?? known ?? shown
+        if shown == latest {
+            hasGoneBack = false
+        } else if hasGoneBack || identities.contains(shown) || isUnchecked(after: restoredAt) {
+            // Nothing shows the age of an identity, so the first answer after a restore may have an older one.
+            lose(latest)
+        } else {
+            accept(latest)
+            accept(shown)
+        }
+        if restoredAt > 0 { checkedAfter = restoredAt }
+    }
+
+    /// Notes that the server has lost this identity.
+    mutating func lose(_ identity: [UInt8]) {
+        accept(identity)
+        hasGoneBack = true
+    }
+
+    /// Makes an identity the latest one.
+    mutating func accept(_ identity: [UInt8]) {
+        identities = (identities.filter { $0 != identity } + [identity]).suffix(IdentityHistory.countMax)
+        hasGoneBack = false
+    }
+}

@@ -1,0 +1,121 @@
+import { fromBase64, toBase64 } from "../encryption/bytes.js";
+import { write } from "./drafts.js";
+import { fetchKeys } from "./fetching.js";
+import { inParts } from "./state.js";
+
+// A server that has lost data can show a name's former holder again, or an identity that was ended.
+
+/** @typedef {import("./state.js").State} State */
+
+const identitiesMax = 16;
+/** How many contacts are checked at a time. All devices of a restored cluster do this together. */
+const checksAtOnce = 4;
+
+/**
+ * Whether the server has not answered for an account since the restore. For the own one: no backlog has arrived.
+ *
+ * @param {State} state
+ * @param {string} user
+ */
+export const isUnchecked = ({ link, people }, user) =>
+    link.restoredAtMs > 0 && people.get(user)?.checkedAfterMs !== link.restoredAtMs;
+
+/** @param {State} state @param {string} user */
+export function noteChecked(state, user) {
+    if (isUnchecked(state, user)) state.people.change(user, { checkedAfterMs: state.link.restoredAtMs });
+}
+
+/**
+ * Makes an identity the latest one of a contact.
+ *
+ * @param {State} state
+ * @param {string} user
+ * @param {string} identity
+ * @param {boolean} [isLost] The server has lost it.
+ */
+export function setLatest(state, user, identity, isLost = false) {
+    const others = state.people.get(user)?.identities?.filter((other) => other !== identity) ?? [];
+    state.people.change(user, { identities: [...others, identity].slice(-identitiesMax), hasGoneBack: isLost });
+}
+
+/**
+ * Takes the identity in an answer of the server.
+ *
+ * @param {State} state
+ * @param {string} user
+ * @param {string} shown
+ * @param {string} [pinned] That of the stored chain.
+ * @returns {boolean} Whether it may be an earlier one.
+ */
+export function goesBack(state, user, shown, pinned) {
+    if (user === state.user) return false;
+    const { identities = [], hasGoneBack, newIdentity, verified } = state.people.get(user) ?? {};
+    const latest = identities.at(-1) ?? newIdentity ?? pinned ?? verified ?? shown;
+    // Nothing shows the age of an identity, so the first answer after a restore may have an older one.
+    const isBack = shown !== latest && (hasGoneBack || identities.includes(shown) || isUnchecked(state, user));
+    noteChecked(state, user);
+    if (shown === latest) {
+        if (hasGoneBack) state.people.change(user, { hasGoneBack: false, newIdentity: undefined });
+    } else if (!isBack) {
+        for (const identity of [latest, shown]) setLatest(state, user, identity);
+    } else if (!hasGoneBack) {
+        setLatest(state, user, latest, true);
+        tellOwnDevices(state, [user]);
+    }
+    return isBack;
+}
+
+/**
+ * The backlog has arrived. A contact who is checked early can begin a new identity later, and nothing waits.
+ *
+ * @param {State} state
+ */
+export function beginChecks(state) {
+    // The server may have lost these messages too.
+    if (isUnchecked(state, state.user)) tellOwnDevices(state);
+    noteChecked(state, state.user);
+    const talkedAtMs = (/** @type {string} */ user) => state.people.get(user)?.talkedAtMs ?? 0;
+    state.link.unchecked = state.contacts.entries.map(([user]) => user).filter((user) => isUnchecked(state, user))
+        .sort((one, other) => talkedAtMs(one) - talkedAtMs(other));
+    continueChecks(state);
+}
+
+/** @param {State} state */
+export function continueChecks(state) {
+    const { fetching, unchecked } = state.link;
+    while (fetching.size < checksAtOnce && unchecked.length > 0) {
+        const user = /** @type {string} */ (unchecked.pop());
+        if (isUnchecked(state, user) && !fetching.has(user)) fetchKeys(state, user);
+    }
+}
+
+/**
+ * The messages for other devices of this account, which may never have seen the identities that the server has lost.
+ *
+ * @param {State} state
+ * @param {string[]} [users]
+ */
+export function lostIdentities(state, users = state.people.entries.map(([user]) => user)) {
+    const all = users.flatMap((user) => {
+        const { hasGoneBack, identities = [] } = state.people.get(user) ?? {};
+        return hasGoneBack ? identities.slice(-1).map((identity) => ({ user, identity: fromBase64(identity) })) : [];
+    });
+    return inParts(all, 200).map((people) => ({ type: "lost identities", people }));
+}
+
+/** @param {State} state @param {string[]} [users] */
+function tellOwnDevices(state, users) {
+    const only = state.readers(state.user);
+    if (only.length > 0) for (const content of lostIdentities(state, users)) write(state, state.user, content, { only });
+}
+
+/** @param {State} state @param {{ user: string, identity: Uint8Array }[]} people From a device of this account. */
+export function takeLostIdentities(state, people) {
+    for (const { user, identity } of people) {
+        // This device has seen the end of an identity that it lists before the latest.
+        if (user === state.user || state.people.get(user)?.identities?.slice(0, -1).includes(toBase64(identity))) continue;
+        setLatest(state, user, toBase64(identity), true);
+        state.people.change(user, { isOutdated: true });
+        fetchKeys(state, user);
+    }
+}

@@ -1,0 +1,167 @@
+import RoostCore
+import RoostEncryption
+import Testing
+
+/// The server loses the identity of erin, and shows the one that she had before.
+@Suite struct GoingBackTests {
+    private typealias Device = HostileServer.Device
+
+    private let server = HostileServer()
+    private let alice: Device
+    private let former: Device
+    private let erin: UserName = .test("erin")
+    private let secret: Content = .text("secret")
+
+    init() throws {
+        alice = try server.logIn("alice")
+        former = try server.logIn("erin")
+    }
+
+    @discardableResult
+    private func beginIdentity() throws -> Device {
+        server.devices.removeAll { $0.user == erin }
+        server.chains[erin] = nil
+        return try server.logIn("erin")
+    }
+
+    /// Writes on a new connection, which asks for the keys.
+    private func write(_ content: Content, from device: Device) throws {
+        try server.restart(device)
+        try server.send(content, from: device, to: Address(erin))
+    }
+
+    private func goBack(restoredAt: WallTime = 1000) throws {
+        server.devices.removeAll { $0.user == erin }
+        server.devices.append(former)
+        server.chains[erin] = former.session.keys.ownChain
+        server.restoredAt = restoredAt
+        try server.restart(former)
+    }
+
+    private func expectWaitUntilAgreed(on device: Device) throws {
+        try server.wait(seconds: 15)
+        try server.restart(device)
+        #expect(device.wasTold(.newIdentity(erin, mustAgree: true)) && device.session.hasGoneBack(erin))
+        #expect(!former.shown.contains(secret))
+        try server.pass(to: device) { $0.agree(to: erin, now: $1, random: &$2) }
+        #expect(former.shown.contains(secret))
+        try write(.text("later"), from: device)
+        #expect(former.shown.last == .text("later") && !device.session.hasGoneBack(erin))
+    }
+
+    @Test(arguments: [false, true])
+    func `an identity that was known before waits, also if no restore is told`(isVerified: Bool) throws {
+        try write(.text("to the first"), from: alice)
+        if isVerified { try server.pass(to: alice) { session, _, _ in session.verify(erin) } }
+        try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack(restoredAt: 0)
+        try write(secret, from: alice)
+        try expectWaitUntilAgreed(on: alice)
+    }
+
+    @Test func `an unknown identity waits if it is the first one after a restore`() throws {
+        server.restoredAt = 500
+        try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        try write(secret, from: alice)
+        try expectWaitUntilAgreed(on: alice)
+    }
+
+    @Test func `the former holder cannot end the wait with a new identity`() throws {
+        try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        try server.restart(alice)
+        let third: Device = try beginIdentity()
+        try write(secret, from: alice)
+        #expect(alice.session.hasGoneBack(erin) && third.shown.isEmpty)
+    }
+
+    @Test func `the wait ends when the server has the lost identity again`() throws {
+        let second: Device = try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        try write(secret, from: alice)
+        server.chains[erin] = second.session.keys.ownChain
+        server.devices.append(second)
+        try server.restart(alice)
+        #expect(second.shown.last == secret && former.shown.isEmpty && !alice.session.isBlocked(erin))
+    }
+
+    @Test func `a new identity after a restore does not wait, although nothing was written in between`() throws {
+        try write(.text("to the first"), from: alice)
+        try goBack()
+        try server.restart(alice)
+        let second: Device = try beginIdentity()
+        try write(secret, from: alice)
+        #expect(second.shown == [secret] && alice.wasTold(.newIdentity(erin, mustAgree: false)))
+    }
+
+    @Test func `a device that has missed the lost identity learns of it from its backlog`() throws {
+        let tablet: Device = try server.link(by: alice)
+        try write(.text("to the first"), from: tablet)
+        server.devices.removeAll { $0 === tablet }
+        try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        let count: Int = alice.posts.count
+        try server.restart(alice)
+        server.devices.append(tablet)
+        try server.restart(tablet) {
+            try server.send(secret, from: tablet, to: Address(erin))
+            for post in alice.posts[count...] {
+                try server.deliver(post.body, isControl: post.isControl, from: alice, to: post.to, on: tablet)
+            }
+        }
+        try expectWaitUntilAgreed(on: tablet)
+    }
+
+    @Test func `a device that is linked later waits too`() throws {
+        try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        try server.restart(alice)
+        let tablet: Device = try server.link(by: alice)
+        try write(secret, from: tablet)
+        try expectWaitUntilAgreed(on: tablet)
+    }
+
+    @Test func `a group leaves the former holder out, also of repairs`() throws {
+        let tablet: Device = try server.link(by: alice)
+        try server.createGroup(by: alice)
+        try server.edit(.add([Address(erin)]), by: alice, try server.signature(of: alice, adding: former))
+        try server.send(.text("to all"), from: tablet, to: server.address)
+        try #require(former.shown == [.text("to all")])
+        server.devices.removeAll { $0 === tablet }
+        try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        server.devices.append(tablet)
+        for device in [tablet, alice] { try server.restart(device) }
+        for device in [tablet, alice] { try server.send(secret, from: device, to: server.address) }
+        try server.wait(seconds: 15)
+        #expect(!former.shown.contains(secret) && alice.shown.contains(secret) && tablet.shown.contains(secret))
+    }
+
+    @Test func `nobody else can say that an identity is lost`() throws {
+        try write(.text("to the first"), from: alice)
+        let json: String = #"{"type":"lost identities","people":[{"user":"erin","identity":"\#(Self.zeros)"}]}"#
+        let content = Content(Array(json.utf8))
+        try #require(content != .unknown)
+        try server.send(content, from: former, to: Address(alice.user))
+        #expect(!alice.session.isBlocked(erin))
+    }
+
+    private static let zeros: String = String(repeating: "A", count: 43) + "="
+
+    @Test(arguments: [[], [1, 1, 7, 9, 1]] as [[UInt8]])
+    func `a person's record keeps its bytes, with and without identities`(end: [UInt8]) throws {
+        let bytes: [UInt8] = [1, 0, 0, 0, 0, 5, 0] + end
+        var records: [SessionRecord: [UInt8]] = alice.records
+        records[.person(erin)] = bytes
+        let session = try EncryptedSession(records)
+        #expect(session.hasAccepted(erin) && session.bytes(of: .person(erin)) == bytes)
+    }
+}
