@@ -6,7 +6,8 @@ import signal
 
 import pytest
 
-from harness.operating import admin_request
+from harness.nodes import register
+from harness.operating import admin_request, run
 from harness.waiting import wait_for
 from operators.damage import segments
 from operators.damage.servers import eventually
@@ -85,3 +86,18 @@ def test_a_group_goes_on_without_the_member_whose_removal_was_lost(start_cluster
     alice.enter("/group later bob", "a new group")
     bob.prints("a new group")
     assert json.loads(admin_request(nodes[0], "/admin/v1/overview")).get("backup") is None, "a rewind is no backup"
+
+
+def test_a_chat_that_starts_after_the_loss_tells_of_it_once(start_cluster, person, roost, tmp_path):
+    nodes = start_cluster(1, slots=8).nodes
+    for name in "bob", "alice":
+        chat = person(name, nodes[0])
+        chat.enter("/groups", "/quit")
+        chat.prints("no group")
+        chat.process.wait()
+    point = CutLogs(nodes)
+    register(nodes[0], "carol")
+    point.strike()
+    # The client connects while the chat looks for Bob, so the notice is both stored and an event.
+    printed = run("env", f"XDG_STATE_HOME={tmp_path / 'alice'}", roost, "chat", "alice", "--to", "bob", "--linger", 2)
+    assert printed.count(NOTICE) == 1, printed

@@ -17,7 +17,9 @@ extension ChatSession {
         if !unread.isEmpty {
             note("unread: " + unread.map { "\($0.title) \($0.unreadCount)" }.joined(separator: ", "))
         }
-        for notice in try await client.notices() { try await show(notice) }
+        let notices: [RoostClient.Notice] = try await client.notices()
+        loadedNotices = Set(notices)
+        for notice in notices { try await show(notice) }
         await showState()
         try await refreshStatus()
     }
@@ -50,7 +52,10 @@ extension ChatSession {
         case .presence(let user, let presence): if user == peer { status.standing.presence = presence }
         case .request(let sender, nil): note("\(sender) wants to write to you: /requests")
         case .request(let sender, _): note("\(sender) invites you to a group: /requests")
-        case .notice(let notice): try await show(notice)
+        case .notice(let notice):
+            // A notice that is told again is stored again.
+            if loadedNotices.remove(notice) != nil, try await !client.notices().contains(notice) { return }
+            try await show(notice)
         case .transfer(let transfer):
             status.transfer = transfer.progress
             if let sentence = transfer.sentence { note(sentence) }

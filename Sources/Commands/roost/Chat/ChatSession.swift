@@ -20,6 +20,8 @@ final class ChatSession {
     var comparedNumber: String?
     /// The messages that were shown from the history. Their events may still come.
     var loaded: Set<RoostClient.Message.ID> = []
+    /// The same for notices.
+    var loadedNotices: Set<RoostClient.Notice> = []
     var typingTimer: Task<Void, any Error>?
     var isQuitting = false
     private var watched: String?
