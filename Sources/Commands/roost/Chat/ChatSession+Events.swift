@@ -115,15 +115,22 @@ extension ChatSession {
     private func show(_ notice: RoostClient.Notice) async throws {
         if notice.isAboutLogin, await client.state != .loggedOut { return }
         var text = await client.explanation(of: notice)
+        var advice: String? = notice.advice
         if let group = notice.group {
-            text = text.replacingOccurrences(of: group, with: try await client.conversation(group).title)
+            await learnName(ofGroup: group)
+            let title: String = try await client.conversation(group).title
+            text = text.replacingOccurrences(of: group, with: title)
+            // `/to` takes such a title for an id or for a person.
+            if !title.hasPrefix("~"), !title.hasPrefix("@") {
+                advice = advice?.replacingOccurrences(of: group, with: title)
+            }
         }
         note(text)
         if case .newIdentity(let user, _) = notice { await warnIfGivenOutAgain(user) }
         if let user = notice.awaitsTrust, await client.hasGoneBack(user) {
             note("Groups leave \(user) out meanwhile. Ask the person you mean, outside this chat, and compare:")
             note("/safety \(user). If it is the same number: /trust \(user)")
-        } else if let advice = notice.advice {
+        } else if let advice {
             note(advice)
         }
         // While messages wait for the user's decision, each start shows the reason again.

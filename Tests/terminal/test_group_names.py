@@ -1,0 +1,41 @@
+"""The chat calls a group by its name wherever it knows it."""
+
+import time
+
+from operators.test_rewinds import CutLogs
+
+
+def hens(person, node):
+    chats = [person(name, node) for name in ("alice", "bob", "carol")]
+    for chat in chats:
+        chat.enter("/groups")
+        chat.prints("no group")
+    chats[0].enter("/group hens bob carol", "welcome")
+    for chat in chats[1:]:
+        chat.prints("welcome")
+    return chats
+
+
+def test_the_line_for_a_missing_message_names_the_group(start_cluster, person):
+    [node] = start_cluster(1, slots=8).nodes
+    alice, bob, carol = hens(person, node)
+    bob.enter("/quit")
+    bob.process.wait()
+    alice.enter("/disappear 2s", "gone soon")
+    carol.prints("gone soon")
+    time.sleep(3)
+    bob = person("bob", node, registers=False)
+    bob.prints("a message has expired")
+    assert "* hens: (a message has expired" in bob.output.read_text()
+
+
+def test_the_advice_for_an_unconfirmed_list_names_the_group(start_cluster, person):
+    nodes = start_cluster(1, slots=8).nodes
+    alice, bob, _ = hens(person, nodes[0])
+    point = CutLogs(nodes)
+    alice.enter("/remove carol", "/quit")
+    bob.prints("removed carol")
+    alice.process.wait()
+    point.strike()
+    bob.prints("check them with")
+    assert "check them with /to hens and /members" in bob.output.read_text()
