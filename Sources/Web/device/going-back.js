@@ -11,6 +11,9 @@ const identitiesMax = 16;
 /** How many contacts are checked at a time. All devices of a restored cluster do this together. */
 const checksAtOnce = 4;
 
+/** @param {State} state @param {string} user @returns {string[]} */
+const identitiesOf = ({ people }, user) => people.get(user)?.identities ?? [];
+
 /**
  * Whether the server has not answered for an account since the restore. For the own one: no backlog has arrived.
  *
@@ -34,7 +37,7 @@ export function noteChecked(state, user) {
  * @param {boolean} [isLost] The server has lost it.
  */
 export function setLatest(state, user, identity, isLost = false) {
-    const others = state.people.get(user)?.identities?.filter((other) => other !== identity) ?? [];
+    const others = identitiesOf(state, user).filter((other) => other !== identity);
     state.people.change(user, { identities: [...others, identity].slice(-identitiesMax), hasGoneBack: isLost });
 }
 
@@ -49,7 +52,8 @@ export function setLatest(state, user, identity, isLost = false) {
  */
 export function goesBack(state, user, shown, pinned) {
     if (user === state.user) return false;
-    const { identities = [], hasGoneBack, newIdentity, verified } = state.people.get(user) ?? {};
+    const { hasGoneBack, newIdentity, verified } = state.people.get(user) ?? {};
+    const identities = identitiesOf(state, user);
     const latest = identities.at(-1) ?? newIdentity ?? pinned ?? verified ?? shown;
     // Nothing shows the age of an identity, so the first answer after a restore may have an older one.
     const isBack = shown !== latest && (hasGoneBack || identities.includes(shown) || isUnchecked(state, user));
@@ -96,24 +100,23 @@ export function continueChecks(state) {
  * @param {string[]} [users]
  */
 export function lostIdentities(state, users = state.people.entries.map(([user]) => user)) {
-    const all = users.flatMap((user) => {
-        const { hasGoneBack, identities = [] } = state.people.get(user) ?? {};
-        return hasGoneBack ? identities.slice(-1).map((identity) => ({ user, identity: fromBase64(identity) })) : [];
-    });
+    const all = users.filter((user) => state.people.get(user)?.hasGoneBack)
+        .flatMap((user) => identitiesOf(state, user).slice(-1).map((last) => ({ user, identity: fromBase64(last) })));
     return inParts(all, 200).map((people) => ({ type: "lost identities", people }));
 }
 
 /** @param {State} state @param {string[]} [users] */
 function tellOwnDevices(state, users) {
     const only = state.readers(state.user);
-    if (only.length > 0) for (const content of lostIdentities(state, users)) write(state, state.user, content, { only });
+    if (only.length === 0) return;
+    for (const content of lostIdentities(state, users)) write(state, state.user, content, { only });
 }
 
 /** @param {State} state @param {{ user: string, identity: Uint8Array }[]} people From a device of this account. */
 export function takeLostIdentities(state, people) {
     for (const { user, identity } of people) {
         // This device has seen the end of an identity that it lists before the latest.
-        if (user === state.user || state.people.get(user)?.identities?.slice(0, -1).includes(toBase64(identity))) continue;
+        if (user === state.user || identitiesOf(state, user).slice(0, -1).includes(toBase64(identity))) continue;
         setLatest(state, user, toBase64(identity), true);
         state.people.change(user, { isOutdated: true });
         fetchKeys(state, user);
