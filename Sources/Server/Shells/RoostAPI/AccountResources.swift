@@ -56,14 +56,14 @@ struct AccountResources: ClientFeature {
         let token: String
     }
 
-    // MARK: Accounts
-
     var routes: [Route] {
         [
             Route("/v1/users", [(.post, createUser)]),
             Route("/v1/sessions", [(.post, createSession), (.delete, deleteSession)]),
         ]
     }
+
+    // MARK: Accounts
 
     /// `POST /v1/users`
     func createUser(_ request: Request, _ context: ResourceContext) async throws -> Response {

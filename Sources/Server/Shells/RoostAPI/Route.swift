@@ -7,7 +7,7 @@ package protocol ClientFeature: Sendable {
     var routes: [Route] { get }
 }
 
-/// A path with its methods. Other methods get 405. Several features may have methods of the same path.
+/// A path with its methods. Other methods get 405. If features share a path, `Allow` lists methods in their order.
 package struct Route {
     typealias Handler = @Sendable (Request, ResourceContext) async throws -> Response
 
@@ -26,6 +26,7 @@ package struct Route {
         var joined: [Route] = []
         for route in routes {
             if let index = joined.firstIndex(where: { $0.path == route.path }) {
+                precondition(joined[index].isOverridable == route.isOverridable, "features differ on \(route.path)")
                 joined[index].handlers += route.handlers
             } else {
                 joined.append(route)

@@ -54,8 +54,6 @@ struct KeyResources: ClientFeature {
     /// devices that it adds and removes in the same request.
     private static let entriesPerChange = 4
 
-    // MARK: Reading
-
     var routes: [Route] {
         [
             Route("/v1/users/:name/keys", [(.get, read)]),
@@ -65,6 +63,8 @@ struct KeyResources: ClientFeature {
             Route("/v1/me/prekey", [(.put, putPrekey)]),
         ]
     }
+
+    // MARK: Reading
 
     /// `GET /v1/users/{name}/keys`
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
