@@ -62,7 +62,7 @@ import Testing
         let rule = Rule(
             "stored property", "call a named method of the \(name)",
             #"\b\#(name)\.(\#(properties.joined(separator: "|")))\b(?!\()"#)
-        #expect(try rule.offences(SourceCode("\(name).ring = nil")) == [1])
+        #expect(try rule.offences(SourceCode("gateway.view = nil; replica.ring = nil")) == [1])
         for file in Repository.sources where file.path.hasPrefix("Sources/Server/Machines/RoostNode/") {
             try expect(rule, in: file)
         }

@@ -164,7 +164,7 @@ struct GatewayCalls: Sendable {
     }
 
     /// Ends the call of a blocked batch, and returns an empty one in its place: the sender gets the usual answers, but
-    /// nothing is delivered. Without a block, or if the read has failed, the owners that reported one are retried later.
+    /// nothing is delivered. Without a block, or if the read fails, the owners that reported one are retried later.
     mutating func blockKnown(_ id: CallID, _ answer: RegisterAnswer) -> (GatewayCall.Batch, ReplicaMachine.LossReport?)?
     {
         blockChecks.remove(id)

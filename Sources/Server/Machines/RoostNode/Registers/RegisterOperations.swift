@@ -263,7 +263,9 @@ package struct RegisterOperations: Sendable {
     // MARK: Steps
 
     /// Continues the latest event up to its next outcome; `nil` at its end.
-    package mutating func next(_ view: inout GatewayView, now: Instant, into actions: inout [ShardAction]) -> RegisterOutcome? {
+    package mutating func next(_ view: inout GatewayView, now: Instant, into actions: inout [ShardAction])
+        -> RegisterOutcome?
+    {
         while true {
             while let step = steps.popLast() { laterSteps.append(step) }
             guard let step = laterSteps.popLast() else { return nil }
@@ -380,7 +382,7 @@ package struct RegisterOperations: Sendable {
             searches.answered(result, about: whole, by: region, attempt: attempt, now: now, into: &output)
             steps += output.map(Step.searched)
         case .claim(let token):
-            // The round creates its register in the region that has won the name. Rivals meet there, and one is refused.
+            // The round creates its register in the region that won the name. Rivals meet there, and one is refused.
             guard let value = answer.decided, let home = HomeMark(stored: value)?.region, let round = rounds[token],
                 !round.creates, let slot = view.ring?.slot(of: round.key.address, in: home)
             else { return }
