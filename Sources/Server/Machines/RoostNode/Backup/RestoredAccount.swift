@@ -36,7 +36,7 @@ struct RestoredAccount: Sendable {
     var bundle: CopyPage.Bundle? {
         var sharedBytes: Int = 0
         for case (.message(let head), let body) in messages where head.sender.isGroup { sharedBytes += body.count }
-        guard !items.isEmpty, !saved.whole.isGroup, sharedBytes <= ReplicaMachine.copiedBytesMax else { return nil }
+        guard !items.isEmpty, !saved.whole.isGroup, sharedBytes <= BundleDraft.copiedBytesMax else { return nil }
         let records: [SavedAccount.Record] = items.flatMap(\.records).map { ($0, []) }
         return DetachedAccount(saved.whole, records: records + messages, besides: saved.sections).bundle
     }

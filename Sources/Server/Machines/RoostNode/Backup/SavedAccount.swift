@@ -89,7 +89,7 @@ public struct SavedAccount: Sendable {
     public var counts: (users: Int, groups: Int, messages: Int) {
         var state = RegisterState()
         for case .register(whole, let copy) in records.lazy.map(\.record) { state = state.merged(with: copy) }
-        let isUser: Bool = whole.kind == .user && ReplicaMachine.account(in: state.value)?.state.isDeleted == false
+        let isUser: Bool = whole.kind == .user && Account(stored: state.value)?.state.isDeleted == false
         return (isUser ? 1 : 0, whole.isGroup && !state.value.isEmpty ? 1 : 0, messages.count)
     }
 }

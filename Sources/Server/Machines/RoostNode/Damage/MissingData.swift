@@ -41,8 +41,6 @@ struct MissingData: Sendable {
     private var doubtedUntil: Instant = .zero
     /// Appends of state that only memory has whole, until the log confirms them.
     private var rewrites: [Slot: Int] = [:]
-    /// Appends with lower tokens may be in damaged bytes, although the log has not answered them yet.
-    var firstTokenAfterDamage: UInt64 = 0
 
     subscript(slot: Slot) -> OfSlot {
         get { slots[slot] ?? OfSlot() }

@@ -12,10 +12,10 @@ extension ReplicaMachine {
     mutating func closeGaps(of slot: Slot, into actions: inout [ShardAction]) {
         var loss = DataLoss(cause: isQuarantined(slot) ? .damagedLog : .lostOwners)
         var records: [ReplicaRecord] = []
-        for user in users(of: slot) {
-            guard let index = entries.index(forKey: user) else { continue }
-            for (key, sender, run, count) in entries.values[index].mailbox.closeGaps(freed: &freed) {
-                records.append(noteLost(run, key, from: sender, to: user))
+        for user in accounts.users(of: slot) {
+            guard let index = accounts.index(of: user) else { continue }
+            for (key, sender, run, count) in accounts[index].mailbox.closeGaps(freed: &freed) {
+                records.append(noteLost(.lost(of: user, key, from: sender, run)))
                 loss.messages.append(.init(sender: sender, recipient: user, count: count))
             }
         }
@@ -32,45 +32,47 @@ extension ReplicaMachine {
         let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
         let isUnknown: Bool = isSingle ? data.hasLostHeads : data.isBlind && (data.isBlindElsewhere || !hasReadAll)
         if isUnknown, !data.isRewound, let ring, ring.canRewind {
-            if missing.takeRewindTurn(now: cache.time) { actions.append(.rewind(from: ring.restoration)) }
+            if missing.takeRewindTurn(now: accounts.cache.time) { actions.append(.rewind(from: ring.restoration)) }
             return false
         }
-        if !isSingle { missing.doubtConfirmations(now: cache.time) }
+        if !isSingle { missing.doubtConfirmations(now: accounts.cache.time) }
         guard isSingle || !hasReadAll || data.isDamagedElsewhere else { return true }
         var loss = DataLoss(cause: .damagedLog)
         if isUnknown { loss.unknownSlots = [slot] }
         var records: [ReplicaRecord] = []
-        for message in data.messages where lacks(message) {
+        for message in data.messages where accounts.lacks(message) {
             let number = LostNumbers(from: message.number, upTo: message.number)
-            guard let index = entries.index(forKey: message.user),
-                stream(message.key, of: message.user)?.entry(message.number) == nil,
-                let run = entries.values[index].mailbox.lose(message.key, from: message.sender, number, freed: &freed)
+            guard let index = accounts.index(of: message.user),
+                accounts.stream(message.key, of: message.user)?.entry(message.number) == nil,
+                let lost = accounts[index].lose(message.key, from: message.sender, number, freed: &freed)
             else { continue }
             // It was delivered, so its sender has lost nothing. The mark lets a further device pass it.
-            guard message.number > stream(message.key, of: message.user)?.fullyAckedUpTo ?? 0 else {
-                records.append(.lost(of: message.user, message.key, from: message.sender, run))
+            guard message.number > accounts.stream(message.key, of: message.user)?.fullyAckedUpTo ?? 0 else {
+                records.append(lost)
                 continue
             }
-            records.append(noteLost(run, message.key, from: message.sender, to: message.user))
+            records.append(noteLost(lost))
             loss.messages.append(.init(sender: message.sender, recipient: message.user, count: 1))
             if let author = message.author, author != message.sender {
-                tellAuthor(author, ofNumber: message.number, in: message.sender, lostFor: message.user)
+                losses.tellAuthor(
+                    author, ofNumber: message.number, in: message.sender, lostFor: message.user, &accounts, &presence)
             }
         }
         // Records after a bundle leave a part of its account, which only another owner can complete.
-        loss.accounts = data.accounts.filter { bundles[$0, in: slot] == nil && (isSingle || registers[$0] == nil) }
+        loss.accounts = data.accounts.filter {
+            bundles[$0, in: slot] == nil && (isSingle || accounts.register($0) == nil)
+        }
         record(loss, with: records, of: slot, into: &actions)
         if isSingle { closeGaps(of: slot, into: &actions) }
         return true
     }
 
-    /// Has the sender told, and returns the record to log.
-    mutating func noteLost(_ run: LostNumbers, _ key: StreamKey, from sender: Address, to user: Address)
-        -> ReplicaRecord
-    {
-        noteLoss(from: run.from, upTo: run.upTo, key, sender: sender, user: user)
-        if user.isGroup { unsequencedGroups.append(user) }
-        return .lost(of: user, key, from: sender, run)
+    /// Has the sender told of a loss, and returns its record.
+    private mutating func noteLost(_ record: ReplicaRecord) -> ReplicaRecord {
+        guard case .lost(let loss) = record else { return record }
+        losses.noteLoss(from: loss.from, upTo: loss.upTo, loss.key, sender: loss.sender, user: loss.user)
+        if loss.user.isGroup { unsequencedGroups.append(loss.user) }
+        return record
     }
 
     private mutating func record(
@@ -79,13 +81,35 @@ extension ReplicaMachine {
         var loss: DataLoss = loss
         loss.segments = Set(missing[slot].parts.map(\.segment))
         if !loss.isEmpty { actions.append(.lost(loss)) }
-        var rest = marks[...]
-        while !rest.isEmpty {
-            logMarks(rest.prefix(ReplicaMachine.marksAtOnce).map { ($0, slot) }, into: &actions)
-            rest = rest.dropFirst(ReplicaMachine.marksAtOnce)
-        }
+        log.logMarks(marks, of: slot, &accounts, into: &actions)
         flushFreed(into: &actions)
     }
+
+    /// Promises to refuse the numbers of a gap, or marks them as lost. The reader's gateway, which asks for them
+    /// regularly, then gets the messages behind them.
+    mutating func close(
+        _ request: ReplicaRequest.CloseGap, slot: Slot, for gateway: NodeID, into actions: inout [ShardAction]
+    ) {
+        let gap = request.gap
+        let isOpen: Bool = accounts.isOpen(gap, isRewound: ring?.rewind != nil)
+        guard request.isFinal else {
+            return actions.reply(isOpen && gaps.promise(gap) ? .confirmed : .behind, token: request.token, to: gateway)
+        }
+        gaps.endPromise(gap)
+        guard isOpen, let index = accounts.index(of: gap.user),
+            let sender = accounts.stream(gap.key, of: gap.user)?.sender,
+            let lost = accounts[index].lose(
+                gap.key, from: sender, LostNumbers(from: gap.from, upTo: gap.upTo), freed: &freed)
+        else { return }
+        log.logMark(noteLost(lost), slot: slot, &accounts, into: &actions)
+    }
+
+    mutating func takeOverdueGaps() -> [Gap] { gaps.takeOverdue() }
+
+    /// Whether ``takeLossReports()`` has work to do. It is `mutating` to avoid a copy of the machine after each event.
+    var hasLossReports: Bool { mutating get { !losses.isEmpty } }
+
+    mutating func takeLossReports() -> [LossReport] { losses.take(&accounts, &presence) }
 }
 
 extension ReplicaRecord {

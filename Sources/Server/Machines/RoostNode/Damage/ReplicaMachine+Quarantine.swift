@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMailbox
 import RoostMessages
 import RoostRing
 import RoostServerCore
@@ -12,10 +13,7 @@ extension ReplicaMachine {
             missing.noteRewind()
             return noteIdleGroups()
         }
-        for slot in exchange(&restoredBeforeRing, with: []) where !isQuarantined(slot) {
-            actions.append(.restored(slot))
-        }
-        forgetObsoleteDamage()
+        for slot in repairs.endStart(freed: &freed) where !isQuarantined(slot) { actions.append(.restored(slot)) }
         flushFreed(into: &actions)
     }
 
@@ -33,18 +31,14 @@ extension ReplicaMachine {
         }
         forgetUnreadable(found, hasShares: hasShares, into: &actions)
         defer { if !isQuarantined(slot) { missing.forget(slot) } }
-        if ring == nil { damageReportedAtStart.formUnion(found.parts) }
-        let parts = found.parts.filter { !isRepaired($0, of: slot) }
+        if ring == nil { repairs.noteAtStart(found.parts, of: slot) }
+        let parts = found.parts.filter { !repairs.isRepaired($0, of: slot) }
         guard !parts.isEmpty else {
-            // Reported with the first ring: nobody can handle it before.
-            if ring == nil {
-                restoredBeforeRing.append(slot)
-            } else if !isQuarantined(slot) {
-                actions.append(.restored(slot))
-            }
+            // Before the first ring nobody can handle it.
+            if ring != nil, !isQuarantined(slot) { actions.append(.restored(slot)) }
             return false
         }
-        mergedVersions[slot] = nil
+        copies.setMerged(slot, at: nil)
         if let ring, !ring.owners(of: slot).contains(node) {
             actions.append(.restored(slot))
             return false
@@ -89,17 +83,15 @@ extension ReplicaMachine {
     var acceptsCopies: Bool { !isDiskFull }
 
     /// Whether the log has yet to answer for copied data of a slot.
-    func isLoggingCopies(of slot: Slot) -> Bool { copying[slot] != nil || missing.isRewriting(slot) }
+    func isLoggingCopies(of slot: Slot) -> Bool { copies.isLogging(slot) || missing.isRewriting(slot) }
 
-    /// Whether a copy must wait for the disk. Otherwise it could fill the log's queue, and messages would be refused.
-    func isAheadOfLog(_ slot: Slot) -> Bool { copying[slot] ?? 0 >= 8 }
+    func isAheadOfLog(_ slot: Slot) -> Bool { copies.isAheadOfLog(slot) }
 
-    /// Removes and returns the log's answers to merges; `nil` if there are none.
-    mutating func takeMergeResults() -> [MergeResult]? {
-        finishedMerges.isEmpty ? nil : exchange(&finishedMerges, with: [])
-    }
+    mutating func takeMergeResults() -> [CopyProgress.MergeResult]? { copies.takeResults() }
 
-    func isMerged(_ slot: Slot, at version: SlotVersion) -> Bool { mergedVersions[slot] == version }
+    mutating func justMergedSlots() -> [Slot] { copies.justMergedSlots() }
 
-    mutating func noteMerged(_ slot: Slot, at version: SlotVersion) { mergedVersions[slot] = version }
+    func isMerged(_ slot: Slot, at version: SlotVersion) -> Bool { copies.isMerged(slot, at: version) }
+
+    mutating func noteMerged(_ slot: Slot, at version: SlotVersion) { copies.setMerged(slot, at: version) }
 }

@@ -165,7 +165,7 @@ struct GatewayCalls: Sendable {
 
     /// Ends the call of a blocked batch, and returns an empty one in its place: the sender gets the usual answers, but
     /// nothing is delivered. Without a block, or if the read fails, the owners that reported one are retried later.
-    mutating func blockKnown(_ id: CallID, _ answer: RegisterAnswer) -> (GatewayCall.Batch, ReplicaMachine.LossReport?)?
+    mutating func blockKnown(_ id: CallID, _ answer: RegisterAnswer) -> (GatewayCall.Batch, LossReport?)?
     {
         blockChecks.remove(id)
         guard case .batch(var batch) = calls.caller(of: id), let value = answer.decided,
@@ -174,7 +174,7 @@ struct GatewayCalls: Sendable {
             People(stored: value)?.refuses(sender, at: first.sentAt) == true
         else { return nil }
         let loss = NumberRuns.Run(from: first.number, upTo: last.number).flatMap {
-            ReplicaMachine.LossReport(
+            LossReport(
                 withholding: NumberRuns([$0]), request.key, from: request.sender, to: request.recipient)
         }
         // A new call: an owner that kept the messages meanwhile has not counted them as dropped.

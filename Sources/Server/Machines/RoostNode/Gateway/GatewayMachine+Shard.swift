@@ -40,13 +40,13 @@ extension GatewayMachine {
     // MARK: Receipts
 
     /// Forwards a receipt that an owner reports in place of the reader's gateway.
-    mutating func forward(_ notice: ReplicaMachine.Notice, into actions: inout [ShardAction]) {
+    mutating func forward(_ notice: ReceiptNotice, into actions: inout [ShardAction]) {
         receipts.notify(
             notice.sender, key: notice.key, reader: notice.reader, deliveredUpTo: notice.deliveredUpTo,
             readUpTo: notice.readUpTo, expired: notice.expired, &view, into: &actions)
     }
 
-    mutating func report(_ loss: ReplicaMachine.LossReport, into actions: inout [ShardAction]) {
+    mutating func report(_ loss: LossReport, into actions: inout [ShardAction]) {
         receipts.report(loss, &view, into: &actions)
     }
 

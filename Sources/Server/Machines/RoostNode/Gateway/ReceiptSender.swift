@@ -133,7 +133,7 @@ package struct ReceiptSender: Sendable {
 
     /// Reports messages that no device of the reader will get.
     mutating func report(
-        _ loss: ReplicaMachine.LossReport, _ view: inout GatewayView, into actions: inout [ShardAction]
+        _ loss: LossReport, _ view: inout GatewayView, into actions: inout [ShardAction]
     ) {
         send(
             ReceiptProgress(expired: loss.numbers), of: loss.key, to: loss.mailbox, reader: loss.reader, &view, &actions

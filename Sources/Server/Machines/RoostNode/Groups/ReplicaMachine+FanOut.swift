@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostCore
 import RoostMailbox
 import RoostMessages
@@ -19,8 +18,7 @@ extension ReplicaMachine {
             ring.contains(recipient.slot) && ring.version(of: recipient.slot) == recipient.version
         }
         guard !recipients.isEmpty, !isDiskFull else {
-            let kind = GatewayReply.Kind.stale(epoch: ring.epoch)
-            return reply(kind, token: fanOut.token, to: gateway, into: &actions)
+            return actions.reply(.stale(epoch: ring.epoch), token: fanOut.token, to: gateway)
         }
         var floors = recipients.compactMap { raiseFloor(of: $0, in: fanOut.group) }
         var heads: [ReplicaRecord.FanOutHead] = []
@@ -33,15 +31,18 @@ extension ReplicaMachine {
             // list from them.
             let author = header.kind == .groupEvent ? nil : header.origin?.author
             var head = ReplicaRecord.FanOutHead(
-                group: fanOut.group, author: author ?? fanOut.group, number: message.number,
-                sentAt: message.sentAt,
-                expiry: MessageContent.expiry(of: message.body, sentAt: message.sentAt),
-                recipients: [])
+                group: fanOut.group, author: author ?? fanOut.group, number: message.number, sentAt: message.sentAt,
+                expiry: MessageContent.expiry(of: message.body, sentAt: message.sentAt), recipients: [])
             let (own, rest) = MessageContent(bytes: message.body).forMembers
             for (place, recipient) in recipients.enumerated() {
                 let part = own[recipient.member]
-                switch append(header, head, bodyBytes: (part ?? rest).bytes.count, for: recipient) {
+                let index: Int = enter(recipient.member, of: recipient.slot)
+                let decision: AppendDecision = accounts[index].append(
+                    header, head, bodyBytes: (part ?? rest).bytes.count, since: recipient.since,
+                    limits: accounts.limits, freed: &freed)
+                switch decision {
                 case .append:
+                    expiryQueue.note(head.expiry, in: recipient.member)
                     if let part {
                         var single = head
                         single.recipients = [recipient]
@@ -62,24 +63,22 @@ extension ReplicaMachine {
             bodies.append(ReplicaRecord.fanOut(head).logRecord(slot: first.slot, body: rest.bytes))
         }
         for (place, numbers) in omitted.sorted(by: { $0.key < $1.key }) {
-            floors += leaveOut(numbers, of: fanOut, for: recipients[place])
+            let (member, slot): (Address, Slot) = (recipients[place].member, recipients[place].slot)
+            let key = StreamKey.ofGroup(fanOut.group, since: recipients[place].since)
+            let index: Int = enter(member, of: slot)
+            floors += accounts[index].leaveOut(numbers, of: fanOut, on: key, freed: &freed).map { ($0, slot) }
+            losses.noteLeftOut(numbers, of: fanOut, on: key, for: member, accounts)
         }
         let notice = omitted.isEmpty ? [] : fanOut.messages.last?.leftOutNotice ?? []
         let marks = floors.map { record, slot in
-            if case .message = record {
-                record.logRecord(slot: slot, body: notice)
-            } else {
-                record.logRecord(slot: slot)
-            }
+            record.logRecord(slot: slot, body: Mark(record) == nil ? notice : [])
         }
-        let records = marks + bodies
-        let token = newToken()
         var slots: [Slot] = []
         for recipient in recipients where slots.last != recipient.slot { slots.append(recipient.slot) }
         if !incomplete.isEmpty { slots.removeAll(where: incomplete.contains) }
         let stored = FanOut(token: fanOut.token, group: fanOut.group, messages: fanOut.messages, recipients: recipients)
-        appends[token] = .fanOut(stored, floors: floors.map(\.record), heads, slots: slots, gateway: gateway)
-        actions.append(.append(records, isDurable: true, token: token))
+        let purpose = AppendPurpose.fanOut(stored, floors: floors.map(\.record), heads, slots: slots, gateway: gateway)
+        log.append(marks + bodies, for: purpose, into: &actions)
         notifySessions(of: stored, heads, bodies: bodies.map(\.body), isDurable: false, into: &actions)
     }
 
@@ -90,43 +89,16 @@ extension ReplicaMachine {
     ) -> (record: ReplicaRecord, slot: Slot)? {
         guard recipient.floor > 0 else { return nil }
         let index = enter(recipient.member, of: recipient.slot)
-        guard !entries.values[index].accountState.isDeleted else { return nil }
+        guard !accounts[index].accountState.isDeleted else { return nil }
         let key = StreamKey.ofGroup(group, since: recipient.since)
-        makeRoom(for: key, from: group, at: index)
-        let rose = entries.values[index].mailbox.acknowledge(
-            key, from: group, by: .skipped, upTo: recipient.floor, freed: &freed)
-        guard rose else { return nil }
-        let floor = ReplicaRequest.Acknowledge(
-            user: recipient.member, by: .skipped, key: key, sender: group, upTo: recipient.floor)
-        return (.watermark(floor), recipient.slot)
+        accounts[index].makeRoom(for: key, from: group, limits: accounts.limits, freed: &freed)
+        return accounts[index].skip(key, from: group, upTo: recipient.floor, freed: &freed).map { ($0, recipient.slot) }
     }
 
-    /// Adds a message to one mailbox, if it has room and its account is not deleted.
-    private mutating func append(
-        _ header: MessageHeader, _ head: ReplicaRecord.FanOutHead, bodyBytes: Int, for recipient: FanOut.Recipient
-    ) -> AppendDecision {
-        let index = enter(recipient.member, of: recipient.slot)
-        guard !entries.values[index].accountState.isDeleted else { return .alreadyHeld }
-        let key = StreamKey.ofGroup(head.group, since: recipient.since)
-        makeRoom(for: key, from: head.group, at: index)
-        let decision = entries.values[index].mailbox.decide(
-            key, groupMessageOf: head.author, number: head.number, limits: limits)
-        guard decision == .append || decision == .mailboxFull && header.kind == .groupEvent else { return decision }
-        entries.values[index].mailbox.append(
-            key, from: head.group, author: head.author, number: head.number, bodyHash: 0,
-            bodyBytes: bodyBytes, sentAt: head.sentAt, expiry: head.expiry)
-        noteUnread(header, key, number: head.number, from: head.group, to: recipient.member, at: index)
-        expiryQueue.note(head.expiry, in: recipient.member)
-        return .append
-    }
-
-    /// Removes messages that the log refused: they were never stored.
-    mutating func withdraw(_ heads: [ReplicaRecord.FanOutHead], of fanOut: FanOut) {
-        for head in heads.reversed() {
-            for recipient in head.recipients {
-                let key = StreamKey.ofGroup(head.group, since: recipient.since)
-                withdraw(key, number: head.number, from: recipient.member)
-            }
+    /// Removes a message that the log refused: it was never stored.
+    mutating func withdraw(_ head: ReplicaRecord.FanOutHead) {
+        for recipient in head.recipients {
+            withdraw(.ofGroup(head.group, since: recipient.since), number: head.number, from: recipient.member)
         }
     }
 
@@ -150,23 +122,31 @@ extension ReplicaMachine {
         }
         for (head, location) in leftOut { leftOutDurable(head, of: fanOut, at: location, into: &actions) }
         var lacking: Set<Slot> = []
-        for recipient in fanOut.recipients
-        where !isCurrent(recipient.version, of: recipient.slot) || !isLogged(fanOut, for: recipient) {
+        for recipient in fanOut.recipients {
+            if isCurrent(recipient.version, of: recipient.slot), let index = accounts.index(of: recipient.member),
+                accounts[index].isLogged(fanOut, since: recipient.since)
+            {
+                continue
+            }
             lacking.insert(recipient.slot)
         }
         let kept = lacking.isEmpty ? slots : slots.filter { !lacking.contains($0) }
-        reply(.fanOutStored(kept), token: fanOut.token, to: gateway, into: &actions)
+        actions.reply(.fanOutStored(kept), token: fanOut.token, to: gateway)
         notifySessions(of: fanOut, heads, bodies: bodies, isDurable: true, into: &actions)
     }
 
-    private func isLogged(_ fanOut: FanOut, for recipient: FanOut.Recipient) -> Bool {
-        guard let index = entries.index(forKey: recipient.member) else { return false }
-        // Deleted accounts need no messages.
-        guard !entries.values[index].accountState.isDeleted else { return true }
-        let key = StreamKey.ofGroup(fanOut.group, since: recipient.since)
-        guard let stream = entries.values[index].mailbox.streams[key] else { return false }
-        // Messages that are lost for good cannot be sent again.
-        return fanOut.messages.allSatisfy { stream.isLogged($0.number) || stream.isLost($0.number) }
+    /// Handles the notice of left-out messages when it is on disk: notes its location, and informs the sessions.
+    private mutating func leftOutDurable(
+        _ head: ReplicaRecord.MessageHead, of fanOut: FanOut, at location: LogLocation,
+        into actions: inout [ShardAction]
+    ) {
+        let body = fanOut.messages.last?.leftOutNotice ?? []
+        setLocation(.message(head), bodyBytes: body.count, at: location)
+        guard let index = accounts.index(of: head.recipient) else { return }
+        let batch = ReplicaRequest.Replicate(
+            token: 0, recipient: head.recipient, sender: head.sender, key: head.key,
+            messages: [.init(number: head.number, bodyHash: 0, sentAt: head.sentAt, isRetry: true, body: body)])
+        notifySessions(of: batch, appended: [0], at: index, into: &actions)
     }
 
     private mutating func notifySessions(
@@ -187,9 +167,9 @@ extension ReplicaMachine {
                 next[index] += 1
                 appended.append(index)
             }
-            guard !appended.isEmpty, let entry = entries.index(forKey: recipient.member) else { continue }
-            if isDurable { noteArrival(at: entry) }
-            guard !entries.values[entry].subscriptions.isEmpty else { continue }
+            guard !appended.isEmpty, let entry = accounts.index(of: recipient.member) else { continue }
+            if isDurable { waiting.noteArrival(at: entry, &accounts) }
+            guard !accounts[entry].subscriptions.isEmpty else { continue }
             let batch = ReplicaRequest.Replicate(
                 token: 0, recipient: recipient.member, sender: fanOut.group,
                 key: .ofGroup(fanOut.group, since: recipient.since), messages: entered)

@@ -82,7 +82,7 @@ struct SlotComparer: Sendable {
             let (digest, token) = asked.removeLast().value
             guard !replica.isQuarantined(next.slot) else { continue }
             let isEqual = digest == replica.digest(of: next.slot)
-            replica.reply(.compared(next.slot, isEqual: isEqual), token: token, to: next.peer, into: &actions)
+            actions.reply(.compared(next.slot, isEqual: isEqual), token: token, to: next.peer)
             if !isEqual { differing.append((next.slot, next.peer)) }
         }
         return differing

@@ -140,7 +140,7 @@ struct SlotCopier: Sendable {
 
     /// Handles the log's answer to the records of a merge. Returns the merge if it is complete.
     mutating func logAnswered(
-        _ result: ReplicaMachine.MergeResult, in ring: RingTable, replica: inout ReplicaMachine, now: Instant,
+        _ result: CopyProgress.MergeResult, in ring: RingTable, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
     ) -> SlotMerge? {
         switch result {

@@ -41,7 +41,7 @@ struct SlotMerge: Sendable {
     private var isByChanges = false
     var step = Step.waiting(until: .zero)
     /// Messages of the last page whose bodies are still missing.
-    private(set) var runs: [ReplicaMachine.MissingRun] = []
+    private(set) var runs: [MissingRun] = []
     /// Where the next page begins; `nil` after the last one.
     private var next: CopyCursor?
 
@@ -74,7 +74,7 @@ struct SlotMerge: Sendable {
     }
 
     /// Notes a page, and its messages whose bodies are missing here.
-    mutating func began(_ page: CopyPage, missing: [ReplicaMachine.MissingRun]) {
+    mutating func began(_ page: CopyPage, missing: [MissingRun]) {
         (runs, next) = (missing, page.next)
     }
 

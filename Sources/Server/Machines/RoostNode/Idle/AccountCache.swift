@@ -25,6 +25,7 @@ struct AccountCache: Sendable {
 
     /// How many accounts one step looks at.
     private static let portion: Int = 256
+    private static let leavingMax: Int = 128
 
     var policy = CachePolicy()
     var residents = DenseTable<Address, Resident>()
@@ -34,15 +35,25 @@ struct AccountCache: Sendable {
     var time: Instant = .zero
     var nextDeadline: Instant = .distantFuture
     /// How many accounts are on their way out.
-    var leaving: Int = 0
+    private var leaving: Int = 0
     var loads: Int = 0
     var evictions: Int = 0
     /// Runs from the last index to the first, like a ``Sweep``.
     private var hand: Int = 0
 
     /// How many accounts should leave.
-    func excess(sessions: Int) -> Int {
+    private func excess(sessions: Int) -> Int {
         residents.count - leaving - policy.accountsMax - (policy.accountsMax > 0 ? sessions : 0)
+    }
+
+    /// Notes a new entry of an account, and returns the account's slot.
+    mutating func add(_ address: Address, of slot: Slot) -> Slot {
+        let whole: Address = address.whole
+        var resident: Resident = residents[whole] ?? Resident(slot: slot, usedAt: time)
+        let place: Int = resident.addresses.firstIndex { $0 > address } ?? resident.addresses.count
+        resident.addresses.insert(address, at: place)
+        residents[whole] = resident
+        return resident.slot
     }
 
     /// Notes a use, and returns whether the account is in memory.
@@ -68,8 +79,31 @@ struct AccountCache: Sendable {
         return Whole(of: residents.keys[hand], in: residents.values[hand].slot)
     }
 
-    /// The pause after a step that found nothing to evict.
-    var restTime: TimeSpan {
-        residents.count > AccountCache.portion ? .milliseconds(20) : max(policy.idleTime, .milliseconds(100))
+    /// How long an account stays if it does not fit a bundle, or if a push may have to be taken over.
+    var longStay: TimeSpan { policy.idleTime * 30 }
+
+    mutating func needsTimer(sessions: Int) -> Bool { nextDeadline == .distantFuture && excess(sessions: sessions) > 0 }
+
+    mutating func setTimer() { (isActive, nextDeadline) = (true, time + Sweep.pause) }
+
+    /// Pauses after a step that found nothing to evict.
+    mutating func rest(sessions: Int) {
+        guard excess(sessions: sessions) > 0 else { return }
+        let isLarge: Bool = residents.count > AccountCache.portion
+        nextDeadline = time + (isLarge ? .milliseconds(20) : max(policy.idleTime, .milliseconds(100)))
+    }
+
+    func wantsEviction(sessions: Int) -> Bool { leaving < AccountCache.leavingMax && excess(sessions: sessions) > 0 }
+
+    mutating func beginEviction(_ number: UInt64, of whole: Address) {
+        residents[whole]?.eviction = number
+        leaving += 1
+    }
+
+    mutating func endEviction() { leaving -= 1 }
+
+    mutating func cancelEviction(_ number: UInt64, of whole: Address) {
+        endEviction()
+        if residents[whole]?.eviction == number { use(whole) }
     }
 }

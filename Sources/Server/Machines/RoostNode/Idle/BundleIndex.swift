@@ -1,4 +1,6 @@
+import OrderedCollections
 import RoostCore
+import RoostMailbox
 import RoostMessages
 import RoostServerCore
 
@@ -104,4 +106,88 @@ struct BundleIndex: Sendable {
         }
         return low
     }
+
+    // MARK: Accounts
+
+    func isIdle(_ whole: Whole) -> Bool { self[whole.address, in: whole.slot]?.isIdle == true }
+
+    func idleReaders(of slot: Slot) -> [Whole] {
+        rows(of: slot).filter { $0.isIdle && $0.hasReferences }.map { Whole(of: $0.whole, in: slot) }
+    }
+
+    /// Where the log has a body of an account.
+    func place(of location: LogLocation, in whole: Whole) -> BodyPlace {
+        guard let range = location.rangeInBundle, let row = self[whole.address, in: whole.slot] else {
+            return BodyPlace(location)
+        }
+        return BodyPlace(row.location, range: range)
+    }
+
+    /// How many accounts one page may have to load.
+    private static let listedBundlesMax = 64
+
+    /// The accounts with a bundle that the next page needs, and where it ends if there are more.
+    func listed(of slot: Slot, after address: Address) -> (wholes: [Address], end: Address?) {
+        let rest: ArraySlice<BundleIndex.Row> = rows(of: slot, from: address)
+        let next: [Address] = rest.prefix(BundleIndex.listedBundlesMax).map(\.whole)
+        // `bob/created` comes after `bob-x`.
+        let begun: [Address] = (1..<address.length).compactMap { Address(String(address.text.prefix($0))) }
+        return (begun + next, rest.count > next.count ? next.last : nil)
+    }
+
+    /// Reports a loaded bundle as dead. Parts of it still live, but its delivered messages must not stay on disk.
+    mutating func outdate(_ whole: Whole, freed: inout FreedSpace) {
+        guard let row = self[whole.address, in: whole.slot], row.state == .loaded else { return }
+        self[whole.address, in: whole.slot]?.state = .outdated
+        freed.add(segment: row.location.segment, bytes: row.bytes)
+    }
+
+    /// Forgets bundles whose live records are on disk by themselves.
+    mutating func forget(_ wholes: [Whole], in segment: UInt32) {
+        for whole in wholes where self[whole.address, in: whole.slot]?.location.segment == segment {
+            self[whole.address, in: whole.slot] = nil
+        }
+    }
+
+    /// Forgets unreadable bundles. Returns where they were, for the accounts that are in memory.
+    mutating func forget(
+        in damage: SlotDamage, missing: inout MissingData, freed: inout FreedSpace
+    ) -> [Address: LogLocation] {
+        var loaded: [Address: LogLocation] = [:]
+        for row in rows(of: damage.slot) where row.state != .moving && damage.parts.cover(row.location) {
+            self[row.whole, in: damage.slot] = nil
+            if row.state != .outdated { freed.add(segment: row.location.segment, bytes: row.bytes) }
+            if row.isIdle {
+                missing[damage.slot].accounts.append(row.whole)
+                missing[damage.slot].isRewound = false
+            } else {
+                loaded[row.whole] = row.location
+            }
+        }
+        return loaded
+    }
+
+    /// The accounts that must be in memory before the cleaner can decide on these records.
+    func wholesNeeded(toClean records: [FoundRecord], _ loads: LoadQueue, _ shared: SharedRecords) -> [Whole] {
+        var wholes: OrderedSet<Whole> = []
+        for found in records {
+            var readers: [Whole] = []
+            switch found.record {
+            case .bundle(let head):
+                // A read of the old location is under way.
+                let whole = Whole(of: head.whole, in: found.slot)
+                if loads.isLoading(whole) { wholes.append(whole) }
+            case .message(let head) where shared.contains(found.location):
+                readers = [Whole(of: head.recipient, in: found.slot)]
+            case .fanOut(let head) where shared.contains(found.location):
+                readers = head.recipients.map { Whole(of: $0.member, in: $0.slot) } + shared.guests(of: found.location)
+            default: break
+            }
+            // Those in memory must stay there while the others load.
+            wholes.append(contentsOf: readers.filter { !isIdle($0) || hasReferences($0) })
+        }
+        return wholes.contains(where: isIdle) ? wholes.elements : []
+    }
+
+    private func hasReferences(_ whole: Whole) -> Bool { self[whole.address, in: whole.slot]?.hasReferences == true }
 }

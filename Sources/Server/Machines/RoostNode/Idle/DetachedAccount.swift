@@ -29,11 +29,13 @@ struct DetachedAccount {
         }
         var actions: [ShardAction] = []
         copy.applyRegisters(of: whole, into: &actions)
-        for section in sections { copy.applyUnlogged(of: section) }
+        for section in sections {
+            if let index = copy.accounts.index(of: section.address) { copy.accounts[index].applyUnlogged(of: section) }
+        }
     }
 
     /// What another owner would get of it.
-    var items: [CopyItem] { copy.addresses(of: whole).flatMap { copy.pieces(of: $0, after: nil) } }
+    var items: [CopyItem] { copy.accounts.addresses(of: whole).flatMap { copy.accounts.pieces(of: $0, after: nil) } }
 
     /// The bundle that a node would write; `nil` if it would not hold everything.
     var bundle: CopyPage.Bundle? {

@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostCore
 import RoostMailbox
 import RoostMessages
@@ -7,30 +6,6 @@ import RoostServerCore
 /// Bundles in the log: moved by the cleaner, or dropped with their slot.
 extension ReplicaMachine {
     // MARK: Cleaning
-
-    /// The accounts that must be in memory before the cleaner can decide on these records.
-    func wholesNeeded(toClean records: [FoundRecord]) -> [Whole] {
-        var wholes: OrderedSet<Whole> = []
-        for found in records {
-            var readers: [Whole] = []
-            switch found.record {
-            case .bundle(let head):
-                // A read of the old location is under way.
-                let whole = Whole(of: head.whole, in: found.slot)
-                if loads.isLoading(whole) { wholes.append(whole) }
-            case .message(let head) where shared[found.location] != nil:
-                readers = [Whole(of: head.recipient, in: found.slot)]
-            case .fanOut(let head) where shared[found.location] != nil:
-                readers = head.recipients.map { Whole(of: $0.member, in: $0.slot) } + guests(of: found.location)
-            default: break
-            }
-            // Those in memory must stay there while the others load.
-            wholes.append(contentsOf: readers.filter { !isIdle($0) || hasReferences($0) })
-        }
-        return wholes.contains(where: isIdle) ? wholes.elements : []
-    }
-
-    private func hasReferences(_ whole: Whole) -> Bool { bundles[whole.address, in: whole.slot]?.hasReferences == true }
 
     /// Replaces the bundles of accounts in memory by their records. A copy of such a bundle would supersede what was
     /// logged since.
@@ -49,19 +24,12 @@ extension ReplicaMachine {
             guard let bundle = AccountBundle(of: head.whole, read: body) else {
                 preconditionFailure("the bundle of \(head.whole) has changed since it was loaded")
             }
-            outdateBundle(of: whole)
-            cache.residents[head.whole]?.eviction = nil
+            bundles.outdate(whole, freed: &freed)
+            accounts.cache.residents[head.whole]?.eviction = nil
             unpacked.append(whole)
             result += bundle.sections.flatMap(\.items).map { FoundRecord($0, in: body, slot: found.slot) }
         }
         return (result, unpacked)
-    }
-
-    /// Forgets bundles whose live records are on disk by themselves.
-    mutating func forgetBundles(of wholes: [Whole], in segment: UInt32) {
-        for whole in wholes where bundles[whole.address, in: whole.slot]?.location.segment == segment {
-            bundles[whole.address, in: whole.slot] = nil
-        }
     }
 
     /// Handles the log's answer for a bundle that was moved or copied; `nil` if it refused a copy.
@@ -83,7 +51,7 @@ extension ReplicaMachine {
     mutating func dropBundles(of slot: Slot, into actions: inout [ShardAction]) {
         for row in bundles.removeAll(of: slot) where row.state != .outdated {
             if row.isIdle, row.hasReferences {
-                read([BodyPlace(row.location)], for: .dropped(row, attempts: 1), into: &actions)
+                log.read([BodyPlace(row.location)], for: .dropped(row, attempts: 1), into: &actions)
             } else {
                 freed.add(segment: row.location.segment, bytes: row.bytes)
             }
@@ -95,10 +63,10 @@ extension ReplicaMachine {
     {
         let bundle = AccountBundle(of: row.whole, read: body)
         if bundle == nil, attempts < LoadQueue.attemptsMax {
-            return read([BodyPlace(row.location)], for: .dropped(row, attempts: attempts + 1), into: &actions)
+            return log.read([BodyPlace(row.location)], for: .dropped(row, attempts: attempts + 1), into: &actions)
         }
         for case .outside(let location, _) in bundle?.sections.flatMap(\.items).map(\.body) ?? [] {
-            releaseShare(at: location)
+            shared.release(location, freed: &freed)
         }
         freed.add(segment: row.location.segment, bytes: row.bytes)
         flushFreed(into: &actions)

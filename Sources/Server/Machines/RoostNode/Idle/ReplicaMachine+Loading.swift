@@ -6,37 +6,37 @@ import RoostServerCore
 /// Brings idle accounts back into memory. Events wait for that, so all other code sees only ordinary entries.
 extension ReplicaMachine {
     /// Whether events must be admitted. It is `mutating` to avoid a copy of the machine for each message.
-    var isCaching: Bool { mutating get { cache.isActive } }
+    var isCaching: Bool { mutating get { accounts.cache.isActive } }
 
-    var pendingAppends: Int { mutating get { appends.count } }
+    var pendingAppends: Int { mutating get { log.appendCount } }
 
     func bundle(of whole: Address, in slot: Slot) -> BundleIndex.Row? { bundles[whole, in: slot] }
 
-    mutating func keep(_ whole: Address, for span: TimeSpan) { cache.use(whole, for: span) }
+    mutating func keep(_ whole: Address, for span: TimeSpan) { accounts.cache.use(whole, for: span) }
 
     /// The next held event whose accounts are loaded. Call ``resumed()`` when it is handled.
     mutating func resume(now: Instant) -> (event: HeldEvent, hasFailed: Bool)? {
-        cache.time = now
+        accounts.cache.time = now
         loads.isResuming = loads.hasReady
         return loads.takeReady()
     }
 
     mutating func resumed() { loads.isResuming = false }
 
-    func isIdle(_ whole: Whole) -> Bool { bundles[whole.address, in: whole.slot]?.isIdle == true }
+    func isIdle(_ whole: Whole) -> Bool { bundles.isIdle(whole) }
 
     /// Returns whether a request can be carried out now. Otherwise it comes again as a ``HeldEvent``.
     mutating func admit(_ request: ReplicaRequest, from peer: NodeID, into actions: inout [ShardAction]) -> Bool {
         var subjects: [Address] = []
         if let subject = request.kind.subject {
-            if cache.use(subject), !loads.hasEarlier(about: subject) { return true }
+            if accounts.cache.use(subject), !loads.hasEarlier(about: subject) { return true }
             subjects = [subject]
         } else if case .accountCheck(let check) = request.kind {
             subjects = check.accounts.map(\.user)
         } else if case .restore(_, let data) = request.kind {
             subjects = Set(data.merged.map(\.whole)).sorted()
         } else if case .pull(_, let cursor?) = request.kind, cursor.isOfListing {
-            subjects = listedBundles(of: request.slot, after: cursor.user).wholes
+            subjects = bundles.listed(of: request.slot, after: cursor.user).wholes
         }
         let wholes: [Whole] = subjects.map { Whole(of: $0, in: request.slot) }
         return admit(.message(.request(request), from: peer), about: wholes, into: &actions)
@@ -44,9 +44,9 @@ extension ReplicaMachine {
 
     /// Returns whether an event can be handled now. Otherwise it is held until its accounts are loaded.
     mutating func admit(_ event: HeldEvent, about wholes: [Whole], into actions: inout [ShardAction]) -> Bool {
-        guard cache.isActive else { return true }
+        guard accounts.cache.isActive else { return true }
         var idle: [Whole] = []
-        for whole in wholes where !cache.use(whole.address) && (isIdle(whole) || loads.isLoading(whole)) {
+        for whole in wholes where !accounts.cache.use(whole.address) && (isIdle(whole) || loads.isLoading(whole)) {
             idle.append(whole)
         }
         guard !idle.isEmpty || wholes.count == 1 && loads.hasEarlier(about: wholes[0].address) else { return true }
@@ -63,7 +63,7 @@ extension ReplicaMachine {
             }
             guard row.state == .idle else { continue }
             loads.beganReading(whole)
-            read([BodyPlace(row.location)], for: .load(whole, row.location), into: &actions)
+            log.read([BodyPlace(row.location)], for: .load(whole, row.location), into: &actions)
         }
     }
 
@@ -86,22 +86,16 @@ extension ReplicaMachine {
         unpack(bundle, of: whole)
         if isQuarantined(whole.slot) { forgetMessages(of: whole, where: missing[whole.slot].parts.cover) }
         // Senders were told of losses before the eviction. Telling them again would load their accounts too.
-        let (reports, losses): ([LossReport], [ExpiredMessages]) = (lossReports, expired)
+        let earlier: LossReporter = losses
         applyRegisters(of: whole.address, into: &actions)
-        (lossReports, expired) = (reports, losses)
+        losses = earlier
         for section in bundle.sections where !section.formerDevices.isEmpty {
-            entries[section.address]?.mailbox.setFormerDevices(section.formerDevices)
+            guard let index = accounts.index(of: section.address) else { continue }
+            accounts[index].mailbox.setFormerDevices(section.formerDevices)
         }
-        watchArrivals(of: whole.address)
-        cache.loads += 1
+        waiting.watchArrivals(of: whole.address, &accounts)
+        accounts.cache.loads += 1
         flushFreed(into: &actions)
-    }
-
-    /// Takes over what only a bundle has, and no record.
-    mutating func applyUnlogged(of section: AccountBundle.Section) {
-        guard let index = entries.index(forKey: section.address) else { return }
-        if !section.formerDevices.isEmpty { entries.values[index].mailbox.setFormerDevices(section.formerDevices) }
-        for (key, numbers) in section.uncounted { entries.values[index].mailbox.setUncounted(numbers, of: key) }
     }
 
     /// Replays the records of a bundle.
@@ -119,7 +113,7 @@ extension ReplicaMachine {
                     apply(item.record, of: whole.slot, bodyBytes: 0, at: .inBundle())
                 }
             }
-            for (key, numbers) in section.uncounted { entries.values[index].mailbox.setUncounted(numbers, of: key) }
+            for (key, numbers) in section.uncounted { accounts[index].mailbox.setUncounted(numbers, of: key) }
         }
     }
 
@@ -128,36 +122,27 @@ extension ReplicaMachine {
         let bytes: Int
         switch item.body {
         case .inside(let range): (location, bytes) = (.inBundle(range), range.count)
-        case .outside(let other, let count) where shared[other] != nil: (location, bytes) = (other, count)
+        case .outside(let other, let count) where shared.contains(other): (location, bytes) = (other, count)
         // The message has moved or died since, as a later record says, or its record is damaged.
         case .outside, .none: return
         }
-        entries.values[index].mailbox.append(
-            head.key, from: head.sender, author: item.author, number: head.number, bodyHash: head.bodyHash,
-            bodyBytes: bytes, sentAt: head.sentAt, expiry: head.expiry, location: location)
+        accounts[index].add(head, author: item.author, bodyBytes: bytes, at: location)
         expiryQueue.note(head.expiry, in: head.recipient)
         guard location.rangeInBundle == nil else { return }
-        entries.values[index].mailbox.setLocation(location, key: head.key, number: head.number, isShared: true)
+        accounts[index].mailbox.setLocation(location, key: head.key, number: head.number, isShared: true)
     }
 
     /// Notes that the log has a new record of an entry. For almost all records this tests one flag.
     @inline(__always)
     mutating func noteRecord(at index: Int) {
-        if !entries.values[index].hasRecords { noteFirstRecord(at: index) }
+        if !accounts[index].hasRecords { noteFirstRecord(at: index) }
     }
 
     private mutating func noteFirstRecord(at index: Int) {
-        entries.values[index].hasRecords = true
-        guard cache.isActive else { return }
-        let whole = Whole(of: entries.keys[index], in: entries.values[index].slot)
-        cache.residents[whole.address]?.eviction = nil
-        outdateBundle(of: whole)
-    }
-
-    /// Reports a loaded bundle as dead. Parts of it still live, but its delivered messages must not stay on disk.
-    mutating func outdateBundle(of whole: Whole) {
-        guard let row = bundles[whole.address, in: whole.slot], row.state == .loaded else { return }
-        bundles[whole.address, in: whole.slot]?.state = .outdated
-        freed.add(segment: row.location.segment, bytes: row.bytes)
+        accounts[index].hasRecords = true
+        guard accounts.cache.isActive else { return }
+        let whole = Whole(of: accounts[index].address, in: accounts[index].slot)
+        accounts.cache.residents[whole.address]?.eviction = nil
+        bundles.outdate(whole, freed: &freed)
     }
 }

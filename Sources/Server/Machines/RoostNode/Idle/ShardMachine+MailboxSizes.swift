@@ -17,11 +17,11 @@ extension ReplicaMachine {
             let (messages, bytes): (Int, Int) = (Int(row.summary.messages), Int(row.summary.messageBytes))
             sizes.append(MailboxSize(user: row.whole, messages: messages, bytes: bytes, oldestSentAt: nil))
         }
-        for user in users(of: slot) {
-            guard let index = entries.index(forKey: user), entries.values[index].mailbox.pendingMessages > 0 else {
+        for user in accounts.users(of: slot) {
+            guard let index = accounts.index(of: user), accounts[index].mailbox.pendingMessages > 0 else {
                 continue
             }
-            let mailbox: Mailbox = entries.values[index].mailbox
+            let mailbox: Mailbox = accounts[index].mailbox
             let oldest: WallTime? = mailbox.streams.values.compactMap { stream in
                 stream.pending.first { $0.number > stream.fullyAckedUpTo }?.sentAt
             }.min()

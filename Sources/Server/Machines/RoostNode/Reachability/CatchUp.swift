@@ -38,10 +38,3 @@ struct CatchUp: Sendable {
         return behind.prefix(CatchUp.askedAtOnce)
     }
 }
-
-extension ReplicaMachine {
-    /// The slots of the complete merges whose results have not been taken yet.
-    func justMergedSlots() -> [Slot] {
-        finishedMerges.compactMap { if case .merged(let slot, _) = $0 { slot } else { nil } }
-    }
-}

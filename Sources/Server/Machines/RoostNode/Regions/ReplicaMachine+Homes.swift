@@ -8,10 +8,8 @@ import RoostServerCore
 
 /// With regions, an owner serves only what is at home with it: it has the address's register, and no fence.
 extension ReplicaMachine {
-    /// The marks of the users in memory who have ever moved.
+    /// Users with a new mark: of a move that is not finished, and of one that is.
     struct Homes: Sendable {
-        var marks: [Address: HomeMark] = [:]
-        /// Users with a new mark: of a move that is not finished, and of one that is.
         var unfinished: [(user: Address, stage: HomeMark.Stage)] = []
         var settled: [Address] = []
     }
@@ -25,16 +23,9 @@ extension ReplicaMachine {
         case ignore
     }
 
-    func isFenced(_ whole: Address) -> Bool { !homes.marks.isEmpty && homes.marks[whole]?.stage ?? .here != .here }
-
-    /// Whether this region must keep nothing at this address.
-    func hasLeft(_ address: Address) -> Bool {
-        !homes.marks.isEmpty && homes.marks[address.whole]?.stage == .gone && !address.isRegional
-    }
-
     func ruling(on whole: Address, in slot: Slot, as node: NodeID) -> HomeRuling {
-        if isFenced(whole) { return .refuse }
-        if registers[whole]?.state.value.isEmpty == false { return .serve }
+        if accounts.isFenced(whole) { return .refuse }
+        if accounts.register(whole)?.state.value.isEmpty == false { return .serve }
         return isQuarantined(slot) || ring?.owners(of: slot).isCurrent(node) != true ? .ignore : .refuse
     }
 
@@ -49,8 +40,8 @@ extension ReplicaMachine {
         // Copies are read behind the fence.
         case .fetch(let fetch) where fetch.device == nil: return true
         // The user has left for a region that no longer exists.
-        case .ask where request.isPinned && hasLeft(whole): return true
-        default: if request.isPinned, !isFenced(whole) { return true }
+        case .ask where request.isPinned && accounts.hasLeft(whole): return true
+        default: if request.isPinned, !accounts.isFenced(whole) { return true }
         }
         return serves(whole, in: request.slot, token: request.kind.token, of: peer, as: node, into: &actions)
     }
@@ -60,7 +51,7 @@ extension ReplicaMachine {
         into actions: inout [ShardAction]
     ) -> Bool {
         let ruling: HomeRuling = ruling(on: whole, in: slot, as: node)
-        if ruling == .refuse, let token { reply(.elsewhere(whole), token: token, to: peer, into: &actions) }
+        if ruling == .refuse, let token { actions.reply(.elsewhere(whole), token: token, to: peer) }
         return ruling == .serve
     }
 
@@ -87,10 +78,10 @@ extension ReplicaMachine {
 
     mutating func takeSettledMoves() -> [Address] { exchange(&homes.settled, with: []) }
 
-    /// Applies the value of a register, if it is a user's mark.
-    mutating func takeHome(_ key: Address, _ value: [UInt8], into actions: inout [ShardAction]) {
-        guard let user = key.user(ofPart: .home), case let mark = HomeMark(stored: value),
-            case let before = exchange(&homes.marks[user], with: mark), before != mark, let mark
+    /// Applies a user's mark.
+    mutating func takeHome(_ value: [UInt8], of user: Address, into actions: inout [ShardAction]) {
+        guard case let mark = HomeMark(stored: value), case let before = accounts.setHomeMark(mark, of: user),
+            before != mark, let mark
         else { return }
         if mark.isUnderWay {
             homes.unfinished.append((user, mark.stage))
@@ -98,59 +89,17 @@ extension ReplicaMachine {
             homes.settled.append(user)
         }
         guard mark.stage != .here else {
-            if before != nil { note(.accountChanged, of: user) }
+            if before != nil { waiting.note(.accountChanged, of: user, &accounts) }
             return
         }
-        // Sessions and watchers may have nothing to ask, and would never be refused.
-        for subscription in entries[user]?.subscriptions ?? [] {
-            reply(.elsewhere(user), token: subscription.session, to: subscription.gateway, into: &actions)
+        // Sessions may have nothing to ask, and would never be refused.
+        accounts[user]?.tellAll(.elsewhere(user), into: &actions)
+        presence.dismissWatchers(of: user, into: &actions)
+        guard mark.stage == .gone else { return }
+        // The log may still have the data, so each replay wipes it again.
+        activity.forget(user)
+        for index in accounts.indices(of: user) where !accounts[index].address.isRegional {
+            accounts[index].wipe(sessions: &sessions, freed: &freed)
         }
-        for hub in presence.watched[user]?.hubs ?? [] {
-            reply(.elsewhere(user), token: hub.token, to: hub.node, into: &actions)
-        }
-        forgetWatched(user)
-        if mark.stage == .gone { wipe(user) }
-    }
-
-    /// The log may still have the data, so each replay wipes it again.
-    private mutating func wipe(_ user: Address) {
-        presence.unlogged.removeValue(forKey: user)
-        for index in indices(of: user) where !entries.keys[index].isRegional {
-            let (address, entry): (Address, Entry) = (entries.keys[index], entries.values[index])
-            release(entry, at: address)
-            entries.values[index] = Entry(
-                slot: entry.slot, isUnchecked: entry.isUnchecked, isOfWithheld: entry.isOfWithheld)
-        }
-    }
-
-    /// Puts a user's mark before all items of a page. An owner with an older mark might drop them.
-    func addMark(of address: Address, to page: inout CopyPage) {
-        guard !homes.marks.isEmpty, homes.marks[address.whole] != nil,
-            case let key = address.whole.part(HomeMark.part), let state = registers[key]?.durable,
-            !page.items.contains(.register(key, state))
-        else { return }
-        page.items.insert(.register(key, state), at: 0)
-    }
-
-    private func durableMark(of user: Address) -> HomeMark? {
-        guard let mark = homes.marks[user], let value = registers[user.part(HomeMark.part)]?.durable.value else {
-            return nil
-        }
-        return HomeMark(stored: value) == mark ? mark : nil
-    }
-
-    /// A page of a leaving user. The log keeps its order, so with the fence, all that came before is on disk.
-    func export(_ user: Address, move: UInt64, after cursor: CopyCursor?) -> GatewayReply.Kind {
-        guard let mark = durableMark(of: user), mark.stage == .leaving, mark.version == move else { return .behind }
-        var (page, bytes): (CopyPage, Int) = (CopyPage(items: [], next: nil), 0)
-        fill(&page, bytes: &bytes, from: addresses(of: user), after: cursor)
-        return .page(page)
-    }
-
-    /// Whether this is a part of the copy of an arriving user.
-    func isArriving(_ data: RestoredData) -> Bool {
-        let wholes = Set(data.merged.map(\.whole))
-        return data.page.bundles.isEmpty && wholes.count == 1
-            && wholes.allSatisfy { homes.marks[$0]?.stage == .arriving }
     }
 }

@@ -1,5 +1,3 @@
-import OrderedCollections
-import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostMessages
@@ -11,10 +9,9 @@ extension ReplicaMachine {
     mutating func clean(segment: UInt32, _ records: [StoredRecord], into actions: inout [ShardAction]) {
         var found = records.compactMap { FoundRecord($0) }
         var unpacked: [Whole] = []
-        if cache.isActive {
-            guard admit(.clean(segment: segment, records), about: wholesNeeded(toClean: found), into: &actions) else {
-                return
-            }
+        if accounts.cache.isActive {
+            let needed: [Whole] = bundles.wholesNeeded(toClean: found, loads, shared)
+            guard admit(.clean(segment: segment, records), about: needed, into: &actions) else { return }
             (found, unpacked) = unpackLoaded(found)
         }
         var moved: [ReplicaRecord] = []
@@ -25,7 +22,7 @@ extension ReplicaMachine {
         var restored: Set<Slot> = []
         for stored in found {
             var record = stored.record
-            if case .fanOut = record { shared[stored.location]?.takesGuests = false }
+            if case .fanOut = record { shared.close(stored.location) }
             // The new record of a body in this segment names its guests.
             if case .sharing(_, let body) = record, body.segment == segment { continue }
             guard isLive(record, of: stored.slot, at: stored.location) else { continue }
@@ -35,12 +32,12 @@ extension ReplicaMachine {
                 guard keys.insert(key).inserted else { continue }
             case .restored(let slot, _):
                 guard restored.insert(slot).inserted else { continue }
-                record = .restored(slot, repairedParts(of: slot))
+                record = .restored(slot, repairs.parts(of: slot))
             case .receipt(let receipt):
                 // More devices may know it by now.
-                if let latest = logged(receipt) { record = .receipt(latest) }
+                if let latest = log.latest(receipt, &accounts) { record = .receipt(latest) }
             case .fanOut(let head):
-                record = .fanOut(stillNeeded(head, at: stored.location))
+                record = .fanOut(shared.stillNeeded(head, at: stored.location, accounts))
             case .bundle(let head):
                 bundles[head.whole, in: stored.slot]?.state = .moving
             case .message, .watermark, .merged, .lost, .lastSeen, .sharing:
@@ -49,19 +46,13 @@ extension ReplicaMachine {
             moved.append(record)
             copies.append(record.logRecord(slot: stored.slot, body: stored.body))
         }
-        for (record, logRecord) in takeStalledMarks() where Mark(record).map(marks.contains) != true {
+        for (record, logRecord) in log.takeStalledMarks(&accounts) where Mark(record).map(marks.contains) != true {
             moved.append(record)
             copies.append(logRecord)
         }
         let relocation = Relocation(records: moved, copies: copies, segment: segment, unpacked: unpacked)
         guard !copies.isEmpty else { return relocationDurable(relocation, locations: [], into: &actions) }
-        append(relocation, into: &actions)
-    }
-
-    mutating func append(_ relocation: Relocation, into actions: inout [ShardAction]) {
-        let token = newToken()
-        appends[token] = .moved(relocation)
-        actions.append(.append(relocation.copies, isDurable: true, token: token))
+        log.append(relocation, into: &actions)
     }
 
     func isLive(_ record: ReplicaRecord, of slot: Slot?, at location: LogLocation) -> Bool {
@@ -69,39 +60,19 @@ extension ReplicaMachine {
         case .bundle(let head):
             return (slot ?? ring?.slot(of: head.whole)).flatMap { bundles[head.whole, in: $0] }?.location == location
         case .sharing(let head, let body):
-            return isLive(guest: head, of: body, in: location.segment)
-        case .message(let head):
-            return stream(head.key, of: head.recipient)?.entry(head.number)?.location == location
-        case .watermark(let watermark):
-            let stream = stream(watermark.key, of: watermark.user)
-            return stream?.watermarks.contains {
-                $0.reader == watermark.reader && $0.upTo == watermark.upTo && $0.segment == location.segment
-            } ?? false
-        case .receipt(let receipt):
-            let key = ReceiptTable.Key(stream: receipt.key, reader: receipt.reader)
-            guard let index = entries.index(forKey: receipt.user) else { return false }
-            return entries.values[index].mailbox.receipts.isLive(key, receipt.progress, in: location.segment)
-        case .register(let key, let state):
-            return registers[key].map { $0.durable == state && $0.segment == location.segment } ?? false
-        case .lastSeen(let user, let time):
-            return entries[user]?.lastSeen.isLive(time, in: location.segment) ?? false
-        case .merged:
-            return false
-        case .restored(let slot, _):
-            return repairs[slot]?.segment == location.segment
-        case .lost(let loss):
-            let lost = stream(loss.key, of: loss.user)?.lost
-            return lost?.contains {
-                $0.from == loss.from && $0.upTo == loss.upTo && $0.segment == location.segment
-            } ?? false
+            return shared.isLive(guest: head, of: body, in: location.segment, accounts)
         case .fanOut(let head):
-            return !stillNeeded(head, at: location).recipients.isEmpty
+            return !shared.stillNeeded(head, at: location, accounts).recipients.isEmpty
+        case .restored(let slot, _):
+            return repairs.isLive(slot, in: location.segment)
+        case .message, .watermark, .receipt, .register, .lastSeen, .lost, .merged:
+            return record.user.flatMap { accounts[$0] }?.isLive(record, at: location) ?? false
         }
     }
 
     /// Reports that this shard no longer needs a segment, and forgets the damage in it.
     private mutating func cleaned(_ segment: UInt32, into actions: inout [ShardAction]) {
-        forgetDamage(in: segment)
+        repairs.forgetDamage(in: segment, freed: &freed)
         flushFreed(into: &actions)
         actions.append(.cleaned(segment: segment))
     }
@@ -118,7 +89,7 @@ extension ReplicaMachine {
                 setLocation(record, bodyBytes: copy.body.count, at: location)
             }
         }
-        forgetBundles(of: relocation.unpacked, in: relocation.segment)
+        bundles.forget(relocation.unpacked, in: relocation.segment)
         readWanted(into: &actions)
         if relocation.segment != LogLocation.bundleSegment {
             cleaned(relocation.segment, into: &actions)
@@ -133,50 +104,54 @@ extension ReplicaMachine {
         let bytes = isInBundle ? 0 : record.accountedBytes(bodyBytes: bodyBytes)
         if case .sharing(let head, let body) = record { return setLocation(guest: head, of: body, at: location) }
         if case .fanOut(let head) = record { return setLocation(head, bytes: bytes, at: location) }
-        if case .restored(let slot, let parts) = record { return setLocation(parts, of: slot, at: location) }
-        guard let index = record.user.flatMap({ entries.index(forKey: $0) }) else {
+        if case .restored(let slot, let parts) = record {
+            return repairs.setLocation(parts, of: slot, at: location, freed: &freed)
+        }
+        guard let index = record.user.flatMap({ accounts.index(of: $0) }) else {
             // A mark, or a record of a slot that was dropped in the meantime.
             freed.add(segment: location.segment, bytes: bytes)
             return
         }
         if !isInBundle { noteRecord(at: index) }
-        switch record {
-        case .message(let head) where head.expiry == .expired:
-            let isHeld = entries.values[index].mailbox.expire(
-                head.key, number: head.number, bodyBytes: bodyBytes, location: location, freed: &freed)
-            if !isHeld { freed.add(segment: location.segment, bytes: bytes) }
-        case .message(let head):
-            let known = entries.values[index].mailbox.streams[head.key]?.entry(head.number)
-            // Either every device has stored it by now, or this location replaces an earlier one.
-            if entries.values[index].mailbox.setLocation(location, key: head.key, number: head.number) {
-                if let known { freed.add(known) }
-            } else {
-                freed.add(segment: location.segment, bytes: bytes)
-            }
-        case .watermark(let watermark):
-            entries.values[index].mailbox.setWatermarkSegment(
-                location.segment, key: watermark.key, by: watermark.reader, upTo: watermark.upTo, freed: &freed)
-        case .receipt(let receipt):
-            entries.values[index].mailbox.receipts.setSegment(
-                location.segment, key: .init(stream: receipt.key, reader: receipt.reader), receipt.progress,
-                freed: &freed)
-        case .register(let key, let state):
-            guard let register = registers[key], register.durable.merged(with: state) == state else {
-                return freed.add(segment: location.segment, bytes: bytes)
-            }
-            freed.add(segment: register.segment, bytes: register.bytes)
-            registers[key] = Register(state: register.state, durable: state, segment: location.segment, bytes: bytes)
-        case .lost(let loss):
-            entries.values[index].mailbox.setLossSegment(
-                location.segment, key: loss.key, LostNumbers(from: loss.from, upTo: loss.upTo), freed: &freed)
-        case .lastSeen(let user, let time):
-            let isDeleted = entries.values[index].accountState.isDeleted || hasLeft(user)
-            let dead =
-                isDeleted
-                ? location.segment : entries.values[index].lastSeen.setLocation(time, in: location.segment)
-            freed.add(segment: dead, bytes: PendingMessage.headBytesEstimate)
-        case .merged, .restored, .fanOut, .sharing, .bundle:
-            break
+        if case .lastSeen(let user, _) = record, accounts.hasLeft(user) {
+            return freed.add(segment: location.segment, bytes: PendingMessage.headBytesEstimate)
         }
+        accounts[index].setLocation(record, bodyBytes: bodyBytes, bytes: bytes, at: location, freed: &freed)
+    }
+
+    /// Notes a record's location for all mailboxes that still need it.
+    mutating func setLocation(_ head: ReplicaRecord.FanOutHead, bytes: UInt32, at location: LogLocation) {
+        let mailboxes: Int = point(head, to: location)
+        if mailboxes == 0 {
+            freed.add(segment: location.segment, bytes: bytes)
+        } else {
+            shared.share(location, bytes: bytes, among: mailboxes)
+        }
+    }
+
+    /// Notes the location of a guest's record.
+    private mutating func setLocation(
+        guest head: ReplicaRecord.FanOutHead, of body: LogLocation, at location: LogLocation
+    ) {
+        guard shared.contains(body), let guest = head.recipients.first, point(head, to: body) > 0 else {
+            return freed.add(segment: location.segment, bytes: PendingMessage.headBytesEstimate)
+        }
+        shared.addGuest(guest.member, of: guest.slot, to: body, in: location.segment, freed: &freed)
+    }
+
+    /// Sets a message's location in the mailboxes that still hold it, and returns their number.
+    mutating func point(_ head: ReplicaRecord.FanOutHead, to location: LogLocation) -> Int {
+        var mailboxes: Int = 0
+        for recipient in head.recipients {
+            let key = StreamKey.ofGroup(head.group, since: recipient.since)
+            guard let index = accounts.index(of: recipient.member) else { continue }
+            noteRecord(at: index)
+            let known: PendingMessage? = accounts[index].mailbox.streams[key]?.entry(head.number)
+            guard accounts[index].mailbox.setLocation(location, key: key, number: head.number, isShared: true)
+            else { continue }
+            mailboxes += 1
+            if let known { freed.add(known) }
+        }
+        return mailboxes
     }
 }

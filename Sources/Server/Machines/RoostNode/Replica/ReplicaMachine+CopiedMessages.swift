@@ -6,91 +6,43 @@ import RoostServerCore
 
 /// Logs what is copied from other owners. The members of a group arrive with different slots, and share each body.
 extension ReplicaMachine {
-    /// An item of another replica's copy that is being logged.
-    struct CopiedRecord: Sendable {
-        let record: ReplicaRecord
-        let bodyBytes: Int
-        /// For a group message that guests may join.
-        var name: CopiedBodies.Name?
-    }
-
-    /// The group messages that were copied lately.
-    struct CopiedBodies: Sendable {
-        fileprivate static let countMax: Int = 65_536
-
-        struct Name: Hashable, Sendable {
-            let group: Address
-            let number: StreamNumber
-            let bodyHash: UInt64
-        }
-
-        fileprivate var locations: [Name: LogLocation] = [:]
-        fileprivate var unlogged: Set<Name> = []
-    }
-
     /// Takes messages that were fetched from the other replica.
     /// - Returns: false if they must be fetched again, because the log is writing one of the bodies for another member.
     @discardableResult
     mutating func merge(
         _ messages: [GatewayReply.Fetched.Message], of run: MissingRun, slot: Slot, into actions: inout [ShardAction]
     ) -> Bool {
-        guard let index = entries.index(forKey: run.user), !entries.values[index].accountState.isDeleted,
-            !hasLeft(run.user)
-        else {
-            return true
-        }
-        var records: [(copied: CopiedRecord, logRecord: LogRecord)] = []
-        defer { log(copied: records, of: slot, into: &actions) }
+        guard let index = accounts.index(of: run.user), !accounts[index].accountState.isDeleted,
+            !accounts.hasLeft(run.user)
+        else { return true }
+        var records: [CopiedRecord] = []
+        defer { logCopies(records, of: slot, into: &actions) }
         for message in messages where message.number <= run.upTo {
-            guard stream(run.key, of: run.user)?.entry(message.number) == nil,
-                !entries.values[index].mailbox.isGone(run.key, number: message.number)
+            guard accounts.stream(run.key, of: run.user)?.entry(message.number) == nil,
+                !accounts[index].mailbox.isGone(run.key, number: message.number)
             else { continue }
             var head = ReplicaRecord.MessageHead(message, of: run.key, from: run.sender, to: run.user)
             let author: Address? = ReplicaRecord.message(head).author(of: message.body)
-            var copied = CopiedRecord(record: .message(head), bodyBytes: message.body.count)
+            var copied = CopiedRecord(record: .message(head), body: message.body)
             if usesBundles, let sharedHead = ReplicaRecord.FanOutHead(head, author: author, slot: slot) {
-                guard let record = share(sharedHead, bodyHash: head.bodyHash, bytes: message.body.count) else {
-                    return false
-                }
+                guard let record = shared.record(for: sharedHead, bodyHash: head.bodyHash, body: message.body)
+                else { return false }
                 (copied, head.bodyHash) = (record, 0)
             }
             expiryQueue.note(head.expiry, in: run.user)
-            entries.values[index].mailbox.append(
-                run.key, from: run.sender, author: author, number: message.number, bodyHash: head.bodyHash,
-                bodyBytes: message.body.count, sentAt: message.sentAt, expiry: head.expiry)
+            accounts[index].add(head, author: author, bodyBytes: message.body.count)
             // The other owner may hold the stream back as a request, and then has told nobody.
-            if head.expiry == .expired { noteExpired(head) }
-            records.append(
-                (copied, copied.record.logRecord(slot: slot, body: copied.bodyBytes > 0 ? message.body : [])))
+            if head.expiry == .expired { losses.noteExpired(head) }
+            records.append(copied)
         }
         return true
     }
 
-    /// The record for one member's group message; `nil` while the log writes the same body.
-    private mutating func share(_ head: ReplicaRecord.FanOutHead, bodyHash: UInt64, bytes: Int) -> CopiedRecord? {
-        let name = CopiedBodies.Name(group: head.group, number: head.number, bodyHash: bodyHash)
-        if let location = copiedBodies.locations[name], shared[location]?.takesGuests == true {
-            return CopiedRecord(record: .sharing(head, body: location), bodyBytes: 0)
-        }
-        guard copiedBodies.unlogged.insert(name).inserted else { return nil }
-        return CopiedRecord(record: .fanOut(head), bodyBytes: bytes, name: name)
-    }
-
-    mutating func log(
-        _ records: [(record: ReplicaRecord, logRecord: LogRecord)], of slot: Slot, into actions: inout [ShardAction]
-    ) {
-        log(
-            copied: records.map { (CopiedRecord(record: $0, bodyBytes: $1.body.count), $1) }, of: slot, into: &actions)
-    }
-
-    private mutating func log(
-        copied records: [(copied: CopiedRecord, logRecord: LogRecord)], of slot: Slot, into actions: inout [ShardAction]
-    ) {
+    mutating func logCopies(_ records: [CopiedRecord], of slot: Slot, into actions: inout [ShardAction]) {
         guard !records.isEmpty else { return }
-        let token: UInt64 = newToken()
-        appends[token] = .copied(slot: slot, records.map(\.copied))
-        copying[slot, default: 0] += 1
-        actions.append(.append(records.map(\.logRecord), isDurable: true, token: token))
+        copies.beginAppend(of: slot)
+        let logged: [LogRecord] = records.map { $0.record.logRecord(slot: slot, body: $0.body) }
+        log.append(logged, for: .copied(slot: slot, records), into: &actions)
     }
 
     mutating func copiesDurable(_ records: [CopiedRecord], of slot: Slot, locations: [LogLocation]) {
@@ -99,64 +51,44 @@ extension ReplicaMachine {
             switch copied.record {
             case .bundle(let head):
                 bundleWritten(of: Whole(of: head.whole, in: slot), at: location)
-            case .sharing(_, let body) where shared[body]?.takesGuests != true:
+            case .sharing(_, let body) where !shared.takesGuests(at: body):
                 // The body has died or moved meanwhile.
                 withdraw(copied, of: slot)
                 freed.add(segment: location.segment, bytes: PendingMessage.headBytesEstimate)
                 isComplete = false
             default:
-                setLocation(copied.record, bodyBytes: copied.bodyBytes, at: location)
+                setLocation(copied.record, bodyBytes: copied.body.count, at: location)
                 for key in copied.record.subjects {
-                    note(.inherited, ofRegister: key)
+                    waiting.note(.inherited, ofRegister: key, &accounts)
                     // No other owner may know that a message waits, or have had the list that lets it pass.
                     if key.whole.isGroup { unsequencedGroups.append(key.whole) }
                 }
             }
-            guard let name = copied.name else { continue }
-            if copiedBodies.locations.count >= CopiedBodies.countMax { copiedBodies.locations = [:] }
-            copiedBodies.unlogged.remove(name)
-            copiedBodies.locations[name] = location
-            shared[location]?.takesGuests = true
+            if let name = copied.name { shared.copyWritten(name, at: location) }
         }
-        if endCopying(slot), isComplete { finishedMerges.append(.copied(slot)) }
-        if !isComplete { copyAgain(slot) }
+        copies.endAppend(of: slot, isComplete: isComplete)
     }
 
     /// Messages that are only in memory do not count as held: they are copied again, from the start. Marks have already
     /// risen and would not be copied again, so they wait for the log.
     mutating func copiesRefused(_ records: [CopiedRecord], of slot: Slot) {
         for copied in records { withdraw(copied, of: slot) }
-        stallMarks(of: records.map(\.record))
-        _ = endCopying(slot)
-        copyAgain(slot)
-    }
-
-    private mutating func copyAgain(_ slot: Slot) {
-        restoreCalls[slot] = nil
-        finishedMerges.append(.refused(slot))
+        log.stallMarks(of: records.map(\.record))
+        copies.endAppend(of: slot, isComplete: false)
     }
 
     private mutating func withdraw(_ copied: CopiedRecord, of slot: Slot) {
-        if let name = copied.name { copiedBodies.unlogged.remove(name) }
+        if let name = copied.name { shared.copyWritten(name, at: nil) }
         switch copied.record {
         case .message(let head):
             withdraw(head.key, number: head.number, from: head.recipient)
         case .fanOut(let head), .sharing(let head, _):
-            for recipient in head.recipients {
-                withdraw(.ofGroup(head.group, since: recipient.since), number: head.number, from: recipient.member)
-            }
+            withdraw(head)
         case .bundle(let head):
             bundleWritten(of: Whole(of: head.whole, in: slot), at: nil)
         default:
             break
         }
-    }
-
-    /// Counts the log's answer to an append of copied data. Returns whether it was the last one pending for the slot.
-    private mutating func endCopying(_ slot: Slot) -> Bool {
-        let left: Int = (copying[slot] ?? 0) - 1
-        copying[slot] = left > 0 ? left : nil
-        return left <= 0
     }
 }
 
@@ -164,7 +96,7 @@ extension ReplicaRecord.MessageHead {
     init(_ message: GatewayReply.Fetched.Message, of key: StreamKey, from sender: Address, to user: Address) {
         self.init(
             recipient: user, sender: sender, key: key, number: message.number, bodyHash: SHA256.hash64(message.body),
-            sentAt: message.sentAt, expiry: ReplicaMachine.expiry(of: message.body, sentAt: message.sentAt, for: user))
+            sentAt: message.sentAt, expiry: MessageExpiry(of: message.body, sentAt: message.sentAt, for: user))
     }
 }
 

@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostCore
 import RoostMailbox
 import RoostMessages
@@ -13,10 +12,10 @@ extension ReplicaMachine {
         _ erase: ReplicaRequest.Erase, _ request: ReplicaRequest, from gateway: NodeID,
         into actions: inout [ShardAction]
     ) {
-        guard let index = entries.index(forKey: erase.user), !entries.values[index].accountState.isDeleted else {
-            return reply(.erased([]), token: erase.token, to: gateway, into: &actions)
+        guard let index = accounts.index(of: erase.user), !accounts[index].accountState.isDeleted else {
+            return actions.reply(.erased([]), token: erase.token, to: gateway)
         }
-        let streams = entries.values[index].mailbox.streams
+        let streams = accounts[index].mailbox.streams
         let sent = streams.keys.filter { !$0.isCopy && streams[$0]?.sender == erase.other }.sorted()
         var places: [StreamPlace] = []
         for key in sent.prefix(Limits.erasedStreamsMax) {
@@ -27,32 +26,19 @@ extension ReplicaMachine {
         // Includes streams that this owner does not know: other owners' copies of them may still arrive.
         for place in erase.inbound.prefix(Limits.erasedStreamsMax)
         where !place.key.isCopy && streams[place.key].map({ $0.sender == erase.other }) ?? true {
-            withholdDropped(place.key, upTo: place.upTo, at: index)
-            records.append(pass(over: place.key, from: erase.other, upTo: place.upTo, at: index))
+            losses.withholdDropped(place.key, upTo: place.upTo, of: &accounts[index])
+            records.append(
+                accounts[index].pass(place.key, from: erase.other, by: .skipped, upTo: place.upTo, freed: &freed))
         }
         for place in erase.own.prefix(Limits.erasedStreamsMax) {
             let receipt = ReplicaRequest.Receipt(
                 user: erase.user, key: place.key, reader: erase.other, ReceiptProgress(erasedUpTo: place.upTo))
             _ = merge(receipt, of: request.slot, into: &actions)
-            if let latest = logged(receipt) { records.append(.receipt(latest)) }
+            if let latest = log.latest(receipt, &accounts) { records.append(.receipt(latest)) }
             let copy = StreamKey.copy(of: place.key.device, to: erase.other, stream: place.key.stream)
-            records.append(pass(over: copy, from: erase.user, upTo: place.upTo, at: index))
+            records.append(accounts[index].pass(copy, from: erase.user, by: .skipped, upTo: place.upTo, freed: &freed))
         }
-        let token = newToken()
-        appends[token] = .erased(
-            records, places, slot: request.slot, version: request.version, gateway: gateway, token: erase.token)
-        actions.append(.append(records.map { $0.logRecord(slot: request.slot) }, isDurable: true, token: token))
-    }
-
-    /// Skips a stream's messages up to this number.
-    private mutating func pass(
-        over key: StreamKey, from sender: Address, upTo: StreamNumber, at index: Int
-    ) -> ReplicaRecord {
-        _ = entries.values[index].mailbox.acknowledge(
-            key, from: sender, by: .skipped, upTo: upTo, freed: &freed)
-        let passed = entries.values[index].mailbox.streams[key]?.skippedUpTo ?? upTo
-        return .watermark(
-            .init(
-                user: entries.keys[index], by: .skipped, key: key, sender: sender, upTo: passed))
+        let answer = GatewayReply(token: erase.token, kind: .erased(places))
+        keep(records, of: request.slot, answer: answer, to: gateway, into: &actions)
     }
 }

@@ -3,13 +3,24 @@ import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostMessages
+import RoostRing
 import RoostServerCore
 
 extension ReplicaMachine {
+    /// Logs records of a slot, and answers when they are on disk.
+    mutating func keep(
+        _ records: [ReplicaRecord], of slot: Slot, answer: GatewayReply, to gateway: NodeID,
+        into actions: inout [ShardAction]
+    ) {
+        let version: SlotVersion = ring?.version(of: slot) ?? 0
+        let purpose = AppendPurpose.answered(records, slot: slot, version: version, gateway: gateway, answer)
+        log.append(records.map { $0.logRecord(slot: slot) }, for: purpose, into: &actions)
+    }
+
     /// Handles a completed append: the records are written, and synced if that was requested.
     mutating func appended(_ token: UInt64, locations: [LogLocation], into actions: inout [ShardAction]) {
-        guard let purpose = appends.removeValue(forKey: token) else { return }
-        let damage: [SlotDamage] = token < missing.firstTokenAfterDamage ? missing.damage(at: locations) : []
+        guard let purpose = log.endAppend(token) else { return }
+        let damage: [SlotDamage] = log.isSuspect(token) ? missing.damage(at: locations) : []
         switch purpose {
         case .messages(let slot, let version, let batch, let floor, let appended, let gateway):
             for (record, location) in zip(floor, locations) { setLocation(record, at: location) }
@@ -18,12 +29,14 @@ extension ReplicaMachine {
                 version: version, answer: damage.isEmpty ? gateway : nil, into: &actions)
         case .marks(let records):
             for (record, location) in zip(records, locations) { setLocation(record, at: location) }
-        case .register(let key, let state, let slot, let version, let gateway, let reply):
-            noteIdentity(key, state.value)
-            for location in locations { setLocation(.register(key: key, state), at: location) }
-            // A round that began before this may have found the old member list on all disks.
-            if key.isGroup, list(of: key)?.hasUnpublishedChanges == true { unsequencedGroups.append(key) }
-            if isCurrent(version, of: slot) { actions.append(.send(gateway, .reply(reply))) }
+        case .answered(let records, let slot, let version, let gateway, let answer):
+            for case .register(let key, let state) in records {
+                noteIdentity(key, state.value)
+                // A round that began before this may have found the old member list on all disks.
+                if key.isGroup, accounts.list(of: key)?.hasUnpublishedChanges == true { unsequencedGroups.append(key) }
+            }
+            for (record, location) in zip(records, locations) { setLocation(record, at: location) }
+            if isCurrent(version, of: slot) { actions.append(.send(gateway, .reply(answer))) }
         case .copied(let slot, let records):
             copiesDurable(records, of: slot, locations: locations)
             confirmRestored(slot, into: &actions)
@@ -31,22 +44,20 @@ extension ReplicaMachine {
         case .evicted(let eviction):
             evictionDurable(eviction, locations: locations)
         case .merged(let slot, let version, let marks):
-            for case .restored(let slot, let parts) in marks { noteRepaired(parts, of: slot) }
+            for case .restored(let slot, let parts) in marks { repairs.noteRepaired(parts, of: slot) }
             let records = marks + [.merged(slot, version: version)]
             for (record, location) in zip(records, locations) { setLocation(record, at: location) }
-            finishedMerges.append(.merged(slot, version: version))
+            copies.endMerge(.merged(slot, version: version))
         case .moved(let relocation):
             relocationDurable(relocation, locations: locations, into: &actions)
         case .collect(let collect, let slot, let version, let gateway):
-            if isCurrent(version, of: slot) { sendWaiting(collect, to: gateway, into: &actions) }
-        case .finish(let records, let slot, let version, let gateway, let token):
-            for (record, location) in zip(records, locations) { setLocation(record, at: location) }
-            if isCurrent(version, of: slot) { reply(.finished, token: token, to: gateway, into: &actions) }
+            guard isCurrent(version, of: slot) else { break }
+            actions.reply(.collected(accounts.waiting(for: collect)), token: collect.token, to: gateway)
         case .expired(let records, _):
-            expiryDurable(records, locations: locations)
-        case .erased(let records, let places, let slot, let version, let gateway, let token):
-            for (record, location) in zip(records, locations) { setLocation(record, at: location) }
-            if isCurrent(version, of: slot) { reply(.erased(places), token: token, to: gateway, into: &actions) }
+            for (record, location) in zip(records, locations) {
+                setLocation(record, bodyBytes: MessageContent.expired.bytes.count, at: location)
+                if case .message(let head) = record { losses.noteExpired(head) }
+            }
         case .fanOut(let fanOut, let floors, let heads, let slots, let gateway):
             fanOutDurable(
                 fanOut, floors: floors, heads, locations: locations, slots: damage.isEmpty ? slots : [], to: gateway,
@@ -56,62 +67,62 @@ extension ReplicaMachine {
         flushFreed(into: &actions)
     }
 
-    /// Whether records wait for room in the log's queue.
-    var isStalled: Bool { !stalledRelocations.isEmpty || !stalledMarks.isEmpty }
-
     /// Retries some of the records that had to wait.
-    mutating func logStalled(into actions: inout [ShardAction]) {
-        if let relocation = stalledRelocations.popLast() { append(relocation, into: &actions) }
-        logStalledMarks(into: &actions)
-    }
+    mutating func logStalled(into actions: inout [ShardAction]) { log.logStalled(&accounts, into: &actions) }
 
     /// Handles an append that the log refused because its queue is full.
     mutating func appendRefused(_ token: UInt64, into actions: inout [ShardAction]) {
-        guard let purpose = appends.removeValue(forKey: token) else { return }
+        guard let purpose = log.endAppend(token) else { return }
         switch purpose {
         case .messages(_, _, let batch, let floor, let appended, let gateway):
-            stallMarks(of: floor)
+            log.stallMarks(of: floor)
             for place in appended.reversed() {
                 withdraw(batch.key, number: batch.messages[place].number, from: batch.recipient)
             }
             if let gateway, let first = appended.first {
                 let kind = GatewayReply.Kind.refused(.overloaded, at: batch.messages[first].number)
-                actions.append(.send(gateway, .reply(GatewayReply(token: batch.token, kind: kind))))
+                actions.reply(kind, token: batch.token, to: gateway)
             }
-        case .marks(let records):
-            stallMarks(of: records)
-        case .register:
-            // Not answered, so the proposer asks again. Promises that are only in memory are stricter than those on
-            // disk, which is safe.
-            break
+        case .marks(let records), .answered(let records, _, _, _, _):
+            // Without an answer the gateway asks again. A register's promises that are only in memory are stricter than
+            // those on disk, which is safe.
+            log.stallMarks(of: records)
         case .copied(let slot, let records):
             copiesRefused(records, of: slot)
             readWanted(into: &actions)
         case .evicted(let eviction):
-            for draft in eviction.drafts { cancel(eviction, of: draft.whole) }
+            for draft in eviction.drafts { accounts.cache.cancelEviction(eviction.number, of: draft.whole.address) }
         case .merged(let slot, _, let marks):
-            stallMarks(of: marks)
-            finishedMerges.append(.refused(slot))
+            log.stallMarks(of: marks)
+            copies.endMerge(.refused(slot))
         case .moved(let relocation):
-            stalledRelocations.append(relocation)
+            log.stall(relocation)
         case .collect:
             // The gateway asks again.
             break
-        case .finish(let records, _, _, _, _), .erased(let records, _, _, _, _, _):
-            stallMarks(of: records)
         case .expired(let records, let wallTime):
-            expiryRefused(records, wallTime: wallTime)
-        case .fanOut(let fanOut, let floors, let heads, _, _):
-            stallMarks(of: floors)
+            for case .message(let head) in records { expiryQueue.note(.soon(after: wallTime), in: head.recipient) }
+        case .fanOut(_, let floors, let heads, _, _):
+            log.stallMarks(of: floors)
             for case .message(let head) in floors { withdraw(head.key, number: head.number, from: head.recipient) }
-            withdraw(heads, of: fanOut)
+            for head in heads.reversed() { withdraw(head) }
         }
     }
 
     /// Handles a completed read of the log; `nil` for each body that could not be read.
     mutating func read(_ token: UInt64, bodies: [[UInt8]?], into actions: inout [ShardAction]) {
-        guard let read = reads.removeValue(forKey: token) else { return }
-        finish(read.purpose, bodies: read.bodies(in: bodies), into: &actions)
+        if let (purpose, bodies) = log.endRead(token, records: bodies) {
+            finish(purpose, bodies: bodies, into: &actions)
+        }
+    }
+
+    /// Asks the log for the bodies of a user's messages, wherever they are.
+    mutating func readBodies(
+        of messages: [PendingMessage], in user: Address, for purpose: ReadPurpose, into actions: inout [ShardAction]
+    ) {
+        guard let index = accounts.index(of: user) else { preconditionFailure("\(user) is not loaded") }
+        let whole = Whole(of: user, in: accounts[index].slot)
+        log.read(messages.compactMap(\.location).map { bundles.place(of: $0, in: whole) }, for: purpose, into: &actions)
     }
 
     mutating func finish(_ purpose: ReadPurpose, bodies: [[UInt8]?], into actions: inout [ShardAction]) {
@@ -121,19 +132,24 @@ extension ReplicaMachine {
         case .eviction(let eviction):
             write(eviction, bodies: bodies, into: &actions)
         case .page(let page, let rows, let peer, let token):
-            reply(answer(with: page, rows, bodies: bodies), token: token, to: peer, into: &actions)
+            let kind: GatewayReply.Kind =
+                page.adding(rows, bodies: bodies).map { .page($0) } ?? .stale(epoch: ring?.epoch ?? 0)
+            actions.reply(kind, token: token, to: peer)
         case .dropped(let row, let attempts):
             readForDrop(row, attempts: attempts, body: bodies[0], into: &actions)
         case .push(let user, let device, let sessionNumber, let items):
-            readForPush(user: user, device: device, sessionNumber: sessionNumber, items, bodies: bodies, into: &actions)
+            guard let index = accounts.index(of: user),
+                let subscription = accounts[index].push(
+                    items, bodies: bodies, to: device, sessionNumber, into: &actions)
+            else { return }
+            pump(entry: index, subscription: subscription, into: &actions)
         case .origins(let expiring):
-            readForAuthors(expiring, bodies: bodies)
+            losses.readForAuthors(expiring, bodies: bodies, &accounts, &presence)
         case .headers(let user, let items, let checked):
             readForReport(of: user, items, bodies: bodies, checked: checked, into: &actions)
         case .fetch(let gateway, let token, let user, let device, let answer, let messages):
-            readForFetch(
-                gateway: gateway, token: token, user: user, device: device, answer, messages, bodies: bodies,
-                into: &actions)
+            let answer = accounts.complete(answer, user: user, device: device, messages, bodies: bodies)
+            actions.reply(.fetched(answer), token: token, to: gateway)
         }
     }
 }

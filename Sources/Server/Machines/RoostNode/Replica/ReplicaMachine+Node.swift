@@ -1,7 +1,7 @@
-import OrderedCollections
 import RoostCore
 import RoostMailbox
 import RoostMessages
+import RoostRing
 import RoostServerCore
 
 /// The settings, counts and timers of a replica.
@@ -15,111 +15,109 @@ extension ReplicaMachine {
         fileprivate var expiry = Instant.distantFuture
         fileprivate var announcements = Instant.distantFuture
         fileprivate var gaps = Instant.distantFuture
+        /// Audits the sessions and logs delayed activity times.
+        fileprivate var upkeep = Instant.distantFuture
     }
 
     private static let retryInterval = TimeSpan.seconds(1)
     private static let expiryInterval = TimeSpan.seconds(1)
     private static let expiryPortionPause = TimeSpan.milliseconds(100)
 
-    mutating func setLimits(_ limits: MailboxLimits) { self.limits = limits }
+    mutating func setLimits(_ limits: MailboxLimits) { accounts.limits = limits }
 
-    mutating func setCache(_ policy: CachePolicy) { cache.policy = policy }
+    mutating func setCache(_ policy: CachePolicy) { accounts.cache.policy = policy }
 
     var workDone: Int { work }
 
     mutating func setDiskFull(_ isFull: Bool) { isDiskFull = isFull }
 
-    func queue(of user: Address) -> QueueFacts { QueueFacts(entries[user]?.mailbox ?? Mailbox()) }
-
-    func messagesBehindGaps(from sender: Address, to recipient: Address?) -> Int {
-        let mailboxes = entries.elements.filter { recipient == nil || $0.0 == recipient }.map(\.1.mailbox)
-        return mailboxes.flatMap(\.streams.values).filter { $0.sender == sender }.reduce(0) { count, stream in
-            let waiting = stream.pending.drop { $0.number <= stream.fullyAckedUpTo }
-            return count + (waiting.first?.number == stream.fullyAckedUpTo.next ? 0 : waiting.count)
-        }
-    }
+    func queue(of user: Address) -> QueueFacts { QueueFacts(accounts[user]?.mailbox ?? Mailbox()) }
 
     func count(into counts: inout ShardMachine.Counts) {
-        for entry in entries.values {
-            counts.cachedAccounts += entry.isAccount ? 1 : 0
-            counts.pendingMessages += entry.mailbox.pendingMessages
-            counts.pendingBytes += entry.mailbox.pendingBytes
-            counts.fullyAckedMessages += entry.mailbox.fullyAckedMessages
-        }
-        counts.strayMessages = strayMessages
+        accounts.count(into: &counts)
         counts.pendingMessages += bundles.idle.messages
         counts.pendingBytes += bundles.idle.messageBytes
-        counts.mailboxes = entries.count + bundles.idle.addresses
+        counts.mailboxes += bundles.idle.addresses
         counts.idleAccounts = bundles.idle.accounts
         counts.accounts = counts.idleAccounts + counts.cachedAccounts
-        (counts.loads, counts.evictions) = (cache.loads, cache.evictions)
         counts.slotsQuarantined = missing.quarantinedCount
     }
 
     /// When to call ``timerFired(now:wallTime:into:)`` next.
     var nextDeadline: Instant {
         let own = min(min(timers.retry, timers.receipts, timers.expiry), timers.announcements, timers.gaps)
-        let portions = min(
-            gaps.sweep.nextDeadline, waiting.nextDeadline, loads.hasReady ? cache.time : cache.nextDeadline)
-        return min(min(own, portions, endedSessions.nextDeadline), presence.nextDeadline, recentlyOpened.nextDeadline)
+        let eviction = loads.hasReady ? accounts.cache.time : accounts.cache.nextDeadline
+        let portions = min(gaps.nextDeadline, waiting.nextDeadline, eviction)
+        let upkeep = min(timers.upkeep, sessions.nextDeadline, activity.nextDeadline)
+        return min(min(own, portions), upkeep, recentlyOpened.nextDeadline)
+    }
+
+    mutating func auditSessionsSoon(now: Instant) {
+        timers.upkeep = min(timers.upkeep, now + PresenceRegistry.sessionAuditDelay)
     }
 
     /// Sets the timers that there is work for. Call it after each event.
     mutating func schedule(now: Instant) {
-        if timers.retry == .distantFuture, isStalled { timers.retry = now + ReplicaMachine.retryInterval }
-        if timers.receipts == .distantFuture, !unloggedReceipts.isEmpty {
+        if timers.retry == .distantFuture, log.isStalled { timers.retry = now + ReplicaMachine.retryInterval }
+        if timers.receipts == .distantFuture, log.hasUnloggedReceipts {
             timers.receipts = now + ReplicaMachine.receiptPause
         }
         if timers.expiry == .distantFuture, !expiryQueue.isEmpty { timers.expiry = now + ReplicaMachine.expiryInterval }
         if timers.announcements == .distantFuture, !announcements.isEmpty {
             timers.announcements = now + AnnouncementQueue.tickInterval
         }
-        if timers.gaps == .distantFuture, !entries.isEmpty {
-            timers.gaps = now + TimeSpan(nanoseconds: limits.gapPatience.nanoseconds / 4)
+        if timers.gaps == .distantFuture, !accounts.isEmpty {
+            timers.gaps = now + TimeSpan(nanoseconds: accounts.limits.gapPatience.nanoseconds / 4)
         }
-        if presence.nextUpkeep == .distantFuture, needsUpkeep {
-            presence.nextUpkeep = now + PresenceRegistry.sessionAuditInterval
+        if timers.upkeep == .distantFuture, sessions.count > 0 || !activity.isEmpty {
+            timers.upkeep = now + PresenceRegistry.sessionAuditInterval
         }
         recentlyOpened.schedule(now: now)
-        scheduleEvictions(now: now)
+        accounts.cache.time = now
+        if accounts.cache.needsTimer(sessions: sessions.count), usesBundles { accounts.cache.setTimer() }
     }
 
     /// Keeps an account that was loaded for its expired messages, and lets them expire soon.
     mutating func expireSoon(in user: Address) {
-        cache.use(user, for: ReplicaMachine.expiryInterval)
-        timers.expiry = min(timers.expiry, cache.time + ReplicaMachine.expiryPortionPause)
+        accounts.cache.use(user, for: ReplicaMachine.expiryInterval)
+        timers.expiry = min(timers.expiry, accounts.cache.time + ReplicaMachine.expiryPortionPause)
     }
 
     /// Does the work that is due. Without a time of day, nothing expires.
     mutating func timerFired(now: Instant, wallTime: WallTime?, into actions: inout [ShardAction]) {
-        if now >= timers.retry {
-            timers.retry = .distantFuture
-            logStalled(into: &actions)
+        if timers.retry.fire(now: now) { logStalled(into: &actions) }
+        if timers.receipts.fire(now: now) {
+            log.logUnloggedReceipts(&accounts, into: &actions)
+            if log.hasUnloggedReceipts { timers.receipts = now + Sweep.pause }
         }
-        if now >= timers.receipts {
-            timers.receipts = .distantFuture
-            logUnloggedReceipts(into: &actions)
-            if !unloggedReceipts.isEmpty { timers.receipts = now + Sweep.pause }
+        if timers.expiry.fire(now: now), let wallTime, expireMessages(wallTime: wallTime, into: &actions) {
+            timers.expiry = now + ReplicaMachine.expiryPortionPause
         }
-        if now >= timers.expiry {
-            timers.expiry = .distantFuture
-            if let wallTime, expireMessages(wallTime: wallTime, into: &actions) {
-                timers.expiry = now + ReplicaMachine.expiryPortionPause
-            }
-        }
-        if now >= timers.announcements {
-            timers.announcements = .distantFuture
-            announceOverdue(into: &actions)
-        }
-        if now >= timers.gaps {
-            timers.gaps = .distantFuture
-            gaps.sweep.begin(now: now)
-        }
-        if now >= gaps.sweep.nextDeadline { lookForGaps(now: now) }
+        if timers.announcements.fire(now: now) { announceOverdue(into: &actions) }
+        if timers.gaps.fire(now: now) { gaps.beginSweep(now: now) }
+        if now >= gaps.nextDeadline { work += gaps.look(at: accounts, isRewound: ring?.rewind != nil, now: now) }
         if now >= waiting.nextDeadline { noteInherited(now: now) }
-        if now >= presence.nextDeadline { keepUpPresence(now: now, into: &actions) }
+        if timers.upkeep.fire(now: now) {
+            sessions.beginAudit(now: now)
+            activity.beginSweep(now: now)
+        }
+        for user in activity.takeWaiting(now: now) { activity.log(user, &accounts, &log, now: now, into: &actions) }
+        if now >= sessions.nextDeadline { sessions.audit(accounts, now: now, into: &actions) }
         forgetEndedSessions(now: now)
         recentlyOpened.timerFired(now: now)
-        if now >= cache.nextDeadline { evictSome(now: now, into: &actions) }
+        if now >= accounts.cache.nextDeadline { evictSome(now: now, into: &actions) }
+    }
+
+    func messagesBehindGaps(from sender: Address, to recipient: Address?) -> Int {
+        accounts.messagesBehindGaps(from: sender, to: recipient)
+    }
+}
+
+extension Instant {
+    /// Returns whether this deadline has come, and then clears it.
+    fileprivate mutating func fire(now: Instant) -> Bool {
+        guard now >= self else { return false }
+        self = .distantFuture
+        return true
     }
 }

@@ -3,22 +3,38 @@ import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostMessages
+import RoostRegisters
 import RoostRing
 import RoostServerCore
+
+/// Where a register's new state comes from.
+enum RegisterSource {
+    /// A gateway, which gets the answer when the state is on disk.
+    case proposal(GatewayReply, to: NodeID)
+    /// Another owner or a backup. The caller logs it.
+    case copy
+    /// The log or a bundle. More records may follow, so the value has no effect yet.
+    case record
+    /// The same state again, after all records of its account.
+    case lastRecord
+
+    fileprivate var isProposal: Bool { if case .proposal = self { true } else { false } }
+}
 
 extension ReplicaMachine {
     mutating func prepare(
         _ key: Address, ballot: Ballot, slot: Slot, token: GatewayToken, gateway: NodeID,
         into actions: inout [ShardAction]
     ) {
-        let (state, reply) = (registers[key]?.state ?? RegisterState()).preparing(ballot)
+        let (state, reply) = (accounts.register(key)?.state ?? RegisterState()).preparing(ballot)
         switch reply {
         case .promised(let accepted, let value):
             let answer = GatewayReply(token: token, kind: .registerPromised(ballot, accepted: accepted, value: value))
-            keep(state, of: key, slot: slot, answer: answer, to: gateway, into: &actions)
+            let index: Int = enter(key, of: slot)
+            accounts[index].setRegister(state)
+            keep([.register(key: key, state)], of: slot, answer: answer, to: gateway, into: &actions)
         case .conflict(let promised):
-            let answer = GatewayReply(token: token, kind: .registerConflict(ballot, promised: promised))
-            actions.append(.send(gateway, .reply(answer)))
+            actions.reply(.registerConflict(ballot, promised: promised), token: token, to: gateway)
         }
     }
 
@@ -26,122 +42,148 @@ extension ReplicaMachine {
         _ key: Address, ballot: Ballot, value: [UInt8], slot: Slot, token: GatewayToken, gateway: NodeID,
         into actions: inout [ShardAction]
     ) {
-        let (state, reply) = (registers[key]?.state ?? RegisterState()).accepting(ballot, value: value)
+        let (state, reply) = (accounts.register(key)?.state ?? RegisterState()).accepting(ballot, value: value)
         switch reply {
         case .accepted:
             let answer = GatewayReply(token: token, kind: .registerAccepted(ballot))
-            announceInvitations(in: value, at: key, of: slot, into: &actions)
-            tellKeys(key, value, into: &actions)
-            takeRelease(key, value)
-            keep(state, of: key, slot: slot, answer: answer, to: gateway, into: &actions)
-            for lost in takeAccount(key, of: slot, value, isProposed: true) { actions.append(lost) }
-            presenceRuleMayHaveChanged(by: key)
-            releaseWithheld(afterChangeOf: key)
-            note(.accountChanged, ofRegister: key)
+            take(state, at: key, of: slot, from: .proposal(answer, to: gateway), into: &actions)
         case .conflict(let promised):
-            let answer = GatewayReply(token: token, kind: .registerConflict(ballot, promised: promised))
-            actions.append(.send(gateway, .reply(answer)))
+            actions.reply(.registerConflict(ballot, promised: promised), token: token, to: gateway)
         }
     }
 
-    /// Logs a register's new state. The answer is sent when the record is on disk.
-    private mutating func keep(
-        _ state: RegisterState, of key: Address, slot: Slot, answer: GatewayReply, to gateway: NodeID,
+    func registers(failing test: (Address, [UInt8]) -> Bool) -> [Address] { accounts.registers(failing: test) }
+
+    // MARK: New values
+
+    /// The one way in which a register gets a value.
+    mutating func take(
+        _ state: RegisterState, at key: Address, of slot: Slot, from source: RegisterSource,
         into actions: inout [ShardAction]
     ) {
-        enter(key, of: slot)
-        registers[key, default: Register()].state = state
-        let token = newToken()
-        let version = ring?.version(of: slot) ?? 0
-        appends[token] = .register(key: key, state, slot: slot, version: version, gateway: gateway, answer)
-        let record = ReplicaRecord.register(key: key, state).logRecord(slot: slot)
-        actions.append(.append([record], isDurable: true, token: token))
+        let index: Int = enter(key, of: slot)
+        let old: RegisterState = accounts[index].register?.state ?? RegisterState()
+        let user: Address = key.whole
+        let kind: StoredKind? = user.kind == .claim ? nil : key.storedKind
+        accounts[index].setRegister(state)
+        switch (kind, source) {
+        case (.groups, .proposal):
+            announceInvitations(in: state.value, after: old.value, to: user, of: slot, into: &actions)
+        case (.keys, .proposal):
+            // The chain may not be decided yet.
+            let length = UInt32(PublishedKeys.length(stored: state.value))
+            accounts[user]?.tellAll(.keysChanged(length: length), into: &actions)
+        case (.released, _):
+            guard let time: WallTime = ReleaseMark(stored: state.value)?.time,
+                time != ReleaseMark(stored: old.value)?.time ?? 0, let index = accounts.index(of: user)
+            else { break }
+            accounts[index].forgetAll(before: time, freed: &freed)
+        default: break
+        }
+        switch source {
+        case .proposal(let answer, let peer):
+            keep([.register(key: key, state)], of: slot, answer: answer, to: peer, into: &actions)
+        case .copy: guard state.accepted != old.accepted else { return }
+        case .record: return
+        case .lastRecord: break
+        }
+        switch kind {
+        case .account: takeAccount(state.value, at: index, isProposed: source.isProposal, into: &actions)
+        case .people: takePeople(state.value, of: user, in: slot, into: &actions)
+        case .group: takeGroup(state.value, of: key, at: index)
+        case .home: takeHome(state.value, of: user, into: &actions)
+        default: break
+        }
+        if case .lastRecord = source { return }
+        presence.noteRuleChange(by: key)
+        if kind == .account || kind == .people { losses.releaseWithheld(of: user, &accounts, &presence) }
+        if source.isProposal { waiting.note(.accountChanged, ofRegister: key, &accounts) }
     }
 
-    /// Applies an account's value: its devices decide what the mailbox waits for, and its state whether there is one.
-    /// Returns the notices for sessions that this ends.
-    ///
     /// Senders are told of a deletion only when it `isProposed`. An owner that learns of it from its log or from
     /// another owner may lack acks, and would report delivered messages as lost.
-    @discardableResult
-    mutating func takeAccount(_ key: Address, of slot: Slot, _ value: [UInt8], isProposed: Bool = false)
-        -> [ShardAction]
-    {
-        var actions: [ShardAction] = []
-        if key.kind == .part {
-            takePeople(key, of: slot, value, into: &actions)
-            takeHome(key, value, into: &actions)
-        }
-        if key.isGroup { takeGroup(key, of: slot, value) }
-        guard key.kind == .user, let account = ReplicaMachine.account(in: value) else { return actions }
-        let devices = account.devices.map(\.id)
-        let index = enter(key, of: slot)
-        var entry = entries.values[index]
-        entry.accountState = account.state
-        entry.isAccount = !account.state.isDeleted
-        let (sharedReads, wasOpen) = (entry.sharesReads, entry.isOpen)
-        entry.sharesReads = account.profile.privacy.readReceipts
-        entry.presence = account.profile.privacy.presence
-        switch account.state {
-        case .active, .disabled:
-            entry.mailbox.setDevices(devices, freed: &freed)
-        case .closing:
-            // This value may still be superseded; only the next value confirms it.
-            break
-        case .deleted:
-            if isProposed { reportUndelivered(to: key, at: index) }
-            deleteWithheld(of: key)
-            entry.mailbox.release(into: &freed)
-            entry.mailbox = Mailbox()
-            freed.add(segment: entry.lastSeen.segment, bytes: PendingMessage.headBytesEstimate)
-            entry.lastSeen = LastSeen()
-        }
-        let farewell = entry.accountState.farewell
-        entry.subscriptions.removeAll { subscription in
-            let isRemoved = !devices.contains(subscription.device)
-            guard let kind = isRemoved ? .deviceRemoved : farewell else { return false }
-            actions.append(
-                .send(subscription.gateway, .reply(GatewayReply(token: subscription.session, kind: kind))))
-            sessionUsers.removeValue(
-                forKey: SessionName(node: subscription.gateway, session: subscription.session))
-            return true
-        }
-        for subscription in entry.subscriptions { reportChangedToken(to: subscription, account, into: &actions) }
-        if devices.count > 1 {
-            for subscription in entry.subscriptions {
-                let kind = GatewayReply.Kind.devicesChanged(count: devices.count)
-                actions.append(
-                    .send(subscription.gateway, .reply(GatewayReply(token: subscription.session, kind: kind))))
+    private mutating func takeAccount(
+        _ value: [UInt8], at index: Int, isProposed: Bool, into actions: inout [ShardAction]
+    ) {
+        guard let account = Account(stored: value) else { return }
+        if account.state.isDeleted, case let user = accounts[index].address {
+            if isProposed { losses.reportUndelivered(to: user, at: index, accounts) }
+            if let withheld = user.withheld.flatMap({ accounts.index(of: $0) }) {
+                accounts[withheld].deleteMailbox(freed: &freed)
             }
         }
-        entries.values[index] = entry
-        var consent = entry.mailbox.consent
-        consent.owner = account.name
-        consent.firstMessages = account.profile.privacy.firstMessages
-        setConsent(consent, at: index, into: &actions)
-        if sharedReads != entry.sharesReads || wasOpen != entries.values[index].isOpen {
-            sendSettings(at: index, wasOpen: wasOpen, into: &actions)
+        let before: (sharesReads: Bool, isOpen: Bool) = (accounts[index].sharesReads, accounts[index].isOpen)
+        accounts[index].take(account, sessions: &sessions, freed: &freed, into: &actions)
+        var consent: Consent = accounts[index].mailbox.consent
+        (consent.owner, consent.firstMessages) = (account.name, account.profile.privacy.firstMessages)
+        setConsent(consent, at: index, before: before, into: &actions)
+        deletions.noteFullyAcked(&accounts[index])
+    }
+
+    private mutating func takePeople(
+        _ value: [UInt8], of user: Address, in slot: Slot, into actions: inout [ShardAction]
+    ) {
+        // Lists of a later version are unreadable: the known ones stay.
+        guard let name = user.user, let people = People(stored: value) else { return }
+        let index: Int = enter(user, of: slot)
+        let before: (sharesReads: Bool, isOpen: Bool) = (accounts[index].sharesReads, accounts[index].isOpen)
+        var consent: Consent = accounts[index].mailbox.consent
+        (consent.owner, consent.people) = (name, people)
+        setConsent(consent, at: index, before: before, into: &actions)
+    }
+
+    /// Applies new lists and settings. The sessions get the message requests that are no longer held back, and this
+    /// owner's view of the settings if it differs from that `before`.
+    ///
+    /// A replica that missed a change may hold messages back for longer; the session then gets them from the others. Or
+    /// it may deliver messages that the others hold back, until it learns of the change.
+    private mutating func setConsent(
+        _ consent: Consent, at index: Int, before: (sharesReads: Bool, isOpen: Bool), into actions: inout [ShardAction]
+    ) {
+        if case let released = Set(accounts[index].mailbox.setConsent(consent)), !released.isEmpty {
+            losses.noteExpired(in: released, of: accounts[index])
+            for place in accounts[index].subscriptions.indices
+            where accounts[index].offer(released, to: place, into: &actions) {
+                pump(entry: index, subscription: place, into: &actions)
+            }
         }
-        noteFullyAcked(at: index)
-        return actions
+        guard case let entry = accounts[index], before != (entry.sharesReads, entry.isOpen) else { return }
+        if entry.isOpen, !before.isOpen, !entry.subscriptions.isEmpty { recentlyOpened.insert(entry.address) }
+        entry.tellAll(.settingsChanged(sharesReads: entry.sharesReads, isOpen: entry.isOpen), into: &actions)
     }
 
-    func registers(failing test: (Address, [UInt8]) -> Bool) -> [Address] {
-        registers.compactMap { test($0.key, $0.value.state.value) ? nil : $0.key }.sorted()
+    private mutating func takeGroup(_ value: [UInt8], of group: Address, at index: Int) {
+        guard let list = Group(stored: value), let id = group.group else { return }
+        accounts.take(list, of: id, at: index, freed: &freed)
+        if list.hasUnpublishedChanges || accounts.isOutdated(group, by: ring?.rewind) {
+            unsequencedGroups.append(group)
+        }
     }
 
-    /// A user's account as this owner has it, whether decided or not.
-    func storedAccount(of user: Address) -> Account? {
-        registers[user].flatMap { ReplicaMachine.account(in: $0.state.value) }
+    /// Tells a user's devices of each new invitation in their list of groups.
+    private mutating func announceInvitations(
+        in value: [UInt8], after old: [UInt8], to user: Address, of slot: Slot, into actions: inout [ShardAction]
+    ) {
+        guard let index = accounts.index(of: user), let joined = JoinedGroups(stored: value) else { return }
+        let known = JoinedGroups(stored: old)?.invitations ?? []
+        for invitation in joined.invitations where !known.contains(invitation) {
+            let (author, group): (Address, Address) = (Address(invitation.author), Address(group: invitation.group))
+            accounts[index].tellPushed(.requested(slot: slot, by: author, group: group), into: &actions)
+        }
     }
 
-    /// Decodes a stored account; `nil` if there is none or this version cannot read it.
-    static func account(in value: [UInt8]) -> Account? {
-        guard !value.isEmpty else { return nil }
+    /// Notes a value that is about to count as durable, if it begins a new identity.
+    mutating func noteIdentity(_ key: Address, _ value: [UInt8]) {
+        guard case let user = key.whole, user.publishedKeys == key,
+            case let before = accounts.register(key)?.durable.value ?? [], before != value
+        else { return }
         do throws(ByteReaderError) {
-            return try Account(decoding: value)
+            let (old, new) = (try PublishedKeys(stored: before), try PublishedKeys(stored: value))
+            if let new, new.chain > 1, new.identity != old?.identity { newIdentities.append(user) }
         } catch {
-            return nil
+            // Written by a later version, whose node tells the gateways itself.
         }
     }
+
+    mutating func takeNewIdentity() -> Address? { newIdentities.popLast() }
 }

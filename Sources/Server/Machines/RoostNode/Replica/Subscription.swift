@@ -1,6 +1,7 @@
 import RoostCore
 import RoostMailbox
 import RoostMessages
+import RoostServerCore
 
 /// A client session that a replica pushes to.
 struct Subscription: Equatable, Sendable {
@@ -30,6 +31,13 @@ struct Subscription: Equatable, Sendable {
     struct Flow: Equatable, Sendable {
         var pushed: StreamNumber
         var acknowledged: StreamNumber
+    }
+
+    var name: SessionName { SessionName(node: gateway, session: session) }
+
+    /// Tells the session if the token that it logged in with is no longer valid for its device.
+    func reportChangedToken(in account: Account, into actions: inout [ShardAction]) {
+        if let mark = account.tokenMark(of: device), mark != tokenMark { actions.reply(.tokenChanged, to: self) }
     }
 
     /// Counts a message as pushed. Returns false if the session has it already.
@@ -81,5 +89,15 @@ struct Subscription: Equatable, Sendable {
         } else {
             flows[key] = Flow(pushed: flow.pushed, acknowledged: stored)
         }
+    }
+}
+
+extension [ShardAction] {
+    mutating func reply(_ kind: GatewayReply.Kind, token: GatewayToken, to peer: NodeID) {
+        append(.send(peer, .reply(GatewayReply(token: token, kind: kind))))
+    }
+
+    mutating func reply(_ kind: GatewayReply.Kind, to subscription: Subscription) {
+        reply(kind, token: subscription.session, to: subscription.gateway)
     }
 }

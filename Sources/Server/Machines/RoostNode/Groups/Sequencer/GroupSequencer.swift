@@ -145,7 +145,7 @@ struct GroupSequencer: Sendable {
     private mutating func start(_ group: Address, rank: Int?, replica: inout ReplicaMachine, now: Instant) {
         guard let rank else { return forget(group) }
         if groups[group] == nil {
-            guard replica.hasPendingWork(group) || replica.isIdle(group: group) else { return }
+            guard replica.mayHaveWork(group) else { return }
             groups[group] = Work()
             if rank > 0 { waitForOthers(in: group, rank: rank, generation: replica.generation(of: group), now: now) }
         }
@@ -180,9 +180,7 @@ struct GroupSequencer: Sendable {
                 forget(group)
             }
         }
-        let turns: [Address] = restored.takeTurns(besideRounds: rounds.count) {
-            replica.hasPendingWork($0) || replica.isIdle(group: $0)
-        }
+        let turns: [Address] = restored.takeTurns(besideRounds: rounds.count) { replica.mayHaveWork($0) }
         for group in turns {
             start(group, rank: gateway.rank(for: group), replica: &replica, now: now)
         }

@@ -1,0 +1,69 @@
+import RoostCore
+import RoostMailbox
+import RoostMessages
+import RoostServerCore
+
+/// Gaps that their senders do not fill. Lost numbers merge by union and drop the messages that they cover, so no owner
+/// decides alone: first all owners say that they have none of the numbers, and promise to refuse them.
+struct GapWatch: Sendable {
+    /// How many gaps are watched, and how many are promised. The others wait for their turn.
+    private static let countMax = 1024
+
+    /// When each gap was first seen.
+    private var seenAt: [Gap: Instant] = [:]
+    /// The gaps whose numbers this owner refuses.
+    private var promised: Set<Gap> = []
+    /// The gaps that have waited long enough.
+    private var overdue: [Gap] = []
+    private var sweep = Sweep(portion: 1024)
+
+    var nextDeadline: Instant { sweep.nextDeadline }
+
+    mutating func beginSweep(now: Instant) { sweep.begin(now: now) }
+
+    /// Looks for gaps in the next portion of the mailboxes, notes those that are overdue, and returns its size.
+    mutating func look(at accounts: AccountTable, isRewound: Bool, now: Instant) -> Int {
+        let isOpen: (Gap) -> Bool = { accounts.isOpen($0, isRewound: isRewound) }
+        promised = promised.filter(isOpen)
+        seenAt = seenAt.filter { isOpen($0.key) }
+        let users: [Address] = sweep.take(from: accounts.allAddresses, now: now)
+        for user in users {
+            guard let index = accounts.index(of: user), accounts[index].mailbox.heldMessages > 0 else { continue }
+            for (key, run) in accounts[index].mailbox.openGaps where seenAt.count < GapWatch.countMax {
+                guard let gap = Gap(user: user, key: key, from: run.from, upTo: run.upTo), isOpen(gap) else { continue }
+                seenAt[gap] = seenAt[gap] ?? now
+            }
+        }
+        guard sweep.nextDeadline == .distantFuture else { return users.count }
+        overdue = seenAt.filter { now.since($0.value) >= accounts.limits.gapPatience }.keys.sorted {
+            ($0.user, $0.key, $0.from, $0.upTo) < ($1.user, $1.key, $1.from, $1.upTo)
+        }
+        return users.count
+    }
+
+    mutating func takeOverdue() -> [Gap] { exchange(&overdue, with: []) }
+
+    /// Whether this owner has promised to refuse a number.
+    mutating func refuses(_ number: StreamNumber, of batch: ReplicaRequest.Replicate) -> Bool {
+        guard !promised.isEmpty else { return false }
+        return promised.contains { gap in
+            gap.key == batch.key && gap.from <= number && number <= gap.upTo && gap.user == batch.recipient
+        }
+    }
+
+    /// Promises to refuse the numbers of a gap. Returns false if there is no room.
+    mutating func promise(_ gap: Gap) -> Bool {
+        if promised.count < GapWatch.countMax { promised.insert(gap) }
+        return promised.contains(gap)
+    }
+
+    mutating func endPromise(_ gap: Gap) { promised.remove(gap) }
+}
+
+extension AccountTable {
+    /// A group's sequencer fills the gaps of its streams itself, unless a rewind has taken those messages.
+    func isOpen(_ gap: Gap, isRewound: Bool) -> Bool {
+        guard let stream = stream(gap.key, of: gap.user), !stream.sender.isGroup || isRewound else { return false }
+        return stream.hasOpenGap(LostNumbers(from: gap.from, upTo: gap.upTo))
+    }
+}

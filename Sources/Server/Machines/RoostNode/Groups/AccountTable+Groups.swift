@@ -1,0 +1,104 @@
+import RoostConsensus
+import RoostCore
+import RoostMailbox
+import RoostMessages
+import RoostRegisters
+import RoostRing
+import RoostServerCore
+
+/// What an owner knows of a group: its member list, its sequence and its mailbox.
+extension AccountTable {
+    /// A group's sequence as it is on disk here.
+    func order(of group: Address) -> GroupOrder? {
+        self.register(group.part(GroupOrder.part)).flatMap { GroupOrder(stored: $0.durable.value) }
+    }
+
+    /// Whether a group's sequence is from before a rewind.
+    func isOutdated(_ group: Address, by rewind: Restoration?) -> Bool {
+        rewind?.outdates(order(of: group) ?? GroupOrder()) == true
+    }
+
+    /// Whether a batch's sender may write to the group, as far as this replica knows. A gateway that has read a newer
+    /// member list is believed, because that list was decided. One with an older list may not know that the sender was
+    /// removed since.
+    func isIn(_ batch: ReplicaRequest.Replicate) -> Bool {
+        guard let version = batch.listVersion else { return !batch.recipient.isGroup }
+        guard let group = self.list(of: batch.recipient), group.version >= version else { return true }
+        return group.contains(batch.sender)
+    }
+
+    /// Whether a group has anything to sequence, as far as this replica knows.
+    func hasPendingWork(_ group: Address, rewind: Restoration?) -> Bool {
+        guard let list = self.list(of: group) else { return false }
+        if list.hasUnpublishedChanges || isOutdated(group, by: rewind) { return true }
+        let waiting = self[group]?.mailbox.streams.values.contains { stream in
+            !stream.pending.isEmpty && list.contains(stream.sender)
+        }
+        if waiting == true { return true }
+        return order(of: group).map { !$0.window.isEmpty } ?? false
+    }
+
+    /// Messages from non-members in group mailboxes. They are never delivered.
+    var strayMessages: Int {
+        groups.reduce(0) { count, group in
+            guard let list = self.list(of: group), let mailbox = self[group]?.mailbox else { return count }
+            let strays = mailbox.streams.values.filter { stream in
+                !list.members.contains { $0.address == stream.sender }
+            }
+            return count + strays.reduce(0) { $0 + $1.pending.count }
+        }
+    }
+
+    func hasUnlogged(_ group: Address) -> Bool {
+        self[group]?.mailbox.streams.values.contains { stream in
+            stream.pending.contains { $0.location == nil }
+        } ?? false
+    }
+
+    /// The waiting messages. Streams without any are only included if the sequencer asks for them. To know
+    /// that a message is finished, the answer of one owner is enough, and a majority contains an owner that knows.
+    /// Lost numbers count as finished.
+    func waiting(for collect: ReplicaRequest.Collect, withUnlogged: Bool = false) -> [GatewayReply.Waiting] {
+        var reported: [GatewayReply.Waiting] = []
+        if let mailbox = self[collect.group]?.mailbox, let id = collect.group.group?.asDevice {
+            let asked = Set(collect.keys)
+            for (key, stream) in mailbox.streams.elements where !stream.pending.isEmpty || asked.contains(key) {
+                reported.append(
+                    .init(
+                        key: key, author: stream.sender, watermark: stream.lastLost(after: stream.watermark(of: id)),
+                        numbers: stream.pending.filter { withUnlogged || $0.location != nil }.map(\.number)))
+            }
+        }
+        return reported.sorted { $0.key < $1.key }
+    }
+
+    /// The progress of all present members, according to the member list and the receipts known here. Members who
+    /// joined later have missed nothing from before.
+    func progress(ofMembersOf group: Address, restoration: Restoration?) -> GroupProgress {
+        let known = self[group]?.mailbox.receipts.entries ?? [:]
+        var delivered: [StreamNumber] = []
+        var read: [StreamNumber] = []
+        var lost: [NumberRuns] = []
+        for member in self.list(of: group)?.presentMembers ?? [] where member.firstNumber > 0 {
+            let key = ReceiptTable.Key(stream: .ofGroup(group, since: member.since), reader: member.address)
+            let progress = known[key]?.progress
+            // A membership from a backup goes on, so its earlier messages may still wait.
+            let floor = member.since == restoration?.groupVersion ? 0 : member.firstNumber.previous
+            delivered.append(max(progress?.deliveredUpTo ?? 0, floor))
+            read.append(max(progress?.readUpTo ?? 0, floor))
+            lost.append(progress?.expired ?? NumberRuns())
+        }
+        return GroupProgress(delivered: delivered, read: read, lost: lost)
+    }
+
+    /// The progress of each member, according to the member list known here.
+    func readers(of group: Address) -> [GroupReader] {
+        let known = self[group]?.mailbox.receipts.entries ?? [:]
+        let members = self.list(of: group)?.presentMembers ?? []
+        return members.compactMap { member in
+            known[.init(stream: .ofGroup(group, since: member.since), reader: member.address)].map { entry in
+                GroupReader(user: member.address, since: member.since, progress: entry.progress.known(toNoneBut: []))
+            }
+        }
+    }
+}
