@@ -165,8 +165,7 @@ struct GatewayCalls: Sendable {
 
     /// Ends the call of a blocked batch, and returns an empty one in its place: the sender gets the usual answers, but
     /// nothing is delivered. Without a block, or if the read fails, the owners that reported one are retried later.
-    mutating func blockKnown(_ id: CallID, _ answer: RegisterAnswer) -> (GatewayCall.Batch, LossReport?)?
-    {
+    mutating func blockKnown(_ id: CallID, _ answer: RegisterAnswer) -> (GatewayCall.Batch, LossReport?)? {
         blockChecks.remove(id)
         guard case .batch(var batch) = calls.caller(of: id), let value = answer.decided,
             case let request = batch.request,

@@ -109,6 +109,9 @@ package struct GatewayView: Sendable {
         return ring.regionSlots.first { $0.contains(slot) }?.restoration
     }
 
+    /// That restoration, if it comes from a rewind.
+    func rewind(of address: Address) -> Restoration? { restoration(of: address).flatMap { $0.isRewind ? $0 : nil } }
+
     // MARK: Sending
 
     /// Sends a request to every owner of the slot of a user or account name.

@@ -364,8 +364,7 @@ package struct RegisterOperations: Sendable {
         case .nobody: break
         case .edit(let token, let group, let change):
             guard let value = answer.decided else { return steps.append(.answer(.request(token), .unavailable)) }
-            guard let lost = view.restoration(of: group), lost.isRewind,
-                GroupOrder(stored: value).map(lost.outdates) == true
+            guard let lost = view.rewind(of: group), GroupOrder(stored: value).map(lost.outdates) == true
             else { return propose(change, key: group, for: .request(token), &view, now: now, into: &actions) }
             // The group has yet to begin again. That would drop the change's event, and could hide a lost removal from
             // the admins' devices. Deciding the list again gives the group the next turn at its owners.

@@ -29,8 +29,7 @@ struct Login {
         account = stored
         guard idleDays > 0, stored?.allows(token) == true else { return }
         let time: WallTime = view.clock.visitTime(now: now)
-        let lost: Restoration? = view.restoration(of: Address(token.user))
-        let rewoundAt: WallTime = min(lost?.isRewind == true ? lost?.restoredAt ?? 0 : 0, time)
+        let rewoundAt: WallTime = min(view.rewind(of: Address(token.user))?.restoredAt ?? 0, time)
         account?.renewVisits(at: rewoundAt)
         account?.visit(by: token.device, wallTime: time, idleDays: idleDays)
         if account != stored {
