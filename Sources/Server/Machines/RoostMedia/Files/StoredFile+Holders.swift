@@ -7,9 +7,9 @@ extension StoredFile {
         holds.filter { !$0.isDeleted && $0.until > now }.compactMap { $0.account.whole.user }
     }
 
-    /// Ends the holds of an account and of its profile that began before `end`. A group that shows the file keeps it.
-    public mutating func endHolds(of account: UserName, before end: WallTime = .highest, at now: WallTime) {
-        for hold in holds where !hold.isDeleted && hold.since < end && hold.account.whole == Address(account) {
+    /// Ends the holds of an account and of its profile. A group that shows the file keeps it.
+    public mutating func endHolds(of account: UserName, at now: WallTime) {
+        for hold in holds where !hold.isDeleted && hold.account.whole == Address(account) {
             merge(Hold(address: hold.account, since: max(now, hold.since), until: hold.until, isDeleted: true))
         }
     }

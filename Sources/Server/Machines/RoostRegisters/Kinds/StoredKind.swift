@@ -31,7 +31,7 @@ public enum StoredKind: String, CaseIterable, Sendable {
             Rules(.other, check: nil, deletion: .byOwners, release: .byOwners, move: .follow, restore: .resume)
         // An account's hold on an upload, or on a file of its chat backups.
         case .file:
-            Rules(.other, check: nil, deletion: .byOwners, release: .byOwners, move: .stay, restore: .copy)
+            Rules(.other, check: nil, deletion: .byOwners, release: .keep, move: .stay, restore: .copy)
         // The hold of a profile or a group on its picture.
         case .avatar:
             Rules(.other, check: nil, deletion: .endPicture, release: .keep, move: .stay, restore: .copy)

@@ -137,25 +137,6 @@ import Testing
         }
     }
 
-    @Test func `a release ends the files of the former holder, but not those of the next`() async throws {
-        let (registers, ada) = (MemoryRegisters(), try #require(UserName("ada")))
-        let released: WallTime = 1_800_000_000_000
-        let now: WallTime = released + .seconds(60)
-        let mark: [UInt8] = ReleaseMark(time: released).encode()
-        _ = await registers.perform(.change(Address(ada).part(.released), .replace([], with: mark)))
-        func isKept(since: WallTime) async -> Bool {
-            let hold = StoredFile.Hold(account: ada, since: since, until: now + .days(1))
-            let record = StoredFile(length: 1, digests: [], holds: [hold])
-            var deleted = DeletedHolders()
-            return await deleted.removed(from: record, asking: registers, at: now).isKept(at: now)
-        }
-        #expect(await !isKept(since: released - .seconds(60)), "the name is free")
-        _ = await registers.perform(.change(Address(ada), .account(.create(Account(name: ada, password: .none)))))
-        #expect(await !isKept(since: released - .seconds(60)))
-        #expect(await isKept(since: released + .seconds(1)))
-        #expect(await isKept(since: released - .seconds(5)), "the clock of the upload's node is behind")
-    }
-
     @Test func `a picture is kept as long as it is shown`() async throws {
         try await TestServer.run { server in
             let ada = try await server.register("ada")
