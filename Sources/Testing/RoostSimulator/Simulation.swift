@@ -11,7 +11,7 @@ import RoostRing
 /// A run begins without faults: the nodes find each other, a ring is created, and people register. In the safety phase
 /// faults happen, and no invariant may be violated. In the liveness phase all faults heal, and all work must get done.
 /// A simulation belongs to the task that created it.
-public struct Simulation {
+public struct Simulation: Planner {
     /// The result of a run.
     public struct Report: Equatable, Sendable {
         /// The seed.
@@ -55,72 +55,59 @@ public struct Simulation {
     let seed: UInt64
     let options: SimulationOptions
     let mutant: Mutant?
-    var random: SeededRandom
-    /// For what people watch and type. A separate generator, so that it does not affect their other actions.
-    var presenceRandom: SeededRandom
-    /// For when people read.
-    var receiptRandom: SeededRandom
-    /// For who links a second device, and when.
-    var deviceRandom: SeededRandom
-    /// For the changes of relations between people.
-    var relationRandom: SeededRandom
-    /// For who takes which handle.
-    var handleRandom: SeededRandom
-    /// For the changes of device chains.
-    var chainRandom: SeededRandom
-    /// For the actions of hostile clients.
-    var hostileRandom: SeededRandom
+    let journal: Journal
+    let agenda: Agenda
+    let nodes: NodeSet
+    let people = Population()
+    var network = VirtualNetwork()
+    var far = FarNetwork()
+    /// The latest copy of the directory on each machine.
+    var directoryCopies: [Int: DirectoryCopy] = [:]
     /// For what disks damage, and when nodes find it.
     var damageRandom: SeededRandom
-    var trace: Trace
-    var now = Instant.zero
-    var eventQueue = EventQueue<Event>()
-    var nodes: [SimulatedNode] = []
-    /// The index of each node in `nodes`.
-    var places: [NodeID: Int] = [:]
-    /// The node that runs on each machine.
-    var occupants: [Int] = []
-    /// The latest copy of the directory on each machine.
-    var copies: [Int: DirectoryCopy] = [:]
-    var people: [Person] = []
-    var network = VirtualNetwork()
-    var isFaulty = false
-    var violations: [Violation] = []
-    var repeated = 0
-    var nextConnection = 0
-    /// When the last frame of each connection and direction arrives: frames do not overtake each other.
-    var lastClientArrival: [Int: Instant] = [:]
-    var record = RunRecord()
-    /// The rings of each region.
-    var epochs: [EpochChain]
-    var far = FarNetwork()
-    var homes = HomeLedger()
-    var moveOrders: [MoveOrder] = []
     /// Whether people connect only to their home regions.
     var staysAtHome: Bool = false
-    var fence = FenceCheck()
-    var repairs = RepairCheck()
-    var losses = LossCheck()
-    var mutantMemory = MutantMemory()
-    var accounts = AccountLoad()
-    var groupLoad = GroupLoad()
-    var relations = RelationLoad()
-    var handleLoad = HandleLoad()
-    var chainLoad = ChainLoad()
-    var hostileClients: [HostileClient] = []
+    var record = RunRecord()
     var guests = Guests()
     /// `nil` unless a study measures the steps.
     var stepCost: StepCost?
-    /// The person who requested to link a device, by the operation on the account.
-    var linkings: [Int: Int] = [:]
-    /// The device to remove from an account, by the operation on the account.
-    var revocations: [Int: Int] = [:]
     /// The names of the people in a scenario; otherwise they have numbers.
     var cast: [String] = []
-    /// The token of the last requested change of the ring.
-    var nextChange: UInt64 = 1
-    /// No operator removes another member before this time.
-    var nextRemoval = Instant.zero
+
+    let fence = FenceCheck()
+    let losses = LossCheck()
+    let visibility: Visibility
+    let wire: WireCheck
+    let durability: DurabilityCheck
+    let expiry: ExpiryCheck
+    let delivery: DeliveryCheck
+    let watermarks: WatermarkCheck
+    let syncCheck: SyncCheck
+    let groupOrder: GroupOrderCheck
+    let presence: PresenceCheck
+    let receipts: ReceiptCheck
+    let consent: ConsentCheck
+    let homeCheck: HomeCheck
+    let damage: DamageCheck
+    let copies: CopiesCheck
+    let progress: ProgressCheck
+
+    let saboteur: Saboteur
+    let liar: MessageSaboteur
+    let operators: Operators
+    let sockets: ClientSockets
+    let accounts: AccountLoad
+    let devices: DeviceLoad
+    let relations: RelationLoad
+    let groupLoad: GroupLoad
+    let handleLoad: HandleLoad
+    let chainLoad: ChainLoad
+    let moveLoad: MoveLoad
+    let hostile: HostileLoad
+    let writers: Writers
+    let readers: Readers
+    let typists: Typists
+
     /// Reused by the machines.
     var shardActions: [ShardAction] = []
     var controlActions: [ControlAction] = []
@@ -134,23 +121,52 @@ public struct Simulation {
     ///   shows.
     /// - mutant: a rule to break, to check that the simulator notices.
     ///   - isPrinting: whether every event is printed.
-    public init(
-        seed: UInt64, options: SimulationOptions? = nil, mutant: Mutant? = nil, isPrinting: Bool = false
-    ) {
-        self.seed = seed
-        self.options = options ?? mutant?.options(seed: seed) ?? SimulationOptions(seed: seed)
-        self.mutant = mutant
-        epochs = Array(repeating: EpochChain(), count: self.options.regions)
-        random = SeededRandom(seed: seed)
-        presenceRandom = SeededRandom(seed: seed ^ 0x9E5E)
-        receiptRandom = SeededRandom(seed: seed ^ 0x4EAD)
-        deviceRandom = SeededRandom(seed: seed ^ 0xDE71)
-        relationRandom = SeededRandom(seed: seed ^ 0x8E1A)
-        handleRandom = SeededRandom(seed: seed ^ 0x4A9D)
-        chainRandom = SeededRandom(seed: seed ^ 0xC4A1)
-        hostileRandom = SeededRandom(seed: seed ^ 0x8057_11E)
+    public init(seed: UInt64, options: SimulationOptions? = nil, mutant: Mutant? = nil, isPrinting: Bool = false) {
+        let options: SimulationOptions = options ?? mutant?.options(seed: seed) ?? SimulationOptions(seed: seed)
+        (self.seed, self.options, self.mutant) = (seed, options, mutant)
+        journal = Journal(isPrinting: isPrinting)
+        agenda = Agenda(seed: seed, options: options, journal: journal)
+        nodes = NodeSet(options: options, random: &agenda.random)
         damageRandom = SeededRandom(seed: seed ^ 0xBAD_B17)
-        trace = Trace(isPrinting: isPrinting)
+        visibility = Visibility(people: people)
+        wire = WireCheck(journal: journal)
+        durability = DurabilityCheck(journal: journal, options: options, people: people, nodes: nodes, losses: losses)
+        expiry = ExpiryCheck(journal: journal, options: options, people: people, visibility: visibility, losses: losses)
+        delivery = DeliveryCheck(
+            journal: journal, options: options, people: people, expiry: expiry, durability: durability)
+        watermarks = WatermarkCheck(journal: journal, options: options, people: people, nodes: nodes)
+        syncCheck = SyncCheck(journal: journal, options: options, people: people, nodes: nodes)
+        groupOrder = GroupOrderCheck(journal: journal, people: people)
+        presence = PresenceCheck(
+            journal: journal, options: options, people: people, visibility: visibility, groupOrder: groupOrder)
+        receipts = ReceiptCheck(journal: journal, people: people, visibility: visibility)
+        consent = ConsentCheck(
+            journal: journal, people: people, nodes: nodes, visibility: visibility, durability: durability)
+        homeCheck = HomeCheck(journal: journal, nodes: nodes)
+        damage = DamageCheck(
+            journal: journal, options: options, people: people, nodes: nodes, visibility: visibility, losses: losses,
+            durability: durability)
+        copies = CopiesCheck(nodes: nodes)
+        progress = ProgressCheck(
+            journal: journal, options: options, people: people, nodes: nodes, visibility: visibility,
+            durability: durability, groupOrder: groupOrder)
+        saboteur = Saboteur(agenda: agenda, mutant: mutant, people: people, nodes: nodes)
+        liar = MessageSaboteur(mutant: mutant, people: people, nodes: nodes, fence: fence, syncCheck: syncCheck)
+        operators = Operators(agenda: agenda, nodes: nodes)
+        sockets = ClientSockets(agenda: agenda, people: people)
+        accounts = AccountLoad(agenda: agenda, nodes: nodes)
+        devices = DeviceLoad(agenda: agenda, people: people, accounts: accounts)
+        relations = RelationLoad(agenda: agenda, people: people, nodes: nodes, consent: consent)
+        groupLoad = GroupLoad(agenda: agenda, people: people, nodes: nodes, groupOrder: groupOrder)
+        handleLoad = HandleLoad(agenda: agenda, nodes: nodes, saboteur: saboteur)
+        chainLoad = ChainLoad(agenda: agenda, nodes: nodes, saboteur: saboteur)
+        moveLoad = MoveLoad(agenda: agenda, people: people, nodes: nodes, operators: operators)
+        hostile = HostileLoad(agenda: agenda, people: people, nodes: nodes, accounts: accounts, groupOrder: groupOrder)
+        writers = Writers(
+            agenda: agenda, people: people, sockets: sockets, relations: relations, expiry: expiry,
+            durability: durability, groupOrder: groupOrder)
+        readers = Readers(agenda: agenda, people: people, sockets: sockets, durability: durability, receipts: receipts)
+        typists = Typists(agenda: agenda, people: people, sockets: sockets)
     }
 
     /// Runs the simulation to its end.
@@ -190,36 +206,21 @@ public struct Simulation {
     /// The result so far.
     var report: Report {
         Report(
-            seed: seed, options: options, events: trace.events, traceHash: trace.hash,
+            seed: seed, options: options, events: journal.events, traceHash: journal.hash,
             sent: people.reduce(0) { $0 + $1.sentCount }, delivered: people.reduce(0) { $0 + $1.receivedCount },
-            repeated: repeated, ordered: groupLoad.groups.reduce(0) { $0 + $1.order.count },
-            lost: record.excused.values.reduce(0) { $0 + $1.count },
+            repeated: readers.repeated, ordered: groupOrder.groups.reduce(0) { $0 + $1.order.count },
+            lost: durability.excusedCount,
             injuries: record.injuries, lossReports: losses.reportCount,
             refused: record.refused, presenceMessages: record.presenceMessages,
             loads: nodes.reduce(record.loads) { $0 + $1.shard.counts.loads },
-            evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, moves: homes.moves,
+            evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, moves: nodes.homes.moves,
             violations: violations)
-    }
-
-    /// The slot of a name in this run's ring.
-    func slot(of name: String) -> Slot { (SlotCount(options.slots) ?? .standard).slot(of: name) }
-
-    mutating func violate(_ rule: Invariant, _ text: String) {
-        trace.note(now, .violation, UInt64(violations.count), saying: "VIOLATION \(rule.rawValue): \(text)")
-        violations.append(Violation(rule: rule, text: text))
-    }
-
-    mutating func violate(_ found: [Violation]) {
-        for violation in found { violate(violation.rule, violation.text) }
     }
 
     /// Handles all events until `end`, or until a rule is violated.
     mutating func step(until end: Instant) {
-        while violations.isEmpty, let (time, event) = eventQueue.next(before: end) {
-            now = max(now, time)
-            handle(event)
-        }
-        now = max(now, end)
+        while violations.isEmpty, let event = agenda.next(before: end) { handle(event) }
+        journal.now = max(now, end)
     }
 
     // MARK: The beginning
@@ -228,19 +229,12 @@ public struct Simulation {
 
     /// The nodes find each other, a ring is created, and people register.
     mutating func begin() {
-        occupants = Array(0..<(options.nodes + options.spares))
-        let known = occupants.count + options.wipes + 2 * options.lostMajorities + options.restores
-        for index in 0..<(known + options.clones) {
-            let node = SimulatedNode(index: index, options: options, random: &random)
-            if index < known { places[node.id] = index } else { node.host = occupants.count + index - known }
-            nodes.append(node)
-        }
-        eventQueue.add(.heartbeat, at: now + Simulation.heartbeat)
-        eventQueue.add(.saveIncarnations, at: now + Simulation.keepInterval)
+        agenda.add(.heartbeat, at: now + Simulation.heartbeat)
+        agenda.add(.saveIncarnations, at: now + Simulation.keepInterval)
         for index in 0..<options.nodes { start(index) }
         step(until: now + .seconds(1))
         if options.upgrade > 0 { offerFormerVersion() }
-        for region in epochs.indices {
+        for region in nodes.epochs.indices {
             // Rings of different sizes reveal a slot that is numbered for the wrong region.
             guard let slotCount = SlotCount(options.slots << (region % 2)) else {
                 return violate(.liveness, "\(options.slots) slots are no ring")
@@ -251,14 +245,15 @@ public struct Simulation {
         }
         for _ in 0..<240 where !isCluster { step(until: now + .milliseconds(500)) }
         guard isCluster else { return violate(.liveness, "the nodes did not become a cluster") }
-        if options.upgrade > 0, isUpgraded { return violate(.epochChain, "the first ring has the new version") }
+        if options.upgrade > 0, nodes.isUpgraded { return violate(.epochChain, "the first ring has the new version") }
         // The links between all nodes are open a moment after the ring exists.
         step(until: now + .seconds(2))
         if options.lateLink == 0 { linkRegions() }
         register()
         if options.lateLink > 0 { linkRegions() }
-        registerClaimants()
-        registerChainOwners()
-        for name in bystanders { register(name) }
+        for name in handleLoad.claimants { register(name) }
+        // With regions, a chain needs an account, which gives it a home.
+        for name in ChainLoad.chainOwners where options.hasRegions && options.chainChanges > 0 { register(name) }
+        for name in options.bystanders { register(name) }
     }
 }

@@ -188,14 +188,7 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
             ringChanges = 1 + random.below(5)
         }
         slots = random.below(24) == 0 ? 1024 : [8, 8, 16, 16, 32, 64][random.below(6)]
-        drawGroups(seed: seed)
-        drawDevices(seed: seed)
-        drawLifetimes(seed: seed)
-        drawRelations(seed: seed)
-        drawHostileClients(seed: seed)
-        drawMailboxes(seed: seed)
-        drawRestrictions(seed: seed)
-        drawChains(seed: seed)
+        drawFeatures(seed: seed)
         drawCache(seed: seed)
         guard nodes >= 3 else { return }
         if random.below(5) == 0 { wipes = 1 + random.below(2) }
@@ -210,47 +203,29 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
         if random.below(4) == 0 { clones = 1 + random.below(3) }
     }
 
-    /// Uses a separate generator, like groups.
-    private mutating func drawLifetimes(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0x11FE)
-        guard random.below(3) == 0 else { return }
-        lifetimeSeconds = 2 + random.below(30)
-    }
-
-    /// Uses a separate generator, like groups.
-    private mutating func drawRelations(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0x4E1A)
-        func sometimes(_ most: Int) -> Int { random.below(3) == 0 ? 1 + random.below(most) : 0 }
-        contactChanges = sometimes(12)
-        blocks = sometimes(4)
-        erasures = sometimes(4)
-        handleTakings = sometimes(24)
-    }
-
-    /// Uses a separate generator, like groups.
-    private mutating func drawChains(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0xC4A15)
-        chainChanges = random.below(3) == 0 ? 1 + random.below(32) : 0
-    }
-
-    /// Uses a separate generator, like groups.
-    private mutating func drawHostileClients(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0x8057)
-        guard random.below(3) == 0 else { return }
-        hostileClients = 1 + random.below(3)
-    }
-
-    /// Uses a separate generator, like groups.
-    private mutating func drawMailboxes(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0xB0C5)
-        if random.below(3) == 0 { mailboxMessages = 12 + random.below(40) }
-        if random.below(3) == 0 { laggingMessages = 2 + random.below(16) }
-    }
-
-    /// Uses a separate generator, like groups.
-    private mutating func drawRestrictions(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0xC0275)
-        restrictions = random.below(3) == 0 ? 1 + random.below(4) : 0
+    /// Each feature has its own generator, so that a new one leaves the other random values of a seed as they are.
+    private mutating func drawFeatures(seed: UInt64) {
+        var random = SeededRandom(seed: seed ^ 0x6209)
+        func sometimes(_ most: Int, from least: Int = 1) -> Int {
+            random.below(3) == 0 ? least + random.below(most) : 0
+        }
+        if random.below(2) == 0 {
+            (groups, groupMessages, memberChanges) = (1 + random.below(2), 2 + random.below(16), random.below(12))
+        }
+        random = SeededRandom(seed: seed ^ 0xDE7)
+        if random.below(2) == 0 { devices = 1 + random.below(people) }
+        random = SeededRandom(seed: seed ^ 0x11FE)
+        lifetimeSeconds = sometimes(30, from: 2)
+        random = SeededRandom(seed: seed ^ 0x4E1A)
+        (contactChanges, blocks, erasures, handleTakings) = (sometimes(12), sometimes(4), sometimes(4), sometimes(24))
+        random = SeededRandom(seed: seed ^ 0x8057)
+        hostileClients = sometimes(3)
+        random = SeededRandom(seed: seed ^ 0xB0C5)
+        (mailboxMessages, laggingMessages) = (sometimes(40, from: 12), sometimes(16, from: 2))
+        random = SeededRandom(seed: seed ^ 0xC0275)
+        restrictions = sometimes(4)
+        random = SeededRandom(seed: seed ^ 0xC4A15)
+        chainChanges = sometimes(32)
     }
 
     /// Removes contacts, blocks, handles, device chains and erasures from the run.
@@ -261,22 +236,6 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
         erasures = 0
         handleTakings = 0
         chainChanges = 0
-    }
-
-    /// Uses a separate generator, like groups.
-    private mutating func drawDevices(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0xDE7)
-        guard random.below(2) == 0 else { return }
-        devices = 1 + random.below(people)
-    }
-
-    /// Uses a separate generator, so that the other random values of a seed stay the same as before groups existed.
-    private mutating func drawGroups(seed: UInt64) {
-        var random = SeededRandom(seed: seed ^ 0x6209)
-        guard random.below(2) == 0 else { return }
-        groups = 1 + random.below(2)
-        groupMessages = 2 + random.below(16)
-        memberChanges = random.below(12)
     }
 }
 

@@ -2,7 +2,7 @@ import RoostCore
 import RoostRing
 
 /// I5 and I6: the rings that nodes have adopted form one chain, and each has the right shape.
-struct EpochChain: Sendable {
+package struct EpochChain: Sendable {
     private var records: [Epoch: EpochRecord] = [:]
     /// The highest epoch that each node ever adopted.
     private var adopted: [NodeID: Epoch] = [:]
@@ -15,7 +15,7 @@ struct EpochChain: Sendable {
     func record(of epoch: Epoch) -> EpochRecord? { records[epoch] }
 
     /// Notes that a node has adopted a ring, and returns what is wrong with that.
-    mutating func adopt(_ new: EpochRecord, _ table: RingTable, by node: NodeID, index: Int) -> [Violation] {
+    package mutating func adopt(_ new: EpochRecord, _ table: RingTable, by node: NodeID, index: Int) -> [Violation] {
         var faults: [String] = []
         if let before = adopted.updateValue(new.number, forKey: node), new.number < before {
             faults.append("n\(index) falls from epoch \(before) to \(new.number)")

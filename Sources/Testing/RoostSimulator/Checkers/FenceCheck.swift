@@ -5,14 +5,14 @@ import RoostNode
 import RoostRing
 
 /// I4: answers are counted together only within one slot version, and a replica serves no other version than its own.
-struct FenceCheck: Sendable {
+final class FenceCheck {
     private var requests: [GatewayToken: ReplicaRequest] = [:]
 
     /// The latest request with this token, if its answers are counted towards a majority.
     func request(_ token: GatewayToken) -> ReplicaRequest? { requests[token] }
 
     /// Notes a request that a node sends. Returns what is wrong with it; `nil` if nothing is.
-    mutating func sent(_ request: ReplicaRequest, by index: Int) -> String? {
+    func sent(_ request: ReplicaRequest, by index: Int) -> String? {
         guard let token = request.countedToken, let known = requests.updateValue(request, forKey: token),
             known.version != request.version, known.ballot == request.ballot
         else { return nil }

@@ -21,6 +21,8 @@ struct HomeLedger: Sendable {
     /// `nil` in a single cluster, and for a name that no region has.
     func region(of whole: Address) -> Int? { homes[whole]?.region }
 
+    func areNeighbours(_ one: Address, _ other: Address) -> Bool { region(of: one) == region(of: other) }
+
     /// Whether a region may have had data of a user that it must not keep.
     func isFormer(_ region: Int, of whole: Address) -> Bool {
         homes[whole].map { $0.region != region && $0.hosts.contains(region) } ?? false
@@ -39,9 +41,8 @@ struct HomeLedger: Sendable {
         if !movers.contains(user) { movers.append(user) }
         if mark.stage == .arriving { home.hosts.insert(region) }
         if mark.stage == .released, !home.released.contains(mark) { home.released.append(mark) }
-        guard mark.stage == .here, mark.version > home.version, home.released.contains(mark.at(.released)) else {
-            return false
-        }
+        guard mark.stage == .here, mark.version > home.version, home.released.contains(mark.at(.released))
+        else { return false }
         (home.region, home.version) = (region, mark.version)
         moves += 1
         return true

@@ -2,7 +2,7 @@ import RoostCore
 import RoostServerCore
 
 /// Which messages damage may have taken for good, and what the nodes have reported of that.
-struct LossCheck: Sendable {
+package final class LossCheck {
     /// Some damage has happened that could take a last copy. Until then nothing may be lost, or be reported as lost.
     private(set) var isBeyondPromises: Bool = false
     private var excused: Set<DiskIndex.Message> = []
@@ -16,12 +16,14 @@ struct LossCheck: Sendable {
     private var doubted: Set<Slot> = []
     private var mayHaveLostNotices: Bool = false
 
+    package init() {}
+
     var reportCount: Int { reports.count }
 
-    mutating func leavePromises() { isBeyondPromises = true }
+    func leavePromises() { isBeyondPromises = true }
 
     /// One copy of a message has become unreadable.
-    mutating func hit(_ message: DiskIndex.Message, isSent: Bool, wasLastCopy: Bool, isRingChanging: Bool) {
+    func hit(_ message: DiskIndex.Message, isSent: Bool, wasLastCopy: Bool, isRingChanging: Bool) {
         if !isSent { earlyHits[message, default: 0] += 1 }
         guard isBeyondPromises else { return }
         if wasLastCopy { excused.insert(message) }
@@ -29,7 +31,7 @@ struct LossCheck: Sendable {
     }
 
     /// A new ring is current. It may have left the last whole copy of a message behind, if the others were hit late.
-    mutating func ringChanged(isAtRest: Bool, withoutCopy: [DiskIndex.Message]) {
+    func ringChanged(isAtRest: Bool, withoutCopy: [DiskIndex.Message]) {
         excused.formUnion(hitDuringChange.intersection(withoutCopy))
         if isAtRest { hitDuringChange = [] }
         interrupted()
@@ -42,7 +44,7 @@ struct LossCheck: Sendable {
     // MARK: Reports
 
     /// Returns what is wrong with a report.
-    mutating func reported(_ loss: DataLoss) -> String? {
+    func reported(_ loss: DataLoss) -> String? {
         guard loss.cause == .damagedLog else { return nil }
         reports.append(loss)
         let isDoubt: Bool = doubted.isSuperset(of: loss.unknownSlots) && loss.messages.isEmpty && loss.accounts.isEmpty
@@ -51,7 +53,7 @@ struct LossCheck: Sendable {
 
     /// A start has met repaired damage again, without its heads, while another owner repairs the same slots. Neither
     /// of them can know that nothing is lost.
-    mutating func blindedTogether(in slots: Set<Slot>) { doubted.formUnion(slots) }
+    func blindedTogether(in slots: Set<Slot>) { doubted.formUnion(slots) }
 
     func isReported(account: Address, in slot: Slot) -> Bool {
         reports.contains { $0.accounts.contains(account) || $0.unknownSlots.contains(slot) }
@@ -65,13 +67,13 @@ struct LossCheck: Sendable {
     // MARK: Senders
 
     /// A start has not replayed some records. Nobody knows of those at the end of a stream.
-    mutating func headsLost() {
+    func headsLost() {
         areHeadsLost = true
         interrupted()
     }
 
     /// A node has died, or slots have moved. Notices to senders that were on their way may be gone.
-    mutating func interrupted() { mayHaveLostNotices = mayHaveLostNotices || !reports.isEmpty }
+    func interrupted() { mayHaveLostNotices = mayHaveLostNotices || !reports.isEmpty }
 
     /// Whether the sender of a lost message must have been told.
     func isNoticeDue(isBeforeOthers: Bool) -> Bool { !mayHaveLostNotices && (isBeforeOthers || !areHeadsLost) }

@@ -1,154 +1,137 @@
 import RoostCore
-import RoostNode
+import RoostRegisters
+import RoostRing
 
-/// Liveness: after all faults have healed, all pending work gets done.
+/// The end of a run: all pending work gets done, and last steps bring out what the checkers need to see.
 extension Simulation {
     /// Whether all work is done.
     var isDone: Bool {
-        people.allSatisfy(isDone) && missingOnDevice == nil && unfinishedRing == nil && !accounts.isWaiting
-            && nodes.allSatisfy { node in
-                node.isUp
-                    ? node.shard.counts.pendingMessages == node.shard.counts.strayMessages
-                        && node.shard.counts.fullyAckedMessages == 0
-                    : node.incarnation == 0 || node.isRemoved || node.isLost || node.foreignDirectory == .clone
-            } && untoldEnd == nil && groupLoad.open.isEmpty && !relations.isWaiting
-            && !handleLoad.isBusy && !chainLoad.isBusy && unfinishedGroup == nil && unequalCopies == nil
-            && uncleanDisk == nil && isUpgraded && unfinishedMove == nil && unrepairedDisk == nil && hiddenLoss == nil
-    }
-
-    private func isDone(_ person: Person) -> Bool {
-        person.left == 0 && person.groupLeft == 0
-            && person.groupOutbox.allSatisfy { $0.sentUpTo == $0.produced }
-            && person.outbox.allSatisfy { stream in
-                let (stored, reported) = due(stream, of: person)
-                return stream.sentUpTo == stream.produced && self.stored(stream, of: person) >= stored
-                    && stream.deliveredUpTo >= reported && stream.readUpTo >= readDue(stream, of: person)
-            }
-    }
-
-    private func stored(_ stream: Person.Outbox, of person: Person) -> StreamNumber {
-        let key = person.streamKey
-        return max(people[stream.to].watermarks[key] ?? 0, people[stream.to].missed[key] ?? 0)
-    }
-
-    /// The numbers up to which the reader must have stored a stream and the sender must know it: normally the end of
-    /// the stream. If the stream lost its majority: what the remaining owner had, and everything that was `sent` since.
-    private func due(_ stream: Person.Outbox, of person: Person) -> (stored: StreamNumber, reported: StreamNumber) {
-        // A removed device gets no receipts.
-        let flow = RunRecord.Stream(sender: person.index, reader: stream.to)
-        let last = lastDue(flow, upTo: stream.sentUpTo)
-        if person.revocation != .none { return (last, 0) }
-        if let before = record.sentAtLoss[flow] {
-            let sent = record.sent[flow] ?? 0
-            return (max(record.kept[flow]?.max() ?? 0, sent > before ? sent : 0), 0)
-        }
-        return (
-            last, record.withoutMajority.contains(slot(of: person.name)) || !isNotified(person, of: stream) ? 0 : last
-        )
-    }
-
-    /// Whether a sender learns in the end what its reader has stored. It can at least ask, if the reader shows its
-    /// presence by then.
-    private func isNotified(_ person: Person, of stream: Person.Outbox) -> Bool {
-        isShown(stream.to, to: person.index)
-    }
-
-    /// The number up to which a sender must know that a stream was read, if both share read receipts.
-    private func readDue(_ stream: Person.Outbox, of person: Person) -> StreamNumber {
-        let isBlocked = relations.everBlocked.contains(.init(owner: stream.to, other: first(of: person.index)))
-        guard Simulation.sharesReads(first(of: person.index)), Simulation.sharesReads(stream.to), !isBlocked else {
-            return 0
-        }
-        return due(stream, of: person).reported
-    }
-
-    /// Messages that wait behind one without `sent` for longer than the run. A hostile client does not resend that
-    /// one. Nor does a person whom a group has refused.
-    private func abandonedMessages(in shard: ShardMachine) -> Int {
-        guard options.gapSeconds == 0 else { return 0 }
-        var count = hostileClients.reduce(0) { $0 + shard.messagesBehindGaps(from: $1.user) }
-        for person in people {
-            for outbox in person.groupOutbox where outbox.refusals > 0 {
-                count += shard.messagesBehindGaps(from: person.user, to: groupLoad.groups[outbox.group].address)
-            }
-        }
-        return count
+        progress.isDone && copies.unfinishedRing == nil && !accounts.isWaiting && expiry.untoldEnd == nil
+            && groupLoad.open.isEmpty && !relations.isWaiting && !handleLoad.isBusy && !chainLoad.isBusy
+            && groupOrder.unfinishedGroup == nil && copies.unequalCopies == nil && copies.uncleanDisk == nil
+            && nodes.isUpgraded && homeCheck.unfinishedMove == nil && damage.unrepairedDisk == nil
+            && damage.hiddenLoss == nil
     }
 
     /// Checks the state at the end of a run.
     mutating func checkEnd() {
-        if let unfinishedMove { violate(.homes, unfinishedMove) }
-        for person in people {
-            for stream in person.outbox { check(stream, of: person) }
-        }
-        for node in nodes where node.isUp {
-            let abandoned = abandonedMessages(in: node.shard)
-            guard node.shard.counts.pendingMessages > node.shard.counts.strayMessages + abandoned else { continue }
-            violate(.liveness, "n\(node.index) still keeps \(node.shard.counts.pendingMessages) messages")
-        }
-        for node in nodes where node.isUp && node.shard.counts.fullyAckedMessages > 0 {
-            violate(
-                .liveness,
-                "n\(node.index) still keeps \(node.shard.counts.fullyAckedMessages) messages that every device has stored"
-            )
-        }
-        if let unrepairedDisk { violate(.repaired, unrepairedDisk) }
-        if let hiddenLoss { violate(.lossReports, hiddenLoss) }
-        if let untoldEnd { violate(.expiry, untoldEnd) }
-        if let missingOnDevice { violate(.liveness, missingOnDevice) }
-        if let unfinishedRing { violate(.liveness, unfinishedRing) }
-        if !isUpgraded { violate(.liveness, "the upgrade never became final") }
-        if let unequalCopies { violate(.copies, unequalCopies) }
-        if let uncleanDisk { violate(.diskUse, uncleanDisk) }
+        violate(.homes, ifAny: homeCheck.unfinishedMove)
+        progress.checkStreams()
+        progress.checkMailboxes()
+        violate(.repaired, ifAny: damage.unrepairedDisk)
+        violate(.lossReports, ifAny: damage.hiddenLoss)
+        violate(.expiry, ifAny: expiry.untoldEnd)
+        violate(.liveness, ifAny: progress.missingOnDevice)
+        violate(.liveness, ifAny: copies.unfinishedRing)
+        if !nodes.isUpgraded { violate(.liveness, "the upgrade never became final") }
+        violate(.copies, ifAny: copies.unequalCopies)
+        violate(.diskUse, ifAny: copies.uncleanDisk)
         if accounts.isWaiting { violate(.liveness, "an account operation was never answered") }
-        for person in people {
-            for outbox in person.groupOutbox where outbox.sentUpTo < outbox.produced {
-                violate(
-                    .liveness,
-                    "\(person.name) wrote \(outbox.produced) messages to group \(outbox.group), only \(outbox.sentUpTo) are sent"
-                )
-            }
-        }
+        progress.checkGroupStreams()
         if relations.isWaiting { violate(.liveness, "a change of contacts, blocks or erasures was never confirmed") }
         if handleLoad.isBusy { violate(.liveness, "a request for a handle was never answered") }
         if chainLoad.isBusy { violate(.liveness, "a request for a device chain was never answered") }
         if !groupLoad.open.isEmpty { violate(.liveness, "a change of a group was never answered") }
-        checkGroups()
-        checkRegisters()
+        groupOrder.checkGroups()
+        accounts.checkRegisters()
     }
 
-    private mutating func check(_ stream: Person.Outbox, of person: Person) {
-        let reader = people[stream.to]
-        if stream.sentUpTo < stream.produced {
-            violate(
-                .liveness,
-                "\(person.name) wrote \(stream.produced) messages to \(reader.name), only \(stream.sentUpTo) are sent")
+    /// Reads the registers of all handles and their users one after the other, and checks that they agree.
+    mutating func checkHandles() {
+        for address in handleLoad.addresses {
+            for _ in 0..<finalReadsMax where handleLoad.values[address] == nil {
+                guard let node = nodes.firstIndex(where: { $0.isRunning && $0.hasRing }) else { break }
+                submit(handleLoad.read(address, at: node))
+                for _ in 0..<60 where handleLoad.reading != nil && violations.isEmpty {
+                    step(until: now + .milliseconds(250))
+                }
+                handleLoad.endReading()
+            }
+            guard handleLoad.values[address] != nil else { return violate(.liveness, "\(address) could not be read") }
         }
-        let stored = stored(stream, of: person)
-        let due = due(stream, of: person)
-        if stored < due.stored {
-            violate(
-                .liveness, "\(reader.name) has stored \(stored) of \(due.stored) messages sent by \(person.name)")
-        }
-        if stream.deliveredUpTo < due.reported {
-            violate(
-                .liveness,
-                "\(person.name) was told of \(stream.deliveredUpTo) of \(stream.sentUpTo) deliveries to \(reader.name)")
-        }
-        if stream.readUpTo < readDue(stream, of: person) {
-            violate(
-                .liveness,
-                "\(person.name) was told that \(reader.name) has read \(stream.readUpTo) of \(stream.sentUpTo)")
+        handleLoad.checkValues()
+    }
+
+    /// Reads every chain once more after all faults have healed.
+    mutating func checkChains() {
+        for chain in chainLoad.chains.indices {
+            let address = Address(chainLoad.chains[chain].user).part(PublishedKeys.part)
+            let reads = chainLoad.chains[chain].reads
+            for _ in 0..<finalReadsMax where chainLoad.chains[chain].reads == reads && violations.isEmpty {
+                // Chosen each time: a node that leaves the ring may stop during the check.
+                guard let node = nodes.firstIndex(where: { $0.isRunning && $0.hasRing }) else { return }
+                submit(chainLoad.beginOperation(on: chain, at: node, .reading, .read(address)))
+                for _ in 0..<60 where chainLoad.isBusy && violations.isEmpty { step(until: now + .milliseconds(250)) }
+            }
+            guard violations.isEmpty else { return }
+            if chainLoad.chains[chain].reads == reads { violate(.liveness, "\(address) could not be read") }
         }
     }
 
-    private mutating func checkRegisters() {
-        for key in Set(accounts.operations.map(\.key)).sorted() {
-            let history = accounts.operations.filter { $0.key == key && !$0.isSkipped }
-            var search = Linearizability(history)
-            guard !search.hasOrder() else { continue }
-            let lines = history.map(\.line).joined(separator: "; ")
-            violate(.registers, "no order of the operations on \(key) explains their answers: \(lines)")
+    /// After all work is done everybody connects three times. At first, owners may repeat receipts whose confirmation
+    /// was lost in a crash. Restoring a lost receipt can take two connections of its reader: one for the delivery and
+    /// one for the read. After that, no confirmed receipt may come again.
+    mutating func checkReceiptsKnown() {
+        guard durability.withoutMajority.isEmpty else { return }
+        awaitNodes()
+        reconnectAll()
+        reconnectAll()
+        receipts.isTellingNothing = true
+        reconnectAll()
+        receipts.isTellingNothing = false
+    }
+
+    /// Waits until returned nodes know which receipts are confirmed.
+    private mutating func awaitNodes() {
+        for _ in 0..<240 where violations.isEmpty {
+            let areAllUp = nodes.allSatisfy { $0.foreignDirectory != .olderState && ($0.isUp || $0.isAbsent) }
+            if areAllUp, copies.unequalCopies == nil { return }
+            step(until: now + .seconds(5))
         }
+    }
+
+    private mutating func reconnectAll() {
+        for index in people.indices { breakConnection(index) }
+        for _ in 0..<240 where violations.isEmpty {
+            step(until: now + .seconds(5))
+            let isDone = people.allSatisfy { person in
+                if person.revocation != .none { return true }
+                if case .online = person.link { return person.receiptsDue.isEmpty && person.hasDrained }
+                return false
+            }
+            if isDone, copies.unequalCopies == nil { return }
+        }
+        if violations.isEmpty { violate(.liveness, copies.unequalCopies ?? "not everybody has connected again") }
+    }
+
+    /// After all work is done, some people disconnect and a node with sessions dies. The others must see that.
+    mutating func checkPresence() {
+        guard durability.withoutMajority.isEmpty else { return }
+        step(until: now + .seconds(1))
+        let doomed = doomedNode
+        for index in people.indices {
+            guard case .online(let node, _) = people[index].link, index % 3 == 0 || node == doomed else { continue }
+            people[index].isResting = true
+            if node != doomed { breakConnection(index) }
+        }
+        if let doomed { crash(doomed, millisecondsDown: 120_000) }
+        // People who lost their node may try several that are down. The time counts from when all are back.
+        var end = now + .seconds(60)
+        let last = now + .seconds(240)
+        while now < min(end, last), presence.wrongView != nil, violations.isEmpty {
+            step(until: now + .milliseconds(500))
+            let isAnyAway = people.contains { !$0.isResting && $0.link == .offline }
+            if isAnyAway { end = now + .seconds(60) }
+        }
+        violate(.presence, ifAny: presence.wrongView)
+    }
+
+    /// A node with sessions whose death the cluster survives.
+    private var doomedNode: Int? {
+        for person in people where person.index % 3 == 1 {
+            guard case .online(let node, _) = person.link else { continue }
+            if nodes.epochs[nodes.region(of: node)].ring?.owners(of: Slot(0)).currentCount ?? 0 >= 3 { return node }
+        }
+        return nil
     }
 }

@@ -10,7 +10,7 @@ import RoostRing
 /// One node of a simulation: its machines while it runs, and its disk, which survives restarts.
 ///
 /// A class, so that its machines can be changed in place. Each simulation has its own.
-final class SimulatedNode {
+package final class SimulatedNode {
     let index: Int
     private(set) var id: NodeID
     /// The machine on which it runs, which determines its address. A node that replaces one with a lost disk has the
@@ -20,21 +20,18 @@ final class SimulatedNode {
     var skew: TimeSpan
     /// The offset of its wall clock; it may jump either way.
     var wallTime: WallTime
-    var disk: VirtualDisk
+    package var disk: VirtualDisk
     /// Rises with each start, so that events for an earlier incarnation do not reach the current one.
     var incarnation = 0 {
         didSet { gossipCipher = newGossipCipher() }
     }
     lazy var gossipCipher = newGossipCipher()
-    var isUp = false
+    package var isUp = false
     /// The process is paused: it gets its events when it continues.
     var isPaused = false
     /// The events of that time.
-    var stalled: [Simulation.Event] = []
-    var hasRing = false
+    var stalled: [SimulationEvent] = []
     var shard: ShardMachine
-    /// The marks of users that this process has acted on. Its log may have refused them.
-    var homeMarks: [Address: RegisterState] = [:]
     var control: ControlMachine
     var regionLinks: RegionLinkMachine
     var outbox = RegionOutbox()
@@ -59,10 +56,8 @@ final class SimulatedNode {
     /// The right directory, while an older state replaces it.
     var keptDisk: VirtualDisk?
     /// The ring of this incarnation.
-    var table: RingTable?
-
-    /// The registers that a mutant reports.
-    var earlyVotes: [Address: RegisterState] = [:]
+    package var table: RingTable?
+    var hasRing: Bool { table != nil }
 
     /// The kinds of wrong data directories.
     enum ForeignDirectory: String {
@@ -84,6 +79,17 @@ final class SimulatedNode {
 
     /// Whether it accepts events now.
     var isRunning: Bool { isUp && !isPaused }
+
+    /// Whether it is down and will not start.
+    var isAbsent: Bool { incarnation == 0 || isRemoved || isLost || foreignDirectory == .clone }
+
+    /// Whether no message waits in it. Those that non-members write to a group are neither sent nor dropped.
+    var keepsNothing: Bool { isUp ? shard.counts.pendingMessages == shard.counts.strayMessages : isAbsent }
+
+    package var member: Member {
+        Member(
+            id: id, name: "n\(index)", zone: Self.zone(host), address: Self.address(host), clientAddress: "c\(host):1")
+    }
 
     /// Whether a part of the cluster's data is damaged on its disk.
     var isHarmed: Bool { !isRemoved && (isUp || foreignDirectory != .clone) && disk.isHarmed }
@@ -117,6 +123,12 @@ final class SimulatedNode {
         control = SimulatedNode.control(
             index: index, host: index, id: id, boot: 0, record: nil, options: options,
             random: random)
+    }
+
+    /// A new process has no ring, timer, link or session.
+    func forgetProcess(now: Instant) {
+        (table, timerAt, lastSync) = (nil, .distantFuture, now)
+        (peers, sessions, tokens, boots) = ([], [:], [:], [:])
     }
 
     /// Takes the identity of another node, with a copy of its directory.

@@ -22,16 +22,6 @@ extension Simulation {
     private static let restoreInterval = TimeSpan.seconds(2)
     private static let insightMillisecondsMax = 8_000
 
-    mutating func planDirectoryFaults() {
-        for number in 0..<(options.restores + options.clones) {
-            let node = anyNode()
-            let (one, other) = (moment(), moment())
-            eventQueue.add(.fault(.copyDirectory(node: node)), at: min(one, other))
-            eventQueue.add(
-                .fault(number < options.restores ? .restore(node: node) : .clone(node: node)), at: max(one, other))
-        }
-    }
-
     /// Copies a node's current directory, including data that is not synced yet.
     mutating func copyDirectory(of index: Int) {
         let node = nodes[index]
@@ -39,23 +29,19 @@ extension Simulation {
             !node.disk.isHarmed, node.disk.ring != nil
         else { return }
         guard let copy = directory(of: index) else { return }
-        copies[node.host] = copy
+        directoryCopies[node.host] = copy
         let end = copy.recovered ?? 0
-        trace.note(
-            now, .directoryCopied, UInt64(index), copy.disk.boot.rawValue, end,
+        journal.note(
+            .directoryCopied, UInt64(index), copy.disk.boot.rawValue, end,
             saying: "n\(index)'s directory is copied in incarnation \(copy.disk.boot), its log ends at \(end)")
     }
 
     private mutating func directory(of index: Int) -> DirectoryCopy? {
         let disk = nodes[index].disk.copied()
         let reading = disk.log.copied()
-        do throws(LogError) {
-            let recovery = try reading.recover { _ in }
-            let end = recovery.corruptions.isEmpty ? reading.durablePosition : nil
-            return DirectoryCopy(node: index, disk: disk, recovered: end)
-        } catch {
-            violate(.log, "n\(index)'s log cannot be read by another: \(error)")
-            return nil
+        let recovery = journal.require(try reading.recover { _ in }, .log, "n\(index)'s log cannot be read by another")
+        return recovery.map {
+            DirectoryCopy(node: index, disk: disk, recovered: $0.corruptions.isEmpty ? reading.durablePosition : nil)
         }
     }
 
@@ -64,7 +50,7 @@ extension Simulation {
         let id = nodes[copy.node].id
         let incarnation = NodeIncarnation(boot: copy.disk.boot.next, process: 0, position: copy.recovered ?? 0)
         // A machine that starts for the first time remembers no other node.
-        guard !occupants.contains(where: { nodes[$0].incarnation == 0 }) else { return false }
+        guard !nodes.occupants.contains(where: { nodes[$0].incarnation == 0 }) else { return false }
         var witnesses = 0
         for node in nodes where node.incarnation > 0 && node.id != id && !node.isLost && !node.isRemoved {
             guard let bytes = node.disk.knownIncarnations else { return false }
@@ -80,34 +66,31 @@ extension Simulation {
         return witnesses > 0
     }
 
-    private var isAnyForeign: Bool {
-        nodes.contains { $0.foreignDirectory == .olderState || $0.foreignDirectory == .clone && $0.isUp }
-    }
-
     // MARK: Older states
 
     /// Replaces a node's directory by an earlier state and starts it. The latest state is kept.
     mutating func restore(_ index: Int) {
         let node = nodes[index]
-        guard isFaulty, let copy = copies[node.host], copy.node == index, mayLose(index), !isAnyForeign,
+        guard isFaulty, let copy = directoryCopies[node.host], copy.node == index, nodes.mayLose(index),
+            !nodes.isAnyForeign,
             isRemembered(copy),
-            let ring = epochs[0].record
+            let ring = nodes.epochs[0].record
         else {
             // Until then the other nodes may remember more.
-            if isFaulty { eventQueue.add(.fault(.restore(node: index)), at: now + Simulation.restoreInterval) }
+            if isFaulty { agenda.add(.fault(.restore(node: index)), at: now + Simulation.restoreInterval) }
             return
         }
         crash(index)
-        trace.note(
-            now, .directoryRestored, UInt64(index), copy.disk.boot.rawValue,
+        journal.note(
+            .directoryRestored, UInt64(index), copy.disk.boot.rawValue,
             saying: "n\(index)'s directory is replaced by its state of incarnation \(copy.disk.boot)")
         node.keptDisk = node.disk
         node.disk = copy.disk.copied()
         node.foreignDirectory = .olderState
         // The other nodes have everything that it lacks, as if the disk were lost.
         node.disk.damagedSlots = Set(ring.slots.indices.map { Slot($0) })
-        eventQueue.add(.restart(node: index), at: now + .milliseconds(200 + UInt64(random.below(2000))))
-        checkKept("n\(index) has an older directory")
+        agenda.add(.restart(node: index), inMilliseconds: 200 + random.below(2000))
+        durability.checkKept("n\(index) has an older directory")
     }
 
     /// Whether the directory on a node's machine may be started. If no node would notice the mistake, the operator
@@ -126,10 +109,7 @@ extension Simulation {
     /// The process with a wrong directory has ended: an operator checks the reason.
     mutating func foreignNodeEnded(_ index: Int) {
         guard nodes[index].foreignDirectory == .olderState else { return }
-        eventQueue.add(
-            .setRight(node: index),
-            at: now + .milliseconds(200 + UInt64(random.below(Simulation.insightMillisecondsMax)))
-        )
+        agenda.add(.setRight(node: index), inMilliseconds: 200 + random.below(Simulation.insightMillisecondsMax))
     }
 
     /// The operator restores the right directory, or gives it up as lost. Then another node uses the machine.
@@ -139,8 +119,8 @@ extension Simulation {
         node.foreignDirectory = nil
         node.keptDisk = nil
         node.disk = disk
-        if isFaulty, random.below(2) == 0, mayLose(index) { return wipe(index) }
-        trace.note(now, .setRight, UInt64(index), saying: "n\(index)'s right directory is brought back")
+        if isFaulty, random.below(2) == 0, nodes.mayLose(index) { return wipe(index) }
+        journal.note(.setRight, UInt64(index), saying: "n\(index)'s right directory is brought back")
         start(index)
     }
 
@@ -149,46 +129,24 @@ extension Simulation {
     /// Starts a copy of a node's directory on another machine.
     mutating func clone(_ index: Int) {
         let node = nodes[index]
-        guard let copy = copies[node.host], copy.node == index, !node.isLost, !node.isRemoved,
+        guard let copy = directoryCopies[node.host], copy.node == index, !node.isLost, !node.isRemoved,
             node.foreignDirectory == nil,
-            !isAnyForeign, let free = nodes.indices.first(where: { isClonesPlace($0) && nodes[$0].incarnation == 0 })
+            !nodes.isAnyForeign,
+            let free = nodes.indices.first(where: { nodes.isClonesPlace($0) && nodes[$0].incarnation == 0 })
         else { return }
         let isNoticed = isRemembered(copy)
         guard isNoticed || node.isRunning else { return }
         if isNoticed, random.below(2) == 0 {
             cut(from: free, to: index, both: true)
-            eventQueue.add(
+            agenda.add(
                 .fault(.heal(from: free, to: index, both: true)),
-                at: now + .milliseconds(UInt64(random.below(Simulation.absenceMillisecondsMax))))
+                inMilliseconds: random.below(Simulation.absenceMillisecondsMax))
         }
-        trace.note(
-            now, .cloned, UInt64(index), UInt64(free), copy.disk.boot.rawValue,
+        journal.note(
+            .cloned, UInt64(index), UInt64(free), copy.disk.boot.rawValue,
             saying: "a copy of n\(index)'s directory of incarnation \(copy.disk.boot) is started as n\(free)")
         nodes[free].becomeClone(of: node, disk: copy.disk.copied())
         start(free)
-    }
-
-    /// Whether this index is reserved for clones. Each clone has a separate machine.
-    func isClonesPlace(_ index: Int) -> Bool { index >= nodes.count - options.clones }
-
-    /// The node that runs at an address.
-    func process(at host: Int) -> Int? {
-        if occupants.indices.contains(host) { return occupants[host] }
-        return nodes.indices.first { isClonesPlace($0) && nodes[$0].host == host }
-    }
-
-    /// The index of the node with this identity at an address.
-    func place(of node: NodeID, at address: String) -> Int? {
-        guard options.clones > 0, let host = SimulatedNode.host(of: address), !occupants.indices.contains(host),
-            let clone = process(at: host), nodes[clone].id == node
-        else { return places[node] }
-        return clone
-    }
-
-    /// The index of the node that another one reaches under this identity.
-    func route(from index: Int, to peer: NodeID) -> Int? {
-        guard options.clones > 0 else { return places[peer] }
-        return nodes[index].peers.first { nodes[$0].id == peer } ?? places[peer]
     }
 
     // MARK: The end

@@ -29,19 +29,13 @@ extension Simulation {
         let node = nodes[index]
         let hello = node.identityGuard.hello(
             to: peer, cluster: node.control.cluster, position: node.disk.log.durablePosition)
-        var writer = ByteWriter()
-        PeerFrame.write(.hello(hello), to: &writer)
-        do throws(ByteReaderError) {
-            let back = try PeerFrame.read(writer.bytes, in: PeerFrame.lengthBytes..<writer.count)
-            if back != .hello(hello) { violate(.wire, "the wire changed \(hello) to \(back)") }
-        } catch {
-            violate(.wire, "the wire does not carry \(hello): \(error)")
-        }
+        wire.checkHello(hello)
         return hello
     }
 
     private mutating func validate(_ hello: PeerHello, at index: Int) -> HelloResult {
-        let result = tamper(with: nodes[index].identityGuard.validate(hello, cluster: nodes[index].control.cluster))
+        let result = saboteur.tamper(
+            with: nodes[index].identityGuard.validate(hello, cluster: nodes[index].control.cluster))
         if case .refused(.ownDirectoryIsOlder(let rollback)) = result {
             refuse(index, isForGood: true, "\(hello.node) remembers more of it: \(rollback)")
         }
@@ -52,7 +46,7 @@ extension Simulation {
 
     /// Sends a heartbeat on every link.
     mutating func sendPositions() {
-        eventQueue.add(.heartbeat, at: now + Simulation.heartbeat)
+        agenda.add(.heartbeat, at: now + Simulation.heartbeat)
         for from in nodes.indices where nodes[from].isRunning {
             for to in nodes.indices where nodes[to].isRunning {
                 guard network.link(Route(from, to)) != nil, !network.isBlocked(Route(from, to)) else { continue }
@@ -71,7 +65,7 @@ extension Simulation {
 
     /// Writes what nodes remember of the others to disk, when it is due.
     mutating func saveIncarnations() {
-        eventQueue.add(.saveIncarnations, at: now + Simulation.keepInterval)
+        agenda.add(.saveIncarnations, at: now + Simulation.keepInterval)
         for index in nodes.indices where nodes[index].isRunning {
             guard let bytes = nodes[index].identityGuard.bytesToKeep(now: clock(index)) else { continue }
             nodes[index].disk.knownIncarnations = bytes
@@ -80,15 +74,10 @@ extension Simulation {
 
     /// What a disk remembers of the other nodes.
     mutating func memory(on index: Int) -> KnownIncarnations {
-        guard let bytes = nodes[index].disk.knownIncarnations, mutant != .incarnationsForgotten else {
-            return KnownIncarnations()
-        }
-        do throws(ByteReaderError) {
-            return try KnownIncarnations(decoding: bytes)
-        } catch {
-            violate(.log, "n\(index) cannot read its memory of the others: \(error)")
-            return KnownIncarnations()
-        }
+        guard let bytes = nodes[index].disk.knownIncarnations, mutant != .incarnationsForgotten
+        else { return KnownIncarnations() }
+        let text: String = "n\(index) cannot read its memory of the others"
+        return journal.require(try KnownIncarnations(decoding: bytes), .log, text) ?? KnownIncarnations()
     }
 
     // MARK: Refusing
@@ -102,9 +91,9 @@ extension Simulation {
     }
 
     /// Gossip reports that another process uses a node's identity: asks the process at that address.
-    mutating func verifyIdentity(of index: Int, incarnation: Int, claimedAt address: String) {
+    mutating func verifyIdentity(of index: Int, claimedAt address: String) {
         let node = nodes[index]
-        guard node.isRunning, node.incarnation == incarnation, mutant != .cloneServes else { return }
+        guard mutant != .cloneServes else { return }
         let check = IdentityCheck(
             node: node.id,
             own: IdentityClaim(
@@ -120,7 +109,7 @@ extension Simulation {
 
     /// The hello of the process at an address, if one answers.
     private mutating func answer(at address: String, to index: Int) -> PeerHello? {
-        guard let host = SimulatedNode.host(of: address), let other = process(at: host), other != index,
+        guard let host = SimulatedNode.host(of: address), let other = nodes.process(at: host), other != index,
             nodes[other].isRunning, !network.isCutEitherWay(Route(index, other))
         else { return nil }
         if case .refused = nodes[other].identityGuard.validate(
@@ -135,8 +124,7 @@ extension Simulation {
     private mutating func refuse(_ index: Int, isForGood: Bool, _ reason: String) {
         let node = nodes[index]
         guard node.isUp else { return }
-        trace.note(
-            now, .directoryRefused, UInt64(index), isForGood ? 1 : 0, saying: "n\(index) must not serve: \(reason)")
+        journal.note(.directoryRefused, UInt64(index), isForGood ? 1 : 0, saying: "n\(index) must not serve: \(reason)")
         guard node.foreignDirectory != nil else {
             return violate(.directories, "n\(index) refuses its own directory: \(reason)")
         }

@@ -7,70 +7,45 @@ import RoostPeerCodec
 import RoostRegionLinks
 
 extension Simulation {
-    typealias Route = VirtualNetwork.Route
-
-    mutating func latency() -> TimeSpan {
-        TimeSpan(nanoseconds: 20_000 + random.next() % (UInt64(options.latencyMilliseconds) * 1_000_000))
-    }
-
-    mutating func percent(_ share: Int) -> Bool { isFaulty && share > 0 && random.below(100) < share }
-
     // MARK: Datagrams
 
     mutating func sendDatagram(_ datagram: GossipDatagram, from: Int, to target: GossipTarget) {
-        guard let host = SimulatedNode.host(of: target), let to = process(at: host), to != from else { return }
-        guard let arriving = options.plainGossip > 0 ? datagram : roundTrip(datagram, from: from, to: to),
-            !network.isCut(Route(from, to)), !percent(options.datagramLossPercent)
+        guard let host = SimulatedNode.host(of: target), let to = nodes.process(at: host), to != from else { return }
+        let arriving = options.plainGossip > 0 ? datagram : wire.roundTrip(datagram, from: nodes[from], to: nodes[to])
+        guard let arriving, !network.isCut(Route(from, to)), !agenda.percent(options.datagramLossPercent)
         else { return }
         // Duplicates bypass the replay window: a restart empties it, so the machines must cope with them.
-        for _ in 0..<(percent(options.datagramTwicePercent) ? 2 : 1) {
-            var delay = latency()
+        for _ in 0..<(agenda.percent(options.datagramTwicePercent) ? 2 : 1) {
+            var delay = agenda.latency()
             if isFaulty, options.datagramDelayMilliseconds > 0, random.below(4) == 0 {
                 delay = .milliseconds(UInt64(random.below(options.datagramDelayMilliseconds)))
             }
-            eventQueue.add(.datagram(from: from, to: to, arriving), at: now + delay)
-        }
-    }
-
-    private mutating func roundTrip(_ datagram: GossipDatagram, from: Int, to: Int) -> GossipDatagram? {
-        let bytes = datagram.encode()
-        checkDatagramLimit(bytes.count, from: from)
-        let sealed = nodes[from].gossipCipher.seal(bytes, with: SimulatedNode.keyring)
-        do {
-            return try GossipDatagram(decoding: nodes[to].gossipCipher.open(sealed, with: SimulatedNode.keyring))
-        } catch {
-            violate(.wire, "a datagram of n\(from) is not readable: \(error)")
-            return nil
+            agenda.add(.datagram(from: from, to: to, arriving), at: now + delay)
         }
     }
 
     mutating func datagramArrived(from: Int, to: Int, _ datagram: GossipDatagram) {
         guard nodes[to].isUp else { return }
         let checksum: UInt64 = options.plainGossip > 0 ? 0 : UInt64(CRC32C.checksum(datagram.encode()))
-        trace.note(now, .gossip, UInt64(from), UInt64(to), checksum, saying: "n\(from) → n\(to) gossip")
+        journal.note(.gossip, UInt64(from), UInt64(to), checksum, saying: "n\(from) → n\(to) gossip")
         let sender = SimulatedNode.endpoint(nodes[from].host)
         observer?(.datagram(nodes[to].control, from: sender, bytes: datagram.encode(), now: clock(to)))
-        control(to) { machine, now, actions in
-            machine.received(datagram, from: sender, now: now, into: &actions)
-        }
+        control(to) { machine, now, actions in machine.received(datagram, from: sender, now: now, into: &actions) }
     }
 
     // MARK: Links
 
     mutating func dial(from: Int, to: Int) {
         guard nodes[from].isUp, !nodes[to].isLost, nodes[from].peers.contains(to), network.link(Route(from, to)) == nil
-        else {
-            return
-        }
+        else { return }
         guard nodes[to].isRunning, !network.isCutEitherWay(Route(from, to)), let hello = introduce(from, to: to) else {
-            eventQueue.add(.dial(from: from, to: to), at: now + .milliseconds(200 + UInt64(random.below(800))))
-            return
+            return agenda.add(.dial(from: from, to: to), inMilliseconds: 200 + random.below(800))
         }
         network.open(Route(from, to), now: now)
         let boot = hello.incarnation.boot
         let peer = hello.node
         let known = nodes[from].boots.updateValue(boot, forKey: peer)
-        trace.note(now, .linkUp, UInt64(from), UInt64(to), boot.rawValue, saying: "n\(from) → n\(to) link up")
+        journal.note(.linkUp, UInt64(from), UInt64(to), boot.rawValue, saying: "n\(from) → n\(to) link up")
         shard(from) { machine, now, actions in
             if let known, known < boot { machine.nodeRestarted(peer, now: now, into: &actions) }
             machine.nodeReachable(peer, now: now, into: &actions)
@@ -80,7 +55,7 @@ extension Simulation {
 
     mutating func breakLink(from: Int, to: Int, after span: TimeSpan = .milliseconds(0), within milliseconds: Int) {
         guard let link = network.link(Route(from, to)) else { return }
-        eventQueue.add(
+        agenda.add(
             .linkLost(from: from, to: to, link: link),
             at: now + span + .milliseconds(UInt64(random.below(milliseconds + 1))))
     }
@@ -89,40 +64,36 @@ extension Simulation {
         guard network.link(Route(from, to)) == number else { return }
         network.close(Route(from, to))
         guard nodes[from].isUp else { return }
-        trace.note(now, .linkDown, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) link down")
+        journal.note(.linkDown, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) link down")
         let peer = nodes[to].id
-        guard mutant != .deadGatewayStays || nodes[to].isUp else { return redial(from: from, to: to) }
-        shard(from) { machine, now, actions in machine.nodeUnreachable(peer, now: now, into: &actions) }
-        regionLinks(from) { $0.localLinkDown(to: peer, into: &$2) }
-        redial(from: from, to: to)
-    }
-
-    private mutating func redial(from: Int, to: Int) {
-        eventQueue.add(.dial(from: from, to: to), at: now + .milliseconds(50 + UInt64(random.below(500))))
+        if mutant != .deadGatewayStays || nodes[to].isUp {
+            shard(from) { machine, now, actions in machine.nodeUnreachable(peer, now: now, into: &actions) }
+            regionLinks(from) { $0.localLinkDown(to: peer, into: &$2) }
+        }
+        agenda.add(.dial(from: from, to: to), inMilliseconds: 50 + random.below(500))
     }
 
     mutating func send(_ frame: PeerFrame, from: Int, to: Int) {
         guard network.link(Route(from, to)) != nil else { return }
-        checkForeignNode(frame, from: from)
+        wire.checkForeignNode(frame, from: nodes[from])
         var writer = ByteWriter()
         PeerFrame.write(frame, to: &writer)
-        checkFrameLimit(writer.count, from: from)
-        if let waiting = network.hold(writer.bytes, on: Route(from, to)) { return checkLinkLimit(waiting, from: from) }
+        wire.checkFrameLimit(writer.count, from: from)
+        if let waiting = network.hold(writer.bytes, on: Route(from, to)) {
+            return wire.checkLinkLimit(waiting, from: from)
+        }
         transmit(writer.bytes, from: from, to: to)
     }
 
     private mutating func transmit(_ bytes: [UInt8], from: Int, to: Int) {
         guard let link = network.link(Route(from, to)) else { return }
-        let arrival = network.arrival(on: Route(from, to), earliest: now + latency())
-        eventQueue.add(
-            .peerBytes(from: from, to: to, link: link, incarnation: nodes[to].incarnation, bytes), at: arrival)
+        let arrival = network.arrival(on: Route(from, to), earliest: now + agenda.latency())
+        agenda.add(.peerBytes(from: from, link: link, bytes), on: nodes[to], at: arrival)
     }
 
-    mutating func peerBytes(from: Int, to: Int, link: Int, incarnation: Int, _ bytes: [UInt8]) {
+    mutating func peerBytes(from: Int, to: Int, link: Int, _ bytes: [UInt8]) {
         // Messages in flight are lost when a link breaks, even if the other end is a new incarnation.
-        guard nodes[to].isUp, nodes[to].incarnation == incarnation,
-            link == VirtualNetwork.arrived || network.link(Route(from, to)) == link
-        else { return }
+        guard link == VirtualNetwork.arrived || network.link(Route(from, to)) == link else { return }
         let peer = nodes[from].id
         observer?(
             .peerFrame(
@@ -131,15 +102,13 @@ extension Simulation {
         do throws(ByteReaderError) {
             switch try PeerFrame.read(bytes, in: PeerFrame.lengthBytes..<bytes.count) {
             case .message(let message):
-                trace.note(
-                    now, .peer, UInt64(from * 16 + to), UInt64(bytes.count), UInt64(CRC32C.checksum(bytes)),
+                journal.note(
+                    .peer, UInt64(from * 16 + to), UInt64(bytes.count), UInt64(CRC32C.checksum(bytes)),
                     saying: "n\(from) → n\(to) \(message)")
-                shard(to) { simulation, actions in
-                    simulation.hear(message, from: from, on: to, into: &actions)
-                }
+                shard(to) { simulation, actions in simulation.hear(message, from: from, on: to, into: &actions) }
             case .control(let message):
-                trace.note(
-                    now, .control, UInt64(from * 16 + to), UInt64(bytes.count), UInt64(CRC32C.checksum(bytes)),
+                journal.note(
+                    .control, UInt64(from * 16 + to), UInt64(bytes.count), UInt64(CRC32C.checksum(bytes)),
                     saying: "n\(from) → n\(to) control, \(bytes.count) bytes")
                 control(to) { machine, now, actions in machine.received(message, from: peer, now: now, into: &actions) }
             case .relayed(let message):
@@ -152,24 +121,10 @@ extension Simulation {
         }
     }
 
-    /// The message after encoding and decoding: every message passes through the wire format.
-    mutating func roundTrip(_ message: PeerMessage) -> PeerMessage {
-        var writer = ByteWriter()
-        PeerMessageCodec.write(message, to: &writer)
-        do throws(ByteReaderError) {
-            let back = try PeerMessageCodec.read(writer.bytes, in: 0..<writer.count)
-            if back != message { violate(.wire, "the wire changed \(message) to \(back)") }
-            return back
-        } catch {
-            violate(.wire, "the wire does not carry \(message): \(error)")
-            return message
-        }
-    }
-
     // MARK: Partitions
 
     mutating func cut(from: Int, to: Int, both: Bool) {
-        trace.note(now, .cut, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) cut\(both ? " both ways" : "")")
+        journal.note(.cut, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) cut\(both ? " both ways" : "")")
         network.cut(Route(from, to))
         if both { network.cut(Route(to, from)) }
         // A link is closed after too long a silence.
@@ -178,7 +133,7 @@ extension Simulation {
     }
 
     mutating func heal(from: Int, to: Int, both: Bool) {
-        trace.note(now, .heal, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) healed")
+        journal.note(.heal, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) healed")
         network.heal(Route(from, to))
         if both { network.heal(Route(to, from)) }
         flow(from: from, to: to)
@@ -186,13 +141,13 @@ extension Simulation {
     }
 
     mutating func clog(from: Int, to: Int) {
-        trace.note(now, .clog, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) clogged")
+        journal.note(.clog, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) clogged")
         network.clog(Route(from, to))
         breakLink(from: from, to: to, after: VirtualNetwork.timeout, within: 500)
     }
 
     mutating func unclog(from: Int, to: Int) {
-        trace.note(now, .heal, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) flows")
+        journal.note(.heal, UInt64(from), UInt64(to), saying: "n\(from) → n\(to) flows")
         network.unclog(Route(from, to))
         flow(from: from, to: to)
     }

@@ -32,7 +32,7 @@ extension Simulation {
             node: node.id, own: IdentityClaim(address: address, boot: node.disk.boot, process: process.next()),
             ringAddress: ring?.members.first { $0.id == node.id }?.address)
         guard !isTaken(check, startOf: index) else {
-            trace.note(now, .directoryRefused, UInt64(index), saying: "n\(index) finds its original and does not start")
+            journal.note(.directoryRefused, UInt64(index), saying: "n\(index) finds its original and does not start")
             record.refused += 1
             return
         }
@@ -41,10 +41,10 @@ extension Simulation {
         var random = SeededRandom(seed: self.random.next())
         record.loads += node.shard.counts.loads
         record.evictions += node.shard.counts.evictions
-        node.homeMarks = [:]
+        homeCheck.restarted(index)
         node.shard = ShardMachine(
             node: node.id, nodeName: "n\(index)", shard: 0, random: SeededRandom(seed: random.next()))
-        node.shard.setMailboxLimits(tamper(with: options.mailboxLimits))
+        node.shard.setMailboxLimits(saboteur.tamper(with: options.mailboxLimits))
         node.shard.setCache(options.cachePolicy)
         // A simulated loop has no load, so each start draws its state. The copy leaves later draws as they are.
         var load = random
@@ -59,17 +59,10 @@ extension Simulation {
             index: index, host: node.host, id: node.id, boot: node.disk.boot, record: ring, vote: vote(on: index),
             options: options, random: random)
         startRegionLinks(on: index)
-        node.hasRing = false
-        node.table = nil
-        node.timerAt = .distantFuture
-        node.lastSync = now
-        node.peers = []
-        node.sessions = [:]
-        node.tokens = [:]
-        node.boots = [:]
-        node.earlyVotes = [:]
-        trace.note(
-            now, .start, UInt64(index), node.disk.boot.rawValue, UInt64(node.disk.log.recordCount),
+        node.forgetProcess(now: now)
+        liar.restarted(index)
+        journal.note(
+            .start, UInt64(index), node.disk.boot.rawValue, UInt64(node.disk.log.recordCount),
             saying: "n\(index) starts, incarnation \(node.disk.boot), \(node.disk.log.recordCount) records")
         shard(index) { machine, now, actions in machine.replayed(readBundle: node.disk.log.body, into: &actions) }
         reportDamage(atStart: corruptions, on: index)
@@ -79,12 +72,7 @@ extension Simulation {
     /// The ring with which a node starts.
     mutating func ring(on index: Int) -> EpochRecord? {
         guard let bytes = nodes[index].disk.ring else { return nil }
-        do throws(RingError) {
-            return try EpochRecord(decoding: bytes)
-        } catch {
-            violate(.log, "n\(index) cannot read its own ring: \(error)")
-            return nil
-        }
+        return journal.require(try EpochRecord(decoding: bytes), .log, "n\(index) cannot read its own ring")
     }
 
     /// `kill -9`: one node, or all.
@@ -97,11 +85,11 @@ extension Simulation {
             node.disk.cleaning = nil
             node.disk.log.crash(random: &random)
             losses.interrupted()
-            trace.note(now, .crash, UInt64(index), UInt64(node.disk.log.end.bytes), saying: "n\(index) is killed")
+            journal.note(.crash, UInt64(index), UInt64(node.disk.log.end.bytes), saying: "n\(index) is killed")
             for session in node.sessions.values.sorted(by: { $0.connection < $1.connection }) {
-                eventQueue.add(
+                agenda.add(
                     .serverClosed(person: session.person, connection: session.connection, .internalError),
-                    at: now + .milliseconds(UInt64(random.below(50))))
+                    inMilliseconds: random.below(50))
             }
             for other in nodes.indices where other != index { breakLink(from: other, to: index, within: 50) }
             for other in nodes.indices { network.close(Route(index, other)) }
@@ -110,22 +98,20 @@ extension Simulation {
             groupLoad.nodeDied(index)
             handleLoad.nodeDied(index)
             chainLoad.nodeDied(index)
-            relationsLost(with: index)
+            relations.nodeDied(index)
             guard node.foreignDirectory == nil else {
                 foreignNodeEnded(index)
                 continue
             }
             let down = millisecondsDown ?? 200 + random.below(options.downMilliseconds)
-            eventQueue.add(.restart(node: index), at: now + .milliseconds(UInt64(down)))
+            agenda.add(.restart(node: index), inMilliseconds: down)
         }
     }
 
     // MARK: Steps
 
     /// Passes an event to a node's control machine.
-    mutating func control(
-        _ index: Int, _ event: (inout ControlMachine, Instant, inout [ControlAction]) -> Void
-    ) {
+    mutating func control(_ index: Int, _ event: (inout ControlMachine, Instant, inout [ControlAction]) -> Void) {
         guard nodes[index].isRunning else { return }
         var actions = controlActions
         controlActions = []
@@ -138,9 +124,7 @@ extension Simulation {
 
     /// Passes an event to a node's shard.
     mutating func shard(_ index: Int, _ event: (inout ShardMachine, Instant, inout [ShardAction]) -> Void) {
-        shard(index) { simulation, actions in
-            event(&simulation.nodes[index].shard, simulation.clock(index), &actions)
-        }
+        shard(index) { simulation, actions in event(&simulation.nodes[index].shard, simulation.clock(index), &actions) }
     }
 
     /// Runs a function with a node's shard.
@@ -155,7 +139,7 @@ extension Simulation {
         while place < actions.count {
             let action = actions[place]
             place += 1
-            tamper(action, on: index, into: &actions)
+            if mutant != nil { liar.tamper(action, on: index, now: clock(index), into: &actions) }
             if case .send(let peer, let message) = action {
                 if options.hasRegions, let (region, exported) = nodes[index].shard.export(message, to: peer) {
                     noteSent(exported, from: index, to: peer)
@@ -164,11 +148,11 @@ extension Simulation {
                 }
                 noteSent(message, from: index, to: peer)
                 guard peer == nodes[index].id else {
-                    if let to = route(from: index, to: peer) { send(.message(message), from: index, to: to) }
+                    if let to = nodes.route(from: index, to: peer) { send(.message(message), from: index, to: to) }
                     continue
                 }
                 show(message, sentBy: index)
-                hear(roundTrip(message), from: index, on: index, into: &actions)
+                hear(wire.roundTrip(message), from: index, on: index, into: &actions)
             } else {
                 carryOut(action, on: index)
             }
@@ -182,13 +166,11 @@ extension Simulation {
 
     /// A node's shard gets a message, or what a mutant makes of it.
     mutating func hear(_ message: PeerMessage, from: Int, on index: Int, into actions: inout [ShardAction]) {
-        for (sender, altered) in tampered(message, from: from, to: index) {
+        for (sender, altered) in liar.tampered(message, from: from, to: index) {
             let before = actions.count
             nodes[index].shard.peerSent(altered, from: nodes[sender].id, now: clock(index), into: &actions)
-            guard case .request(let request) = message,
-                let wrong = FenceCheck.served(request, by: index, ring: nodes[index].table, actions[before...])
-            else { continue }
-            violate(.fence, wrong)
+            guard case .request(let request) = message else { continue }
+            violate(.fence, ifAny: FenceCheck.served(request, by: index, ring: nodes[index].table, actions[before...]))
         }
     }
 
@@ -196,20 +178,16 @@ extension Simulation {
     private mutating func noteSent(_ message: PeerMessage, from index: Int, to peer: NodeID) {
         switch message {
         case .request(let request):
-            if mutant != nil { mutantMemory.sent(request) }
-            if let wrong = fence.sent(request, by: index) { violate(.fence, wrong) }
-            if case .finish(let finish) = request.kind {
-                for stream in finish.streams {
-                    groupLoad.finished[stream.key] = max(groupLoad.finished[stream.key] ?? 0, stream.upTo)
-                }
-            }
+            liar.sent(request)
+            violate(.fence, ifAny: fence.sent(request, by: index))
+            syncCheck.sent(request)
         case .reply(let reply):
-            checkSynced(reply, by: index)
-            if let wrong = fence.confirmed(reply, by: nodes[index]) { violate(.fence, wrong) }
+            syncCheck.checkSynced(reply, to: fence.request(reply.token), by: index)
+            violate(.fence, ifAny: fence.confirmed(reply, by: nodes[index]))
         case .presence:
             if peer != nodes[index].id { record.presenceMessages += 1 }
         case .fanOut(let fanOut):
-            if let to = places[peer] { noteFanOut(fanOut, in: region(of: to)) }
+            if let to = nodes.places[peer] { syncCheck.noteFanOut(fanOut, in: nodes.region(of: to)) }
         case .subscribeAgain, .identity:
             break
         }
@@ -222,21 +200,19 @@ extension Simulation {
         node.timerAt = deadline
         // Never at the same time again: a deadline in the past costs a microsecond, so that time advances.
         let pause = max(deadline.since(clock(index)), TimeSpan(nanoseconds: 1000))
-        eventQueue.add(.nodeTimer(node: index, incarnation: node.incarnation, deadline: deadline), at: now + pause)
+        agenda.add(.timer(deadline: deadline), on: node, at: now + pause)
     }
 
-    mutating func nodeTimer(_ index: Int, incarnation: Int, deadline: Instant) {
+    mutating func nodeTimer(_ index: Int, deadline: Instant) {
         let node = nodes[index]
         // Only the latest timer counts: earlier ones were replaced when something was due sooner.
-        guard node.isUp, node.incarnation == incarnation, node.timerAt == deadline else { return }
+        guard node.timerAt == deadline else { return }
         node.timerAt = .distantFuture
         let isShardDue = clock(index) >= node.shardDeadline
         let isControlDue = clock(index) >= node.controlDeadline
         if isShardDue {
             let wall = wallClock(index) + .seconds(mutant == .expiredEarly ? 3600 : 0)
-            shard(index) { machine, now, actions in
-                machine.timerFired(now: now, wallTime: wall, into: &actions)
-            }
+            shard(index) { machine, now, actions in machine.timerFired(now: now, wallTime: wall, into: &actions) }
         }
         if isControlDue { control(index) { machine, now, actions in machine.timerFired(now: now, into: &actions) } }
         regionLinks(index) { $0.timerFired(now: $1, into: &$2) }
@@ -250,29 +226,27 @@ extension Simulation {
         case .sendDatagram(let datagram, let target):
             sendDatagram(datagram, from: index, to: target)
         case .send(let peer, let message):
-            if let to = route(from: index, to: peer) { send(.control(message), from: index, to: to) }
+            if let to = nodes.route(from: index, to: peer) { send(.control(message), from: index, to: to) }
         case .link(let peers):
             link(to: peers, on: index)
         case .persist(let record):
-            persist(record, on: index)
+            agenda.add(.ringSynced(record), on: nodes[index], at: mutant == .ringBeforeSync ? now : syncEnd(index))
         case .persistVote(let vote, let token):
-            persistVote(vote, token: token, on: index)
+            agenda.add(.voteSynced(vote, token: token), on: nodes[index], at: syncEnd(index))
         case .changeAnswer(let token, let answer):
-            trace.note(now, .change, UInt64(index), token, saying: "change \(token): \(answer)".prefix(90).description)
+            journal.note(.change, UInt64(index), token, saying: "change \(token): \(answer)".prefix(90).description)
         case .removed(let record), .outvoted(let record):
             removed(index, epoch: record.number)
         case .adopt(let record):
             adopt(record, on: index)
         case .initAnswer(_, let answer):
-            trace.note(now, .initialized, UInt64(index), saying: "init: \(answer)".prefix(80).description)
+            journal.note(.initialized, UInt64(index), saying: "init: \(answer)".prefix(80).description)
         case .identityConflict(let address):
             guard options.restores + options.clones > 0 else {
                 return violate(.directories, "n\(index) sees its identity used from \(address)")
             }
-            trace.note(now, .claimed, UInt64(index), saying: "n\(index) sees its identity used from \(address)")
-            let incarnation = nodes[index].incarnation
-            eventQueue.add(
-                .claimed(node: index, incarnation: incarnation, address: address), at: now + latency() + latency())
+            journal.note(.claimed, UInt64(index), saying: "n\(index) sees its identity used from \(address)")
+            agenda.add(.claimed(address: address), on: nodes[index], at: now + agenda.latency() + agenda.latency())
         case .unsupportedVersion(let version):
             violate(.epochChain, "n\(index) sees cluster version \(version), which nobody asked for")
         case .forked(let epoch, let peer):
@@ -282,7 +256,7 @@ extension Simulation {
             if case .notAMember = refusal, nodes[index].table == nil { break }
             violate(.epochChain, "n\(index) refused the ring of \(peer): \(refusal)")
         case .memberChanged(let node, let status):
-            trace.note(now, .status, UInt64(index), node.low, saying: "n\(index) holds \(node) for \(status)")
+            journal.note(.status, UInt64(index), node.low, saying: "n\(index) holds \(node) for \(status)")
         case .datagramDropped:
             break
         }
@@ -290,18 +264,16 @@ extension Simulation {
 
     private mutating func link(to peers: [ControlAction.Peer], on index: Int) {
         let known = nodes[index].peers
-        nodes[index].peers = peers.compactMap { place(of: $0.node, at: $0.address) }
+        nodes[index].peers = peers.compactMap { nodes.place(of: $0.node, at: $0.address) }
         for to in nodes[index].peers where !known.contains(to) {
             // If a node has moved to another address, the links to its old one are closed.
             for before in known where nodes[before].id == nodes[to].id { network.close(Route(index, before)) }
-            eventQueue.add(.dial(from: index, to: to), at: now + latency())
+            agenda.add(.dial(from: index, to: to), at: now + agenda.latency())
         }
     }
 
     private mutating func adopt(_ record: EpochRecord, on index: Int) {
-        nodes[index].hasRing = true
-        trace.note(
-            now, .adopted, UInt64(index), record.number.rawValue, saying: "n\(index) adopts epoch \(record.number)")
+        journal.note(.adopted, UInt64(index), record.number.rawValue, saying: "n\(index) adopts epoch \(record.number)")
         let table = RingTable(record)
         let former: RingTable = exchange(&nodes[index].table, with: table) ?? table
         let node = nodes[index].id
@@ -311,11 +283,14 @@ extension Simulation {
         }
         nodes[index].identityGuard.keep(only: nodes[index].control.members.map(\.description.id))
         checkAdoption(of: record, table, on: index)
-        let seen: RingTable = tamper(with: table, of: record)
+        let seen: RingTable = saboteur.tamper(with: table, of: record)
         shard(index) { machine, now, actions in machine.ringAdopted(seen, now: now, into: &actions) }
         regionLinks(index) { $0.ringAdopted(record, now: $1, into: &$2) }
-        tamperWithMerges(table, on: index)
-        tamperWithOldCopies(table, of: record, on: index)
+        for slot in saboteur.earlyMerges(table, on: index) {
+            control(index) { $0.slotMerged(slot, version: table.version(of: slot), now: $1, into: &$2) }
+        }
+        guard saboteur.dropOldCopies(table, of: record, on: index) else { return }
+        durability.checkKept("n\(index) has deleted copies before their new owners have them")
     }
 
     private mutating func carryOut(_ action: ShardAction, on index: Int) {
@@ -333,7 +308,7 @@ extension Simulation {
         case .freed(let segment, let bytes):
             guard mutant != .freedNotReported else { break }
             nodes[index].disk.log.release(segment: segment, bytes: bytes)
-            eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
+            cleanSoon(on: index)
         case .cleaned(let segment):
             cleaned(segment, on: index)
         case .merged(let slot, let version):
@@ -349,9 +324,52 @@ extension Simulation {
         case .mailboxAnswer(let token, let answer) where token >= Guests.firstToken:
             if token == guests.token { guests.mailboxAnswer = answer }
         case .mailboxAnswer(let token, let answer):
-            relationAnswered(token, isSo: answer == .erased)
+            relations.answered(token, isSo: answer == .erased)
         case .registerAnswer(let token, let answer):
             registerAnswered(token, answer)
+        }
+    }
+
+    /// A node has adopted a ring.
+    mutating func checkAdoption(of ring: EpochRecord, _ table: RingTable, on index: Int) {
+        // The ring of an outdated directory is not one that its node has adopted last.
+        guard nodes[index].foreignDirectory == nil else { return }
+        let region: Int = nodes.region(of: index)
+        damage.adopted(table, on: index)
+        let isNew = nodes.epochs[region].record(of: ring.number) == nil
+        for found in nodes.epochs[region].adopt(ring, table, by: nodes[index].id, index: index) {
+            violate(found.rule, found.text)
+        }
+        guard isNew else { return }
+        durability.noteLostMajority(ring, in: region)
+        for user in nodes.homes.movers { homeCheck.checkSingleHome(of: user) }
+        guard ring.number == nodes.epochs[region].ring?.epoch else { return }
+        damage.noteRingForLosses(ring)
+        durability.checkKept("epoch \(ring.number) is current")
+    }
+
+    /// A node has complete data of a slot.
+    mutating func merged(_ slot: Slot, version: SlotVersion, on index: Int) {
+        journal.note(
+            .merged, UInt64(index), UInt64(slot.index), version.rawValue,
+            saying: "n\(index) has merged slot \(slot)")
+        control(index) { machine, now, actions in machine.slotMerged(slot, version: version, now: now, into: &actions) }
+    }
+
+    /// A node is not a member any more: its process ends and does not return.
+    mutating func removed(_ index: Int, epoch: Epoch) {
+        journal.note(.removed, UInt64(index), epoch.rawValue, saying: "n\(index) is no member of epoch \(epoch)")
+        guard nodes[index].foreignDirectory == nil else { return crash(index) }
+        nodes[index].isRemoved = true
+        agenda.add(.fault(.crash(node: index)), inMilliseconds: random.below(2000))
+    }
+
+    /// Call it before the first ring, which gets the lowest version that its members offer.
+    mutating func offerFormerVersion() {
+        let version: ClusterVersion = EpochRecord.scaleVersion - 1
+        let member: NodeID = nodes[options.nodes - 1].id
+        control(0) { machine, _, actions in
+            machine.offered(VersionOffer(versions: version...version), by: member, into: &actions)
         }
     }
 }

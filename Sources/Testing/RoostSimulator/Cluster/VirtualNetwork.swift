@@ -97,3 +97,5 @@ struct VirtualNetwork: Sendable {
         if let index = clogs.firstIndex(of: route) { clogs.remove(at: index) }
     }
 }
+
+typealias Route = VirtualNetwork.Route

@@ -11,23 +11,15 @@ extension Simulation {
     private static let drawsMax: Int = 8
     private static let retryInterval = TimeSpan.milliseconds(500)
 
-    /// Whether other nodes keep a whole copy of everything that this one has, even if a change of the ring ends now.
-    private func mayDamage(_ index: Int) -> Bool {
-        guard let ring = epochs[region(of: index)].record, !nodes.contains(where: { $0.index != index && $0.isHarmed })
-        else { return false }
-        return hasReplacedLostDisks(in: ring) && ring.members.count { $0.standing != .leaving } > 1
-            && ring.slots.allSatisfy { $0.owners.count > 1 && $0.next.count != 1 }
-    }
-
     /// Damages a log, often where a message waits. Only a ruinous hit may take a last copy, and half of those hit all
     /// copies of their message.
     mutating func rot(_ index: Int, isRuinous: Bool) {
         guard isFaulty else { return }
-        let held = waitingMessages.map(\.message).filter { nodes[index].disk.holdsWhole($0) }
+        let held = durability.waitingMessages.map(\.message).filter { nodes[index].disk.holdsWhole($0) }
         let aim: DiskIndex.Message? = damageRandom.below(3) == 0 ? nil : held.randomElement(using: &damageRandom)
         guard hit(index, at: aim, isRuinous: isRuinous) else {
-            let again = Fault.bitRot(node: damageRandom.below(occupants.count), isRuinous: isRuinous)
-            return eventQueue.add(.fault(again), at: now + Simulation.retryInterval)
+            let again = Fault.bitRot(node: damageRandom.below(options.machines), isRuinous: isRuinous)
+            return agenda.add(.fault(again), at: now + Simulation.retryInterval)
         }
         guard isRuinous, let aim, damageRandom.below(2) == 0 else { return }
         for other in nodes.indices where other != index && nodes[other].disk.holdsWhole(aim) {
@@ -37,13 +29,13 @@ extension Simulation {
 
     private mutating func hit(_ index: Int, at aim: DiskIndex.Message?, isRuinous: Bool) -> Bool {
         let node = nodes[index]
-        let isSafe: Bool = mayDamage(index)
+        let isSafe: Bool = nodes.mayDamage(index)
         guard isSafe || isRuinous, !node.isLost, !node.isRemoved, node.foreignDirectory == nil else { return false }
         let place: LogLocation? = aim.flatMap { node.disk.index.places(of: $0).last }
         for _ in 0..<Simulation.drawsMax {
             guard let injury = Injury(to: node.disk.log, at: place, random: &damageRandom) else { return false }
             guard isSafe || !injury.records.contains(where: isOfPerson) else { continue }
-            if !isSafe { leavePromises() }
+            if !isSafe { durability.leavePromises() }
             inflict(injury, on: index)
             return true
         }
@@ -61,11 +53,11 @@ extension Simulation {
 
     private mutating func inflict(_ injury: Injury, on index: Int) {
         let node = nodes[index]
-        trace.note(
-            now, .rotten, UInt64(index), UInt64(injury.segment), UInt64(injury.records.count),
+        journal.note(
+            .rotten, UInt64(index), UInt64(injury.segment), UInt64(injury.records.count),
             saying: "n\(index)'s disk damages segment \(injury.segment), \(injury.kind) \(injury.ranges): "
                 + "\(injury.records.map { Simulation.text($0.record) })")
-        let held: [WaitingMessage] = waitingMessages.filter { node.disk.holdsWhole($0.message) }
+        let held: [WaitingMessage] = durability.waitingMessages.filter { node.disk.holdsWhole($0.message) }
         // A cancelled eviction leaves a second copy, of which the running node knows nothing.
         let used: [DiskIndex.Message] = injury.records.compactMap { stored in
             guard case .message(let head) = stored.record.contents?.record,
@@ -81,9 +73,9 @@ extension Simulation {
             return violate(.log, "n\(index) cannot scan its damaged log: \(error)")
         }
         record.injuries += 1
-        noteHits(on: held.filter { !node.disk.holdsWhole($0.message) || used.contains($0.message) }, of: index)
-        noteDebts(after: injury, had: facts, on: index)
-        checkKept("n\(index)'s disk has damaged segment \(injury.segment)")
+        damage.noteHits(on: held.filter { !node.disk.holdsWhole($0.message) || used.contains($0.message) }, of: index)
+        damage.noteDebts(after: injury, had: facts, on: index)
+        durability.checkKept("n\(index)'s disk has damaged segment \(injury.segment)")
         if damageRandom.below(3) == 0 { crash(index) } else { beginPass(on: index) }
     }
 }

@@ -25,16 +25,15 @@ extension Simulation {
     private mutating func check(on index: Int, millisecondsMax: Int, isAsked: Bool) {
         let node = nodes[index]
         let segments: [UInt32] = isAsked && mutant == .checkWithoutReading ? [] : node.disk.log.unnoticedSegments
-        eventQueue.add(
-            .checked(node: index, incarnation: node.incarnation, segments: segments, isAsked: isAsked),
+        agenda.add(
+            .checked(segments: segments, isAsked: isAsked), on: node,
             at: now + .milliseconds(UInt64(damageRandom.below(millisecondsMax + 1))))
     }
 
-    mutating func checked(_ index: Int, incarnation: Int, segments: [UInt32], isAsked: Bool) {
-        guard nodes[index].isUp, nodes[index].incarnation == incarnation else { return }
+    mutating func checked(_ index: Int, segments: [UInt32], isAsked: Bool) {
         reportDamage(examine(segments, on: index), on: index)
         guard isAsked else { return }
-        trace.note(now, .checked, UInt64(index), saying: "n\(index) has checked its log")
+        journal.note(.checked, UInt64(index), saying: "n\(index) has checked its log")
         shard(index) { machine, now, actions in machine.logChecked(now: now, into: &actions) }
     }
 
@@ -44,11 +43,7 @@ extension Simulation {
         var found: [LogCorruption] = []
         for segment in segments where log.unnoticedSegments.contains(segment) {
             if log.seal(segment) { sync(log.end, on: index) }
-            do throws(LogError) {
-                found += try log.examine(segment)
-            } catch {
-                violate(.log, "n\(index) cannot scan its damaged log: \(error)")
-            }
+            found += journal.require(try log.examine(segment), .log, "n\(index) cannot scan its damaged log") ?? []
         }
         return found
     }
@@ -60,10 +55,7 @@ extension Simulation {
         let node = nodes[index]
         node.disk.damage = DamageIndex()
         if node.foreignDirectory != .olderState { node.disk.damagedSlots = [] }
-        if corruptions.contains(where: \.hasLostHeads) {
-            repairs.headsLost(on: index)
-            losses.headsLost()
-        }
+        if corruptions.contains(where: \.hasLostHeads) { damage.headsLost(on: index) }
         reportDamage(corruptions + examine(node.disk.log.takeFailedReads(), on: index), on: index)
         for other in nodes where other.index != index && corruptions.contains(where: \.hasLostHeads) {
             losses.blindedTogether(in: node.disk.damagedSlots.intersection(other.disk.damagedSlots))
@@ -75,15 +67,15 @@ extension Simulation {
         guard !corruptions.isEmpty else { return }
         let node = nodes[index]
         node.disk.index.forget(corruptions)
-        if mutant == .quarantineIgnored { return checkKept("n\(index) serves without what was damaged") }
+        if mutant == .quarantineIgnored { return durability.checkKept("n\(index) serves without what was damaged") }
         let all: [Slot] = (0..<(node.control.record?.slots.count ?? 0)).map { Slot($0) }
         let (slots, whole) = node.disk.damage.damaged(corruptions, of: all)
-        trace.note(
-            now, .damaged, UInt64(index), UInt64(slots.count), UInt64(corruptions.count),
+        journal.note(
+            .damaged, UInt64(index), UInt64(slots.count), UInt64(corruptions.count),
             saying: "n\(index) finds damage: \(corruptions)")
         node.disk.damagedSlots.formUnion(slots.map(\.slot))
         repaired(whole, on: index)
-        let told: [SlotDamage] = slots.map { tamper(with: $0) }
+        let told: [SlotDamage] = slots.map { saboteur.tamper(with: $0) }
         shard(index) { machine, now, actions in machine.slotsDamaged(told, now: now, into: &actions) }
     }
 
@@ -92,34 +84,31 @@ extension Simulation {
     /// A damaged slot is complete again, or the node does not own it any more.
     mutating func restored(_ slot: Slot, on index: Int) {
         let node = nodes[index]
-        trace.note(now, .restored, UInt64(index), UInt64(slot.index), saying: "n\(index) has restored slot \(slot)")
+        journal.note(.restored, UInt64(index), UInt64(slot.index), saying: "n\(index) has restored slot \(slot)")
         repaired(node.disk.damage.restored(slot), on: index)
         guard node.foreignDirectory == nil, node.disk.damagedSlots.remove(slot) != nil else { return }
-        checkFetched(slot, on: index)
-        if node.disk.damagedSlots.isEmpty { checkKept("n\(index) has restored the lost data of its disk") }
+        damage.checkFetched(slot, on: index)
+        if node.disk.damagedSlots.isEmpty { durability.checkKept("n\(index) has restored the lost data of its disk") }
     }
 
     private mutating func repaired(_ segments: [UInt32], on index: Int) {
         for segment in segments { nodes[index].disk.log.repaired(segment: segment) }
         guard !segments.isEmpty else { return }
-        eventQueue.add(.clean(node: index, incarnation: nodes[index].incarnation), at: now)
+        cleanSoon(on: index)
     }
 
     mutating func rewind(_ index: Int, from old: Restoration?) {
-        ask(.rewind(Rewind(at: rewindTime(on: index)), from: old), at: index)
+        ask(.rewind(Rewind(at: operators.rewindTime(on: index)), from: old), at: index)
     }
 
-    /// Groups take their numbers from the seconds since 2020, and the nodes' clocks begin in 1970.
-    func rewindTime(on index: Int) -> WallTime { wallClock(index) + .days(20_000) }
-
     mutating func rewindWithoutLoss() {
-        guard let index = operatorsNode(in: anyRegion()) else { return }
+        guard let index = operators.operatorsNode(in: agenda.anyRegion()) else { return }
         rewind(index, from: nodes[index].control.record?.restoration)
     }
 
     mutating func lost(_ loss: DataLoss, on index: Int) {
-        trace.note(
-            now, .lost, UInt64(index), UInt64(loss.messages.count), UInt64(loss.unknownSlots.count),
+        journal.note(
+            .lost, UInt64(index), UInt64(loss.messages.count), UInt64(loss.unknownSlots.count),
             saying: "n\(index) reports \(loss)")
         if let wrong = losses.reported(loss) { violate(.lossReports, "n\(index) \(wrong)") }
     }

@@ -22,6 +22,9 @@ extension SimulationOptions {
         keepOnlyChats()
     }
 
+    /// Accounts that nobody uses, so that a run can go on without them.
+    var bystanders: [UserName] { ruins > 0 ? (0..<3).compactMap { UserName("bystander-\($0)") } : [] }
+
     /// Leaves out everything whose state cannot be checked after a loss.
     mutating func keepOnlyChats() {
         // The accounts on lost disks are lost.

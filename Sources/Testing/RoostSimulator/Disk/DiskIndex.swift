@@ -9,7 +9,7 @@ import RoostServerCore
 /// never from a machine.
 ///
 /// An account's latest bundle hides its earlier records, as at a start. They count again when the bundle is deleted.
-struct DiskIndex: Sendable {
+package struct DiskIndex: Sendable {
     /// A message in a mailbox.
     struct Message: Hashable, Sendable {
         let recipient: Address
@@ -56,7 +56,7 @@ struct DiskIndex: Sendable {
     private var bodiesBySegment: [UInt32: Set<LogLocation>] = [:]
 
     /// A record other than a bundle is on stable storage.
-    mutating func add(_ record: ReplicaRecord, at location: LogLocation) {
+    package mutating func add(_ record: ReplicaRecord, at location: LogLocation) {
         switch record {
         case .message(let head):
             bodiesBySegment[location.segment, default: []].insert(location)

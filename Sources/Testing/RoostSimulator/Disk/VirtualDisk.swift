@@ -2,10 +2,10 @@ import RoostCore
 import RoostLog
 
 /// One node's disk: its log, its ring file and its boot counter. It survives restarts of the node.
-struct VirtualDisk {
+package struct VirtualDisk {
     let log: VirtualLog
     /// The records of the log that are on stable storage.
-    var index = DiskIndex()
+    package var index = DiskIndex()
     /// The ring record, synced when it was written.
     var ring: [UInt8]?
     /// The node's last promise or vote for the next ring.
@@ -28,9 +28,7 @@ struct VirtualDisk {
     /// The damage that the current incarnation has found.
     var damage = DamageIndex()
 
-    init(log: VirtualLog) {
-        self.log = log
-    }
+    init(log: VirtualLog) { self.log = log }
 
     /// Whether the disk lacks something, known to its node or not.
     var isHarmed: Bool { !damagedSlots.isEmpty || !log.unnoticedSegments.isEmpty }

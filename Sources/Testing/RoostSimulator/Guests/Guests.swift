@@ -9,8 +9,6 @@ struct Guests {
 
     var links: [(connection: Int, link: HostileClient.Link)] = []
     var arrivals: [(connection: Int, arrival: SimulatedCluster.Arrival)] = []
-    /// Their accounts. The simulation does not know what their devices have stored.
-    var addresses: Set<Address> = []
     /// The token of the one request that is awaited.
     var token = Guests.firstToken
     var registerAnswer: RegisterAnswer?
@@ -18,10 +16,6 @@ struct Guests {
 }
 
 extension Simulation {
-    func link(to node: Int, _ token: GatewayToken) -> HostileClient.Link {
-        HostileClient.Link(node: node, incarnation: nodes[node].incarnation, token: token)
-    }
-
     mutating func sendToGuest(_ frame: ServerFrame, _ link: HostileClient.Link) {
         guard let connection = guests.links.first(where: { $0.link == link })?.connection else { return }
         guests.arrivals.append((connection, .frame(frame)))
@@ -30,6 +24,6 @@ extension Simulation {
     mutating func closeGuest(_ link: HostileClient.Link, _ code: CloseCode) {
         guard let index = guests.links.firstIndex(where: { $0.link == link }) else { return }
         guests.arrivals.append((guests.links.remove(at: index).connection, .closed(code)))
-        eventQueue.add(.clientGone(node: link.node, incarnation: link.incarnation, token: link.token), at: now)
+        agenda.add(.process(node: link.node, incarnation: link.incarnation, .clientGone(link.token)), at: now)
     }
 }

@@ -12,7 +12,7 @@ extension Simulation {
         var limits = options.mailboxLimits
         (limits.groups.messages, limits.groupAuthor.messages) = (16, 8)
         (limits.strangersGroups.messages, limits.groupStrangers.messages) = (8, 12)
-        for node in nodes where node.isUp { node.shard.setMailboxLimits(tamper(with: limits)) }
+        for node in nodes where node.isUp { node.shard.setMailboxLimits(saboteur.tamper(with: limits)) }
         var story = LossStory(cluster: SimulatedCluster(self))
         story.play()
         self = story.cluster.simulation
@@ -39,9 +39,7 @@ struct LossStory {
     private var guests = 0
     private var frames: [Int: [ServerFrame]] = [:]
 
-    init(cluster: SimulatedCluster) {
-        self.cluster = cluster
-    }
+    init(cluster: SimulatedCluster) { self.cluster = cluster }
 
     mutating func play() {
         beginNewIdentity()
@@ -126,11 +124,7 @@ struct LossStory {
         guests += 1
         let secret = [UInt8](repeating: 1, count: AccessToken.secretBytes)
         let token = AccessToken(user: name, device: DeviceID(UInt64(2 * guests + 1)), secret: secret)
-        let account = Account(
-            name: name, password: Simulation.password(salt: 9),
-            devices: [.init(id: token.device, secretHash: token.secretHash, addedAt: 1)],
-            profile: Profile(privacy: privacy))
-        change(Address(name), .account(.create(account)))
+        change(Address(name), .account(.create(AccountLoad.account(of: token, salt: 9, privacy))))
         return Guest(connection: guests, token: token)
     }
 

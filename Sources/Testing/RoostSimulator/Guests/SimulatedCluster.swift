@@ -16,9 +16,7 @@ public struct SimulatedCluster {
 
     private(set) var simulation: Simulation
 
-    init(_ simulation: Simulation) {
-        self.simulation = simulation
-    }
+    init(_ simulation: Simulation) { self.simulation = simulation }
 
     /// Starts the nodes and creates their ring. With `isPrinting`, they print every event.
     public init(seed: UInt64, isPrinting: Bool = false) {
@@ -47,9 +45,7 @@ public struct SimulatedCluster {
     /// Opens a connection to a random node; `false` if none is running.
     public mutating func open(_ connection: Int, token: AccessToken) -> Bool {
         guard let node = anyNode() else { return false }
-        var session: GatewayToken = 0
-        simulation.shard(node) { machine, now, _ in session = machine.clientOpened(bearerToken: token.text, now: now) }
-        simulation.guests.links.append((connection, simulation.link(to: node, session)))
+        simulation.guests.links.append((connection, simulation.open(at: node, bearerToken: token.text)))
         return true
     }
 
@@ -58,10 +54,7 @@ public struct SimulatedCluster {
         guard let link = simulation.guests.links.first(where: { $0.connection == connection })?.link, isAlive(link)
         else { return true }
         guard !simulation.nodes[link.node].isPaused else { return false }
-        let wall = simulation.wallClock(link.node)
-        simulation.shard(link.node) { machine, now, actions in
-            machine.clientSent(frames, session: link.token, now: now, wallTime: wall, into: &actions)
-        }
+        simulation.say(frames, on: link)
         return true
     }
 
@@ -86,7 +79,7 @@ public struct SimulatedCluster {
 
     /// Reads or changes a register. Time passes until the answer is there.
     public mutating func ask(_ request: RegisterRequest) -> RegisterAnswer {
-        simulation.guests.addresses.insert(request.address)
+        simulation.syncCheck.noteGuest(request.address)
         wait { $0.registerRequested(request, token: $1, now: $2, into: &$3) }
         return simulation.guests.registerAnswer.take() ?? .outcomeUnknown
     }
@@ -109,7 +102,9 @@ public struct SimulatedCluster {
     }
 
     private mutating func anyNode() -> Int? {
-        let running = simulation.occupants.filter { simulation.nodes[$0].isRunning && simulation.nodes[$0].hasRing }
+        let running = simulation.nodes.occupants.filter {
+            simulation.nodes[$0].isRunning && simulation.nodes[$0].hasRing
+        }
         return running.randomElement(using: &simulation.random)
     }
 }

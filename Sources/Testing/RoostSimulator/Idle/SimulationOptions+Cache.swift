@@ -17,7 +17,7 @@ extension SimulationOptions {
         absences = people + random.below(people + 1)
     }
 
-    /// Uses a separate generator, like groups.
+    /// Has its own generator, like the other features.
     mutating func drawCache(seed: UInt64) {
         var random = SeededRandom(seed: seed ^ 0xCAC4E)
         upgrade = random.below(5) == 0 ? 1 : 0

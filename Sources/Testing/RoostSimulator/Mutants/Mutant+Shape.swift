@@ -329,3 +329,23 @@ extension SimulationOptions {
         bitRots = 0
     }
 }
+
+extension Mutant {
+    /// Two regions, with only the load and the faults that this mutant needs.
+    func regionOptions() -> SimulationOptions {
+        var options = SimulationOptions()
+        (options.regions, options.nodes, options.slots, options.plainGossip) = (2, 2, 8, 1)
+        (options.safetySeconds, options.livenessSeconds, options.homeMoves) = (10, 60, 3)
+        switch self {
+        case .moveWithoutMessages, .moveWithoutMarks: options.absences = 8
+        case .moveFromOneOwner, .moveToOneOwner:
+            (options.nodes, options.absences, options.refusedAppendsPercent) = (6, 12, 20)
+            (options.homeMoves, options.livenessSeconds) = (8, SimulationOptions().livenessSeconds)
+        case .memberAbroadLeftOut: (options.groups, options.groupMessages) = (1, 4)
+        case .cutNotNoticed: (options.groups, options.groupMessages, options.isolation) = (2, 2, 1)
+        case .foreignRingStays: (options.spares, options.ringChanges, options.homeMoves) = (2, 4, 0)
+        default: break
+        }
+        return options
+    }
+}

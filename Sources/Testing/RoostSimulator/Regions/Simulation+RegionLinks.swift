@@ -36,37 +36,37 @@ extension Simulation {
     private mutating func carryOut(_ action: RegionAction, on index: Int) {
         switch action {
         case .dial(let id, let address):
-            guard let to = SimulatedNode.host(of: address).flatMap({ process(at: $0) }) else { return }
-            eventQueue.add(.knock(end(id, on: index), at: to), at: now + farLatency())
+            guard let to = SimulatedNode.host(of: address).flatMap({ nodes.process(at: $0) }) else { return }
+            agenda.add(.knock(end(id, on: index), at: to), at: now + farLatency())
         case .write(let id, let frame):
             var writer = ByteWriter()
             frame.write(to: &writer)
-            checkFrameLimit(writer.count, from: index)
+            wire.checkFrameLimit(writer.count, from: index)
             signal(.frame(writer.bytes), from: end(id, on: index))
         case .close(let id):
             signal(.closed, from: end(id, on: index))
             if let place = far.place(of: end(id, on: index)) { far.pipes[index]?.remove(at: place) }
         case .relay(let peer, let message):
-            if let to = places[peer] { send(.relayed(message), from: index, to: to) }
+            if let to = nodes.places[peer] { send(.relayed(message), from: index, to: to) }
         case .deliver(let message, let origin):
-            guard let from = places[origin] else { return violate(.wire, "n\(index) hears of an unknown node") }
-            trace.note(now, .abroad, UInt64(from), UInt64(index), saying: "n\(from) ⇒ n\(index) \(message)")
+            guard let from = nodes.places[origin] else { return violate(.wire, "n\(index) hears of an unknown node") }
+            journal.note(.abroad, UInt64(from), UInt64(index), saying: "n\(from) ⇒ n\(index) \(message)")
             shard(index) { simulation, actions in simulation.hear(message, from: from, on: index, into: &actions) }
         case .tell(let event):
-            let news: String = trace.isPrinting ? text(of: event) : ""
-            trace.note(now, .regionNews, UInt64(index), saying: "n\(index) learns that \(news)")
+            let news: String = journal.isPrinting ? text(of: event) : ""
+            journal.note(.regionNews, UInt64(index), saying: "n\(index) learns that \(news)")
             nodes[index].outbox.note(event)
-            guard !isWithheld(event) else { return }
+            guard !saboteur.isWithheld(event) else { return }
             shard(index) { machine, now, actions in event.apply(to: &machine, now: now, into: &actions) }
         }
     }
 
     private func text(of event: RegionEvent) -> String {
         switch event {
-        case .ring(let ring): "region \(region(ring.clusterID) ?? -1) has epoch \(ring.epoch)"
-        case .reachable(let node, _, _): "n\(places[node] ?? -1) is reachable"
-        case .unreachable(let node): "n\(places[node] ?? -1) is unreachable"
-        case .restarted(let node): "n\(places[node] ?? -1) has restarted"
+        case .ring(let ring): "region \(nodes.region(ring.clusterID) ?? -1) has epoch \(ring.epoch)"
+        case .reachable(let node, _, _): "n\(nodes.places[node] ?? -1) is reachable"
+        case .unreachable(let node): "n\(nodes.places[node] ?? -1) is unreachable"
+        case .restarted(let node): "n\(nodes.places[node] ?? -1) has restarted"
         }
     }
 
@@ -77,17 +77,17 @@ extension Simulation {
     }
 
     private mutating func farLatency() -> TimeSpan {
-        TimeSpan(nanoseconds: latency().nanoseconds + UInt64(options.regionDelayMilliseconds) * 1_000_000)
+        TimeSpan(nanoseconds: agenda.latency().nanoseconds + UInt64(options.regionDelayMilliseconds) * 1_000_000)
     }
 
     private func isBlocked(from: Int, to: Int) -> Bool {
-        far.isCut(Route(region(of: from), region(of: to))) || network.isBlocked(Route(from, to))
+        far.isCut(Route(nodes.region(of: from), nodes.region(of: to))) || network.isBlocked(Route(from, to))
     }
 
     /// The first packet of a connection arrives.
     mutating func knock(_ caller: FarNetwork.End, at index: Int) {
         guard !isBlocked(from: caller.node, to: index) else { return }
-        guard nodes[index].isUp else { return eventQueue.add(.signal(caller, .closed), at: now + farLatency()) }
+        guard nodes[index].isUp else { return agenda.add(.signal(caller, .closed), at: now + farLatency()) }
         let door: FarNetwork.End = end(nodes[index].regionLinks.accepted(), on: index)
         far.pipes[caller.node, default: []].append(FarNetwork.Pipe(from: caller, to: door))
         far.pipes[index, default: []].append(FarNetwork.Pipe(from: door, to: caller))
@@ -102,7 +102,7 @@ extension Simulation {
         }
         let arrival: Instant = max(now + farLatency(), far.pipes[end.node]?[place].lastArrival ?? .zero)
         far.pipes[end.node]?[place].lastArrival = arrival
-        eventQueue.add(.signal(to, signal), at: arrival)
+        agenda.add(.signal(to, signal), at: arrival)
     }
 
     mutating func signalArrived(_ signal: FarNetwork.Signal, at end: FarNetwork.End) {

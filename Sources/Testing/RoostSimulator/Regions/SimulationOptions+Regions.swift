@@ -21,6 +21,12 @@ extension SimulationOptions {
         (bitRots, ruins) = (bitRots + ruins, 0)
     }
 
+    /// The slot of a name in this run's ring.
+    func slot(of name: String) -> Slot { (SlotCount(slots) ?? .standard).slot(of: name) }
+
+    /// The machines of all regions.
+    var machines: Int { nodes + spares }
+
     /// Whether the run has several clusters.
     var hasRegions: Bool { regions > 1 }
 

@@ -21,14 +21,14 @@ extension ScenarioRun {
         case .informedOfExpiry(let author, let reader):
             guard let outbox = outbox(author, to: reader), outbox.produced > 0 else { return false }
             return (1...outbox.produced).allSatisfy { number in
-                simulation.lifetimeSeconds(from: author.place, to: outbox.to, number: number) == 0
+                simulation.options.lifetime(from: author.place, to: outbox.to, number: number) == 0
                     || outbox.expired.contains(number)
             }
         case .linked(let owner):
             return simulation.people[owner.place].linking == nil
         case .knows(let owner, let other):
-            let pair = RelationLoad.Pair(owner: simulation.first(of: owner.place), other: other.place)
-            return simulation.relations.standings[pair]?.isContact ?? false
+            let pair = RelationLoad.Pair(owner: simulation.people.first(of: owner.place), other: other.place)
+            return simulation.visibility.standings[pair]?.isContact ?? false
         case .out(let device):
             return isOut(device)
         case .kept(let count):
@@ -36,14 +36,9 @@ extension ScenarioRun {
         case .keptAtMost(let count):
             return simulation.nodes.allSatisfy { !$0.isUp || $0.shard.counts.pendingMessages <= count }
         case .nothingKept:
-            return simulation.nodes.allSatisfy { node in
-                guard node.isUp else {
-                    return node.incarnation == 0 || node.isRemoved || node.isLost || node.foreignDirectory == .clone
-                }
-                return node.shard.counts.pendingMessages == node.shard.counts.strayMessages
-            }
+            return simulation.nodes.allSatisfy(\.keepsNothing)
         case .made(let group):
-            return simulation.groupLoad.groups[group.place].isMade
+            return simulation.groupLoad.made.contains(group.place)
         case .changed(let change):
             if case .value = simulation.groupLoad.changes[change.place].answer { return true }
             return false
@@ -57,14 +52,14 @@ extension ScenarioRun {
         case .informedOf(let change, let reader):
             return isNotified(reader, of: change)
         case .shutOut(let author, let group):
-            return simulation.people[author.place].groupOutbox.contains { $0.group == group.place && $0.refusals > 0 }
+            return simulation.people[author.place].groupOutbox.contains { $0.to == group.place && $0.refusals > 0 }
         case .oneOf(let one, let other):
             return holds(one) != holds(other)
         }
     }
 
     private func outbox(_ author: Role, to reader: Role) -> Person.Outbox? {
-        let first = simulation.first(of: reader.place)
+        let first = simulation.people.first(of: reader.place)
         return simulation.people[author.place].outbox.first { $0.to == first }
     }
 
@@ -77,7 +72,7 @@ extension ScenarioRun {
 
     /// The number of messages from one member that another has got in a group.
     private func received(_ reader: Role, from author: Role, in group: GroupRole) -> Int {
-        let group = simulation.groupLoad.groups[group.place]
+        let group = simulation.groupOrder.groups[group.place]
         return group.received[reader.place]?.count { place in
             if case .message(let message) = group.order[place] { return message.author == author.place }
             return false
@@ -85,9 +80,11 @@ extension ScenarioRun {
     }
 
     private func isNotified(_ reader: Role, of change: AskedChange) -> Bool {
-        let group = simulation.groupLoad.groups[simulation.groupLoad.changes[change.place].group]
+        let group = simulation.groupOrder.groups[simulation.groupLoad.changes[change.place].group]
         return group.received[reader.place]?.contains { place in
-            if case .event(let version, _, _, _) = group.order[place] { return group.changes[version] == change.place }
+            if case .event(let version, _, _, _) = group.order[place] {
+                return group.changes[version]?.place == change.place
+            }
             return false
         } ?? false
     }

@@ -7,12 +7,12 @@ extension ScenarioRun {
     /// A person has only one other device at a time here, because the expected messages of two would not be tracked
     /// separately.
     mutating func link(_ owner: Role) -> Role {
-        precondition(simulation.devices(of: owner.place) == [owner.place], "\(name(owner)) has another device already")
+        precondition(
+            simulation.people.devices(of: owner.place) == [owner.place], "\(name(owner)) has another device already")
         log("\(name(owner)) links a device")
-        let secret = (0..<AccessToken.secretBytes).map { _ in UInt8(truncatingIfNeeded: random.next()) }
         simulation.people[owner.place].linking = AccessToken(
-            user: simulation.people[owner.place].token.user, device: DeviceID(random.next() | 1), secret: secret)
-        simulation.eventQueue.add(.link(person: owner.place), at: simulation.now)
+            user: simulation.people[owner.place].token.user, random: &random)
+        simulation.agenda.add(.link(person: owner.place), at: simulation.now)
         wait(until: .linked(owner))
         return Role(place: simulation.people[owner.place].others.last ?? owner.place)
     }
@@ -22,6 +22,6 @@ extension ScenarioRun {
         precondition(simulation.people[device.place].first != nil, "the only device of a person cannot be removed")
         log("\(name(device)) will be removed")
         simulation.people[device.place].revocation = .asked
-        simulation.eventQueue.add(.revoke(person: device.place), at: simulation.now)
+        simulation.agenda.add(.revoke(person: device.place), at: simulation.now)
     }
 }

@@ -10,13 +10,11 @@ extension ScenarioRun {
     }
 
     /// `kill -9` of one of the owners of a mailbox.
-    mutating func killOwner(of role: Role) {
-        killOwner(of: simulation.people[role.place].name)
-    }
+    mutating func killOwner(of role: Role) { killOwner(of: simulation.people[role.place].name) }
 
     /// `kill -9` of one of the owners of a group.
     mutating func killOwner(of group: GroupRole) {
-        killOwner(of: simulation.groupLoad.groups[group.place].address.text)
+        killOwner(of: simulation.groupOrder.groups[group.place].address.text)
     }
 
     /// Cuts one of the owners of a mailbox off from all other nodes for a while.
@@ -25,7 +23,7 @@ extension ScenarioRun {
         log("n\(index) is cut off for \(seconds) s")
         for other in simulation.nodes.indices where other != index && simulation.nodes[other].isUp {
             simulation.cut(from: index, to: other, both: true)
-            simulation.eventQueue.add(
+            simulation.agenda.add(
                 .fault(.heal(from: index, to: other, both: true)), at: simulation.now + .seconds(UInt64(seconds)))
         }
     }
@@ -38,9 +36,11 @@ extension ScenarioRun {
 
     /// A running owner, if there is one.
     private mutating func owner(of name: String) -> Int? {
-        guard let ring = simulation.epochs[0].ring else { return nil }
-        let running = ring.owners(of: simulation.slot(of: name)).current.compactMap { simulation.places[$0] }
-            .filter { simulation.nodes[$0].isRunning }
+        guard let ring = simulation.nodes.epochs[0].ring else { return nil }
+        let running = ring.owners(of: simulation.options.slot(of: name)).current.compactMap {
+            simulation.nodes.places[$0]
+        }
+        .filter { simulation.nodes[$0].isRunning }
         return running.isEmpty ? nil : running[random.below(running.count)]
     }
 }

@@ -6,11 +6,10 @@ extension ScenarioRun {
     /// The first of these people creates a group of all of them. Returns when some node has confirmed it.
     mutating func group(of members: [Role]) -> GroupRole {
         log("\(members.map { name($0) }.joined(separator: ", ")) create a group")
-        let place = simulation.groupLoad.groups.count
-        simulation.groupLoad.groups.append(
-            .init(address: Address(group: GroupID(random.next() | 1)), founders: members.map(\.place)))
+        let place = simulation.groupOrder.groups.count
+        simulation.groupOrder.add(Address(group: GroupID(random.next() | 1)), founders: members.map(\.place))
         for person in simulation.people.indices where simulation.people[person].first == nil {
-            simulation.people[person].groupOutbox.append(GroupOutbox(group: place))
+            simulation.people[person].groupOutbox.append(.init(to: place))
         }
         let users = members.map { simulation.people[$0.place].user }
         switch Group.create(
@@ -50,20 +49,8 @@ extension ScenarioRun {
 
     @discardableResult
     private mutating func ask(_ change: GroupChange, id: UInt64, of group: GroupRole) -> AskedChange {
-        let asked = AskedChange(place: simulation.planGroupChange(change, id: id, of: group.place))
-        simulation.eventQueue.add(.insist(groupChange: asked.place), at: simulation.now)
+        let asked = AskedChange(place: simulation.groupLoad.plan(change, id: id, of: group.place))
+        simulation.agenda.add(.insist(groupChange: asked.place), at: simulation.now)
         return asked
-    }
-}
-
-extension Simulation {
-    private static let insistPause = TimeSpan.seconds(2)
-
-    /// Requests a change of a group at random nodes until its outcome is known.
-    mutating func insist(on change: Int) {
-        guard !groupLoad.changes[change].isAnswered else { return }
-        eventQueue.add(.insist(groupChange: change), at: now + Simulation.insistPause)
-        guard !groupLoad.open.contains(change) else { return }
-        beginGroupChange(change, at: random.below(occupants.count))
     }
 }

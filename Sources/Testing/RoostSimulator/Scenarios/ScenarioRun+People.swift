@@ -16,7 +16,7 @@ extension ScenarioRun {
 
     /// The name of a device's owner in the text of a violation.
     func name(_ role: Role) -> String {
-        let first = simulation.first(of: role.place)
+        let first = simulation.people.first(of: role.place)
         return first == role.place ? scenario.cast[first] : "\(scenario.cast[first])'s device \(role.place)"
     }
 
@@ -25,14 +25,14 @@ extension ScenarioRun {
         log("\(name(role)) comes")
         simulation.people[role.place].isResting = false
         simulation.people[role.place].wantedHost = number.map { ($0 - 1) % simulation.options.nodes }
-        simulation.eventQueue.add(.connect(person: role.place), at: simulation.now)
+        simulation.agenda.add(.connect(person: role.place), at: simulation.now)
     }
 
     /// Adds one person to the contacts of another.
     mutating func know(_ other: Role, by owner: Role) {
         log("\(name(owner)) adds \(name(other)) as a contact")
-        simulation.relationChange(
-            .list(.contacts, isOn: true), .init(owner: simulation.first(of: owner.place), other: other.place))
+        let pair = RelationLoad.Pair(owner: simulation.people.first(of: owner.place), other: other.place)
+        simulation.submit(simulation.relations.add(.list(.contacts, isOn: true), pair))
     }
 
     /// Disconnects a person, who stays away.
@@ -51,7 +51,7 @@ extension ScenarioRun {
     /// A person begins to write this many messages to another, one after the other, connected or not.
     mutating func send(_ count: Int, from author: Role, to reader: Role) {
         log("\(name(author)) writes \(count) to \(name(reader))")
-        let first = simulation.first(of: reader.place)
+        let first = simulation.people.first(of: reader.place)
         if !simulation.people[author.place].outbox.contains(where: { $0.to == first }) {
             simulation.people[author.place].outbox.append(.init(to: first))
         }
@@ -70,26 +70,7 @@ extension ScenarioRun {
         var moment = simulation.now
         for _ in 0..<count {
             moment = moment + .milliseconds(UInt64(random.below(ScenarioRun.thinkMillisecondsMax)))
-            simulation.eventQueue.add(.write(person: author.place, to: recipient), at: moment)
-        }
-    }
-}
-
-extension Simulation {
-    /// A person in a scenario has written a message.
-    mutating func write(_ index: Int, to recipient: Recipient) {
-        guard people[index].revocation == .none else { return }
-        switch recipient {
-        case .person(let reader):
-            guard let stream = people[index].outbox.firstIndex(where: { $0.to == reader }) else { return }
-            people[index].left -= 1
-            people[index].outbox[stream].produced = people[index].outbox[stream].produced.next
-            pump(index)
-        case .group(let group):
-            guard let place = people[index].groupOutbox.firstIndex(where: { $0.group == group }) else { return }
-            people[index].groupLeft -= 1
-            people[index].groupOutbox[place].produced = people[index].groupOutbox[place].produced.next
-            pumpGroups(index)
+            simulation.agenda.add(.write(person: author.place, to: recipient), at: moment)
         }
     }
 }

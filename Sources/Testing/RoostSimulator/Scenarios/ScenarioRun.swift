@@ -39,7 +39,7 @@ public struct ScenarioRun {
         simulation.begin()
         if simulation.violations.isEmpty {
             for place in simulation.people.indices { simulation.people[place].isResting = true }
-            simulation.planPresence()
+            simulation.typists.plan()
             simulation.planFaults()
             healing = simulation.now + .seconds(UInt64(simulation.options.safetySeconds))
             scenario.flow(&self)
@@ -76,9 +76,7 @@ public struct ScenarioRun {
     }
 
     /// People do something else for a while.
-    mutating func wait(seconds: Int) {
-        pass(until: simulation.now + .seconds(UInt64(seconds)))
-    }
+    mutating func wait(seconds: Int) { pass(until: simulation.now + .seconds(UInt64(seconds))) }
 
     /// Waits until a condition is true. During faults that may take any time; after them it must become true.
     mutating func wait(until condition: Condition) {
@@ -99,12 +97,8 @@ public struct ScenarioRun {
         fail("this is not true: \(text(condition))")
     }
 
-    private mutating func fail(_ text: String) {
-        simulation.violate(.scenario, "\(scenario.name): \(text)")
-    }
+    private mutating func fail(_ text: String) { simulation.violate(.scenario, "\(scenario.name): \(text)") }
 
     /// Adds a line to the trace.
-    mutating func log(_ text: String) {
-        simulation.trace.note(simulation.now, .story, saying: "— \(text)")
-    }
+    mutating func log(_ text: String) { simulation.journal.note(.story, saying: "— \(text)") }
 }

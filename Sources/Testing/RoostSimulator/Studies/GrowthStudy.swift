@@ -52,7 +52,7 @@ public struct GrowthStudy {
         for incident in Incident.allCases {
             simulation.stepCost = StepCost()
             for name in names.prefix(GrowthStudy.activeAccounts) {
-                simulation.beginAccountOperation(simulation.accounts.plan(Address(name), .read), at: 0)
+                simulation.submit(simulation.accounts.ask(simulation.accounts.plan(Address(name), .read), at: 0))
             }
             begin(incident)
             settle()
@@ -73,8 +73,8 @@ public struct GrowthStudy {
             for segment in node.disk.log.segments {
                 node.disk.log.release(segment: segment.name.number, bytes: UInt32(segment.accountedBytes))
             }
-            simulation.clean(on: 1, incarnation: node.incarnation)
-        case .join: simulation.ask(.add(simulation.member(simulation.nodes[3])), at: 0)
+            simulation.handle(.process(node: 1, incarnation: node.incarnation, .clean))
+        case .join: simulation.ask(.add(simulation.nodes[3].member), at: 0)
         case .leave: simulation.ask(.remove(node.id), at: 0)
         }
     }
@@ -84,7 +84,7 @@ public struct GrowthStudy {
         for _ in 0..<30 {
             simulation.step(until: simulation.now + .seconds(5))
             let counts: [ShardMachine.Counts] = simulation.nodes.filter(\.isUp).map { $0.shard.counts }
-            if simulation.unfinishedRing == nil, simulation.unequalCopies == nil,
+            if simulation.copies.unfinishedRing == nil, simulation.copies.unequalCopies == nil,
                 counts.map(\.accounts).reduce(0, +) == 3 * names.count,
                 counts.map(\.pendingMessages).reduce(0, +) == 3 * names.count
             {
@@ -103,7 +103,7 @@ public struct GrowthStudy {
 
     private func logRecords(of name: UserName) -> [LogRecord] {
         let user = Address(name)
-        let slot: Slot = simulation.slot(of: user.text)
+        let slot: Slot = simulation.options.slot(of: user.text)
         let device = Account.Device(id: 1, secretHash: [UInt8](repeating: 1, count: 32), addedAt: 1)
         var state = RegisterState(value: Account(name: name, password: .none, devices: [device]).encode())
         state.accepted = Ballot(round: 1, proposer: simulation.nodes[0].id)
@@ -114,7 +114,7 @@ public struct GrowthStudy {
         let records: [(record: ReplicaRecord, body: [UInt8])] = [
             (.register(key: user, state), []), (.message(head), GrowthStudy.body),
         ]
-        if simulation.isUpgraded, let bundle = AccountBundle.record(of: user, slot: slot, from: records) {
+        if simulation.nodes.isUpgraded, let bundle = AccountBundle.record(of: user, slot: slot, from: records) {
             return [bundle]
         }
         return records.map { $0.record.logRecord(slot: slot, body: $0.body) }
