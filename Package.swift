@@ -389,7 +389,12 @@ let package = Package(
             "Testing/RoostFuzzingTests",
             ["RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing"], exclude: ["Corpus"]),
         tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
-        tests("Testing/RoostSimulatorTests", ["RoostSimulator", "RoostTestSize"], exclude: ["Seeds"]),
+        tests(
+            "Testing/RoostSimulatorTests",
+            [
+                "RoostCore", "RoostFrames", "RoostServerCore", "RoostRing", "RoostConsensus", "RoostMessages",
+                "RoostSimulator", "RoostTestSize",
+            ], exclude: ["Seeds"]),
         tests(
             "ClusterTests",
             [
