@@ -1,4 +1,3 @@
-import RoostAPI
 import RoostCore
 import RoostTransport
 
@@ -11,6 +10,7 @@ public struct AccessSettings: Equatable, Sendable {
     /// Connections per client address; 0 for half of the node's limit.
     public var connectionsPerAddress = 0
     var proxies: [String] = []
+    /// The origins whose web pages may use the resources.
     var origins: [String] = []
     var hidesWeb = false
 
@@ -20,8 +20,6 @@ public struct AccessSettings: Equatable, Sendable {
 
     /// The proxies whose `X-Forwarded-For` is trusted.
     public var trustedProxies: TrustedProxies { TrustedProxies(proxies.compactMap { AddressRange($0) }) }
-    /// The origins whose web pages may use the resources.
-    public var allowedOrigins: AllowedOrigins { AllowedOrigins(origins) }
     /// Whether the client port also serves the browser client.
     public var servesWeb: Bool { !hidesWeb }
 

@@ -1,5 +1,4 @@
 import Foundation
-import Logging
 import RoostS3
 import RoostStorage
 
@@ -52,12 +51,6 @@ public struct BucketSettings: Equatable, Sendable {
                 "http:// or https://, a host, and a port if necessary")
         }
         return bucket
-    }
-
-    /// Connects to the bucket; `nil` for none.
-    func open(logger: Logger) throws -> MediaBucket? {
-        guard let bucket = try bucket() else { return nil }
-        return MediaBucket(bucket, credentials: try keys(), logger: logger)
     }
 
     /// Reads the keys. The result returns the current ones.

@@ -49,7 +49,10 @@ public struct NodeSettings: Equatable, Sendable {
     /// The minimum level of log lines.
     public var logLevel = "info"
     /// The scrypt cost of a password hash, as a power of two.
-    public var passwordCost = Int(ScryptParameters.standard.costLog2)
+    public var passwordCost = 15
+    /// The costs that operators can choose. The lowest is for tests, which create many accounts; the highest takes
+    /// 64 MiB.
+    static let passwordCosts = 4...16
     /// Limits for expensive requests of clients.
     public var rates = RateSettings.defaults
     /// Limits for conversations.

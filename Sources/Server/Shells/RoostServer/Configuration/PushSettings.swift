@@ -1,7 +1,5 @@
 import RoostCore
 import RoostPush
-import RoostPushSender
-import RoostStorage
 
 /// Push notifications and the webhook. Their secrets are in files, never among the settings.
 struct PushSettings: Equatable, Sendable {
@@ -38,24 +36,8 @@ struct PushSettings: Equatable, Sendable {
         }
     }
 
-    /// Reads the files with the secrets.
-    func open() throws -> PushSender.Configuration {
-        let (webhook, apns, fcm) = try endpoints()
-        var configuration = PushSender.Configuration()
-        configuration.policy = policy(privateNetworks)
-        configuration.contact = contact.isEmpty ? nil : contact
-        configuration.webhook = try webhook.map { url in
-            try read(webhookSecrets) { try Webhook(endpoint: url, secrets: $0, policy: policy(webhookNetworks)) }
-        }
-        configuration.apns = try apns.map { url in
-            try read(apnsKey) { try APNs(endpoint: url, key: $0, keyID: apnsKeyID, team: apnsTeam, topic: apnsTopic) }
-        }
-        configuration.fcm = try fcm.map { url in try read(fcmCredentials) { try FCM(endpoint: url, credentials: $0) } }
-        return configuration
-    }
-
     /// The URLs of the services that have a secret.
-    private func endpoints() throws(SettingsError) -> (webhook: Endpoint?, apns: Endpoint?, fcm: Endpoint?) {
+    func endpoints() throws(SettingsError) -> (webhook: Endpoint?, apns: Endpoint?, fcm: Endpoint?) {
         func endpoint(_ key: String, _ text: String, secret: String) throws(SettingsError) -> Endpoint? {
             guard !secret.isEmpty else { return nil }
             // A URL may contain a secret, so the error does not repeat it.
@@ -66,18 +48,5 @@ struct PushSettings: Equatable, Sendable {
             try endpoint("webhook-url", webhookURL, secret: webhookSecrets),
             try endpoint("apns-url", apnsURL, secret: apnsKey), try endpoint("fcm-url", fcmURL, secret: fcmCredentials)
         )
-    }
-
-    private func policy(_ networks: [String]) -> AddressPolicy {
-        AddressPolicy(privateNetworks: networks.compactMap { AddressRange($0) })
-    }
-
-    private func read<Service>(_ path: String, _ parse: (String) throws -> Service) throws -> Service {
-        let file = KeyFile(path)
-        do {
-            return try parse(try file.text(isSecret: true))
-        } catch let failure as PushFailure {
-            throw file.failure(failure.description)
-        }
     }
 }

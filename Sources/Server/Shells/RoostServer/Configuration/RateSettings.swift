@@ -1,4 +1,3 @@
-import RoostAPI
 import RoostCore
 
 /// Rate limits for expensive requests; 0 means no limit. Each limit allows bursts of a multiple of its rate.
@@ -42,23 +41,4 @@ public struct RateSettings: Equatable, Sendable {
     var device: Rate? { .perSecond(UInt64(sendsPerSecond), burstSeconds: 2) }
     /// The limit for messages of one account.
     var account: Rate? { .perSecond(UInt64(accountSendsPerSecond), burstSeconds: 2) }
-
-    /// The limits for requests to the HTTP resources.
-    var requests: RequestRates {
-        var rates = RequestRates()
-        rates.lookups = RateSettings.perMinute(lookupsPerMinute, burstMinutes: 50)
-        rates.logins = RateSettings.perMinute(loginsPerMinute, burstMinutes: 2)
-        rates.accounts = RateSettings.perMinute(accountsPerMinute, burstMinutes: 20)
-        rates.groups = RateSettings.perMinute(groupsPerMinute, burstMinutes: 10)
-        rates.mailboxes = RequestRates.standard.mailboxes
-        rates.changes = RequestRates.standard.changes
-        rates.chains = RequestRates.standard.chains
-        return rates
-    }
-
-    private static func perMinute(_ count: Int, burstMinutes: UInt64) -> Rate? {
-        guard count > 0 else { return nil }
-        return Rate(
-            burst: UInt64(count) * burstMinutes, interval: TimeSpan(nanoseconds: 60_000_000_000 / UInt64(count)))
-    }
 }

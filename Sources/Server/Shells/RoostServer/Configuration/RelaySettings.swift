@@ -1,7 +1,3 @@
-import Crypto
-import Foundation
-import RoostAPI
-import RoostCore
 import RoostStorage
 
 /// The TURN server that relays calls.
@@ -23,19 +19,5 @@ public struct RelaySettings: Equatable, Sendable {
             !text.hasPrefix("static-auth-secret")
         else { throw file.failure("it must hold only the secret: 16 to 200 ASCII characters without spaces") }
         return text
-    }
-
-    /// Logins for coturn's `use-auth-secret`. Its quota and its log get a pseudonym in place of the user's name.
-    func open() throws -> CallResources.Logins {
-        guard !urls.isEmpty else { return { _, _ in nil } }
-        let secret = Data(try secret().utf8)
-        @Sendable func sign(_ text: String) -> Data {
-            Data(HMAC<Insecure.SHA1>.authenticationCode(for: Data(text.utf8), using: SymmetricKey(data: secret)))
-        }
-        return { [urls] user, end in
-            let pseudonym: String = sign("user \(user.text)").prefix(8).map { String(format: "%02x", $0) }.joined()
-            let name = "\(end):u\(pseudonym)"
-            return RelayLogin(urls: urls, username: name, credential: sign(name).base64EncodedString())
-        }
     }
 }

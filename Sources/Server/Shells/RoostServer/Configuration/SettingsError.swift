@@ -15,11 +15,14 @@ public enum SettingsError: Error, Equatable, Sendable, CustomStringConvertible {
     /// Any other mistakes, one on each line.
     case mistaken(String)
 
+    /// Tells a supervisor not to start the node again: an operator must act first.
+    public static let refusalExitCode: Int32 = 3
+
     /// The exit code of a node. A supervisor starts it again only after 1: a port or a name server may come back.
     public var exitCode: Int32 {
         switch self {
         case .invalid, .unreadableFile, .incomplete, .mistaken: 64
-        case .noKeys: NodeRefusal.exitCode
+        case .noKeys: Self.refusalExitCode
         case .cannotListen, .unreachable: 1
         }
     }

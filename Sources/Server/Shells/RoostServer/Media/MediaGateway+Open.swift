@@ -20,7 +20,9 @@ extension MediaGateway {
         options.directory = directory
         options.limits = settings.limits
         options.freePercentMin = settings.freePercentMin
-        let bucket = try settings.bucket.open(logger: logger)
+        let bucket = try settings.bucket.bucket().map {
+            MediaBucket($0, credentials: try settings.bucket.keys(), logger: logger)
+        }
         options.filesMove = bucket != nil
         // Clients leave an eighth of the descriptors free, mostly for the log and for other nodes.
         options.openFilesMax = OpenFileLimit.raise() / 16

@@ -5,7 +5,7 @@ import RoostRing
 /// Why a node must not serve with its data directory. It refuses to start, or stops with ``exitCode``.
 public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {
     /// Tells a supervisor not to start the node again: an operator must act first.
-    public static let exitCode: Int32 = 3
+    public static let exitCode: Int32 = SettingsError.refusalExitCode
 
     /// The cluster has a version that this program does not support.
     case unsupportedVersion(ClusterVersion, offer: VersionOffer)

@@ -52,7 +52,7 @@ struct NodeRoutes {
         ]
         clients = ResourceRouter.make(
             admission: admission, mailboxes: mailboxes, media: files, push: push, departures: departures,
-            signOn: signOn, allowedOrigins: settings.access.allowedOrigins,
+            signOn: signOn, allowedOrigins: AllowedOrigins(settings.access.origins),
             others: others + (settings.access.servesWeb ? WebFileResource.all : []))
 
         let drain = ClientDrain(node: settings.name, shards: control.shards, health: health, logger: logger)

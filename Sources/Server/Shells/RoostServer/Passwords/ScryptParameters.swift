@@ -10,11 +10,8 @@ package struct ScryptParameters: Equatable, Sendable {
 
     /// The parameters for new passwords: one of the equivalent choices of the OWASP password storage cheat sheet, 32
     /// MiB each.
-    static let standard = ScryptParameters(costLog2: 15, blockSize: 8, parallelism: 3)
-
-    /// The values of ``costLog2`` that operators can choose. The lowest is for tests, which create many accounts; the
-    /// highest takes 64 MiB.
-    static let costs = 4...16
+    static let standard = ScryptParameters(
+        costLog2: UInt8(NodeSettings.defaults.passwordCost), blockSize: 8, parallelism: 3)
 
     static let saltBytes = 16
     static let hashBytes = 32

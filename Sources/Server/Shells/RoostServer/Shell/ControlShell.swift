@@ -90,8 +90,15 @@ final class ControlShell: @unchecked Sendable {
         self.counters = counters
         self.logger = logger
         questions = NodeQuestions(
-            node: machine.local.id, shards: shards, loop: loop,
-            isOffered: machine.versions.own.capabilities.contains(PeerCapability.questions.rawValue))
+            node: machine.local.id, loop: loop,
+            isOffered: machine.versions.own.capabilities.contains(PeerCapability.questions.rawValue)
+        ) { frame, peer, unsent in
+            let shard: ShardShell = shards[LinkLanes(shardCount: shards.count).host(of: 0, to: peer)]
+            shard.loop.execute {
+                let link: PeerLink? = shard.links[peer]
+                if link?.sendNow(frame) != true { unsent(link?.isUp == true) }
+            }
+        }
         (ends, end) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     }
 

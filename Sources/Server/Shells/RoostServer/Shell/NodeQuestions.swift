@@ -1,7 +1,6 @@
 import NIOCore
 import RoostCore
 import RoostPeerCodec
-import RoostTransport
 import Synchronization
 
 /// Lets the shells of the nodes ask each other. It needs no majority, and repeats nothing. Safe on any thread.
@@ -18,6 +17,10 @@ final class NodeQuestions: Sendable {
         var answer: Answer? { if case .answered(let answer) = self { answer } else { nil } }
     }
 
+    /// Puts a frame on the link to a node, or else calls `unsent`.
+    typealias Carrier =
+        @Sendable (QuestionFrame, NodeID, _ unsent: @escaping @Sendable (_ isLinkUp: Bool) -> Void) -> Void
+
     private struct State {
         var open: [UInt64: (peer: NodeID, waiter: CheckedContinuation<Reply<[UInt8]>, Never>)] = [:]
         var running: [String: Int] = [:]
@@ -27,15 +30,15 @@ final class NodeQuestions: Sendable {
     private static let runningMax: Int = 256
 
     private let node: NodeID
-    private let shards: [ShardShell]
+    private let carry: Carrier
     private let loop: any EventLoop
     private let isOffered: Bool
     private let handlers = TopicHandlers()
     private let state = Mutex(State())
 
     /// Peers answer only if this node's hello offers questions.
-    init(node: NodeID, shards: [ShardShell], loop: any EventLoop, isOffered: Bool) {
-        (self.node, self.shards, self.loop, self.isOffered) = (node, shards, loop, isOffered)
+    init(node: NodeID, loop: any EventLoop, isOffered: Bool, carry: @escaping Carrier) {
+        (self.node, self.loop, self.isOffered, self.carry) = (node, loop, isOffered, carry)
     }
 
     func answer<Question, Answer>(
@@ -112,11 +115,8 @@ final class NodeQuestions: Sendable {
 
     private func send(_ frame: QuestionFrame, to peer: NodeID) {
         guard peer != node else { return received(frame, from: node) }
-        let shard: ShardShell = shards[LinkLanes(shardCount: shards.count).host(of: 0, to: peer)]
-        shard.loop.execute {
-            let link: PeerLink? = shard.links[peer]
-            guard link?.sendNow(frame) != true, frame.kind == .question else { return }
-            self.finish(frame.token, of: peer, link?.isUp == true ? .unsupported : .silent)
+        carry(frame, peer) { isLinkUp in
+            if frame.kind == .question { self.finish(frame.token, of: peer, isLinkUp ? .unsupported : .silent) }
         }
     }
 

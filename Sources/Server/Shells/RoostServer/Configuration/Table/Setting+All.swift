@@ -121,7 +121,7 @@ extension Setting {
             "clock-jump-wait-seconds", \.clockJumpWaitSeconds, .time(0...30 * 24 * 3600, .seconds),
             "After the clock has jumped ahead, delete nothing by it for this much running time."),
         Setting(
-            "password-cost", \.passwordCost, .count(ScryptParameters.costs),
+            "password-cost", \.passwordCost, .count(NodeSettings.passwordCosts),
             "scrypt cost of a password hash, as a power of two. Lower it only for tests."),
     ]
 
