@@ -232,14 +232,28 @@ let package = Package(
                 cryptoExtras,
             ]),
         library(
+            "Server/Shells/RoostSettings",
+            [
+                "RoostControl", "RoostCore", "RoostMedia", "RoostMessages", "RoostOIDC", "RoostPush", "RoostRing",
+                "RoostS3", "RoostServerCore", "RoostSession", "RoostStorage", "RoostTransport", nioCore, logging, yaml,
+            ], settings: unoptimized),
+        library(
+            "Server/Shells/RoostAdmin",
+            [
+                "RoostAPI", "RoostControl", "RoostCore", "RoostMembership", "RoostMessages", "RoostOverview",
+                "RoostPeerCodec", "RoostPushSender", "RoostRegisters", "RoostRing", "RoostServerCore", "RoostSettings",
+                "RoostStorage", "RoostTransport", nioCore, nioPosix, logging, metrics, lifecycle, hummingbird,
+                hummingbirdCore, crypto,
+            ], settings: unoptimized),
+        library(
             "Server/Shells/RoostServer",
             [
                 "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostFiles",
-                "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostSession", "RoostControl",
-                "RoostRegisters", "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3",
-                "RoostPushSender", "COpenSSL", "RoostOIDC", "RoostACME", "RoostOverview", "RoostPeerCodec",
-                "RoostMessages", "RoostAPI", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals,
-                hummingbird, hummingbirdCore, crypto, yaml,
+                "RoostRing", "RoostMembership", "RoostMailbox", "RoostLog", "RoostControl", "RoostRegisters",
+                "RoostNode", "RoostPush", "RoostMedia", "RoostStorage", "RoostTransport", "RoostS3", "RoostPushSender",
+                "COpenSSL", "RoostOIDC", "RoostACME", "RoostOverview", "RoostPeerCodec", "RoostMessages", "RoostAPI",
+                "RoostAdmin", "RoostSettings", nioCore, nioPosix, logging, metrics, lifecycle, lifecycleSignals,
+                hummingbird, hummingbirdCore, crypto,
             ]),
 
         system("Commands/CQRCode", debian: "libqrcodegen-dev"),
@@ -257,8 +271,8 @@ let package = Package(
             [
                 "RoostCore", "RoostTyping", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient",
                 "RoostNode", "RoostStorage", "RoostTransport", "RoostServer", "RoostOperator", "RoostBackup", "RoostS3",
-                "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia", "RoostMessages", "RoostAPI", nioCore,
-                nioPosix, nioHTTP1, arguments,
+                "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia", "RoostMessages", "RoostAPI", "RoostAdmin",
+                "RoostSettings", nioCore, nioPosix, nioHTTP1, arguments,
             ], settings: unoptimized, linker: [standalone]),
 
         library(
@@ -368,7 +382,11 @@ let package = Package(
             ]),
         tests("Server/Shells/RoostACMETests", ["RoostCore", "RoostACME"]),
         tests("Server/Shells/RoostS3Tests", ["RoostS3", nioCore, nioPosix, nioHTTP1]),
-        tests("Server/Shells/RoostServerTests", ["RoostCore", "RoostTransport", "RoostServer", "RoostAPI", metrics]),
+        tests("Server/Shells/RoostSettingsTests", ["RoostCore", "RoostServer", "RoostSettings"]),
+        tests("Server/Shells/RoostAdminTests", ["RoostAdmin", "RoostCore", "RoostPeerCodec", nioCore, nioPosix]),
+        tests(
+            "Server/Shells/RoostServerTests",
+            ["RoostCore", "RoostTransport", "RoostServer", "RoostAPI", "RoostSettings", metrics]),
         tests(
             "Server/Shells/RoostStorageTests",
             ["RoostCore", "RoostServerCore", "RoostFiles", "RoostLog", "RoostMedia", "RoostStorage", nioCore, logging]),

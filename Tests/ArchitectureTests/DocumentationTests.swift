@@ -17,7 +17,7 @@ import Testing
 
     @Test func `the page of settings lists every setting`() throws {
         let page = try Repository.text("Sources/Docs/Run/Settings.md")
-        let settings = try Repository.text("Sources/Server/Shells/RoostServer/Configuration/Table/Setting+All.swift")
+        let settings = try Repository.text("Sources/Server/Shells/RoostSettings/Table/Setting+All.swift")
         let keys = settings.matches(of: /Setting\(\s*"([a-z0-9-]+)"/).map(\.output.1)
         #expect(keys.count > 5)
         #expect(keys.filter { !page.contains("`--\($0)`") } == [])
@@ -25,10 +25,9 @@ import Testing
 
     @Test func `the page of the admin API lists every resource`() throws {
         let page = try Repository.text("Sources/Docs/Run/AdminAPI.md")
-        let folders = ["Admin", "Backup", "Dashboard", "Drain", "Media/Backup", "Overview", "Restoration"]
-        let lines = try folders.map { "Sources/Server/Shells/RoostServer/\($0)" }.flatMap { folder in
-            try Repository.entries(folder).flatMap { Prose.lines(of: try Repository.text("\(folder)/\($0)")) }
-        }
+        let folders = ["RoostAdmin", "RoostServer"].map { "Sources/Server/Shells/\($0)/" }
+        let lines = Repository.sources.filter { folders.contains(where: $0.path.hasPrefix) }
+            .flatMap { Prose.lines(of: $0.text) }
         let paths = lines.flatMap { $0.split(separator: "\"") }.filter { $0.hasPrefix("/admin/v1/") }
             .map { $0.replacing(/:(\w+)/) { $0.1.uppercased() } }
         #expect(paths.count > 10)

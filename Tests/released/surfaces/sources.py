@@ -5,14 +5,14 @@ from collections.abc import Iterator
 
 from .build import Build
 
-SERVER = ["RoostServer/**/*.swift", "RoostTransport/**/*.swift", "RoostAPI/**/*.swift"]
+SERVER = [f"Roost{name}/**/*.swift" for name in ("Server", "Transport", "API", "Admin", "Settings")]
 
 
 def error_codes(build: Build) -> Iterator[str]:
     """The codes of error frames are part of the list of frames."""
     for code in re.findall(r'case \w+ = "([A-Z_]+)"', build.source("ErrorAnswer.swift")):
         yield f"client {code}"
-    for code in re.findall(r'\.\w+,\s+"([A-Z_]+)",', build.source("RoostServer/Admin/*.swift")):
+    for code in re.findall(r'\.\w+,\s+"([A-Z_]+)",', build.source("RoostAdmin/**/*.swift")):
         yield f"admin {code}"
     for cases in re.findall(r"enum CloseCode\b.*?\n}", build.source("*.swift"), re.DOTALL):
         for code in re.findall(r"case \w+ = ([0-9]+)", cases):

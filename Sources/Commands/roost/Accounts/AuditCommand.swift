@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
+import RoostAdmin
 import RoostOperator
-import RoostServer
 
 /// `roost audit`
 struct AuditCommand: AsyncParsableCommand {

@@ -1,6 +1,7 @@
 import Foundation
 import RoostAPI
 import RoostOperator
+import RoostTransport
 
 /// Counts and shows the results of an import: links on standard output, and all else on standard error.
 struct ImportTally {

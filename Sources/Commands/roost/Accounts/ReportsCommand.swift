@@ -1,5 +1,6 @@
 import ArgumentParser
-import RoostServer
+import RoostAPI
+import RoostAdmin
 
 /// `roost reports`
 struct ReportsCommand: AsyncParsableCommand {

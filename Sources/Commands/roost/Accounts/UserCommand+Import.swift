@@ -5,6 +5,7 @@ import RoostAPI
 import RoostConnection
 import RoostCore
 import RoostOperator
+import RoostTransport
 
 extension UserCommand {
     /// `roost user import`

@@ -1,9 +1,9 @@
 import Foundation
+import RoostAdmin
 import RoostBackup
 import RoostConnection
 import RoostCore
 import RoostOverview
-import RoostServer
 
 /// Tells the cluster how a run has ended, for its status.
 struct BackupHerald {

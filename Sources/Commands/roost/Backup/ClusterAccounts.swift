@@ -5,7 +5,6 @@ import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostRing
-import RoostServer
 import Synchronization
 
 /// Reads and writes a cluster's accounts, by carrying out the calls of `SlotListing`, `SlotExport` and `SlotImport`.

@@ -1,9 +1,9 @@
 import Foundation
+import RoostAdmin
 import RoostBackup
 import RoostConnection
 import RoostCore
 import RoostOverview
-import RoostServer
 
 /// The cluster as a whole, over the admin port.
 struct ClusterRestoration: BackupCluster {

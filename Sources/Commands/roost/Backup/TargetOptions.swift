@@ -3,7 +3,7 @@ import Foundation
 import RoostBackup
 import RoostCore
 import RoostS3
-import RoostServer
+import RoostSettings
 import RoostStorage
 
 /// Where the backups are, and what else all commands for them share.

@@ -1,8 +1,8 @@
 import ArgumentParser
+import RoostAdmin
 import RoostConnection
 import RoostCore
 import RoostOperator
-import RoostServer
 
 /// `roost node drain`
 struct DrainCommand: AsyncParsableCommand {

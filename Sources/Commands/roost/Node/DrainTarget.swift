@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
+import RoostAdmin
 import RoostConnection
-import RoostServer
 
 /// The options of `roost node drain` and `undrain` that name a node, and the node to ask.
 struct DrainTarget: ParsableArguments {

@@ -2,6 +2,7 @@ import ArgumentParser
 import Glibc
 import RoostCore
 import RoostServer
+import RoostSettings
 import RoostStorage
 
 /// `roost node`

@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostServer
+import RoostSettings
 
 /// A flag for each row of the table of settings.
 ///

@@ -1,6 +1,6 @@
 import ArgumentParser
+import RoostAdmin
 import RoostCore
-import RoostServer
 
 /// `roost group`
 struct GroupCommand: AsyncParsableCommand {

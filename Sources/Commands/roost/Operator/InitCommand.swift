@@ -1,9 +1,9 @@
 import ArgumentParser
 import Foundation
+import RoostAdmin
 import RoostConnection
 import RoostCore
 import RoostOperator
-import RoostServer
 
 /// `roost init`
 struct InitCommand: AsyncParsableCommand {

@@ -1,9 +1,9 @@
 import ArgumentParser
+import RoostAdmin
 import RoostConnection
 import RoostCore
 import RoostOperator
 import RoostOverview
-import RoostServer
 import RoostServerCore
 
 /// `roost losses`

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Foundation
+import RoostAdmin
 import RoostCore
 import RoostOperator
-import RoostServer
 
 /// `roost queue`
 struct QueueCommand: AsyncParsableCommand {

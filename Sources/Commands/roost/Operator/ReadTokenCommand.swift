@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostServer
+import RoostAdmin
 
 /// `roost read-token`
 struct ReadTokenCommand: AsyncParsableCommand {

@@ -1,6 +1,6 @@
 import ArgumentParser
+import RoostAdmin
 import RoostOperator
-import RoostServer
 
 /// `roost ring`
 struct RingCommand: AsyncParsableCommand {

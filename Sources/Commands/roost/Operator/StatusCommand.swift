@@ -1,8 +1,8 @@
 import ArgumentParser
+import RoostAdmin
 import RoostConnection
 import RoostOperator
 import RoostOverview
-import RoostServer
 
 /// `roost status`
 struct StatusCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
+import RoostAdmin
 import RoostOperator
-import RoostServer
 
 /// `roost region`
 struct RegionCommand: AsyncParsableCommand {

@@ -1,5 +1,5 @@
+import RoostAdmin
 import RoostOperator
-import RoostServer
 
 extension RegionsAnswer {
     private static let conflictsShown: Int = 50

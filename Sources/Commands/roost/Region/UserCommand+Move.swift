@@ -1,6 +1,6 @@
 import ArgumentParser
+import RoostAdmin
 import RoostConnection
-import RoostServer
 
 extension UserCommand {
     /// `roost user move`

@@ -1,6 +1,7 @@
 import ArgumentParser
 import RoostOperator
 import RoostServer
+import RoostSettings
 
 /// `roost doctor`
 struct DoctorCommand: AsyncParsableCommand {

@@ -3,8 +3,8 @@ import NIOHTTP1
 import RoostConnection
 import RoostCore
 import RoostOperator
-import RoostServer
 import RoostServerCore
+import RoostSettings
 
 /// Checks what a node needs from its host: DNS, ports, the certificate authority and the clock.
 struct HostChecks {

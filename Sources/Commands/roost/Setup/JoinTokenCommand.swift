@@ -1,5 +1,5 @@
 import ArgumentParser
-import RoostServer
+import RoostAdmin
 
 /// `roost join-token`
 struct JoinTokenCommand: AsyncParsableCommand {

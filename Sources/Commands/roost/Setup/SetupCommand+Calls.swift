@@ -1,6 +1,7 @@
 import Foundation
 import RoostCore
 import RoostServer
+import RoostSettings
 import RoostStorage
 import RoostTransport
 

@@ -5,6 +5,7 @@ import RoostCore
 import RoostOperator
 import RoostOverview
 import RoostServer
+import RoostSettings
 import RoostStorage
 
 /// The first host of a cluster, and any later run without a token.

@@ -1,8 +1,10 @@
 import ArgumentParser
 import Foundation
 import Glibc
+import RoostAdmin
 import RoostOperator
 import RoostServer
+import RoostSettings
 
 /// The steps that the first host and a joining one share.
 extension SetupCommand {

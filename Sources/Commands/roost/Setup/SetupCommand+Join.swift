@@ -1,7 +1,8 @@
 import Foundation
+import RoostAdmin
 import RoostCore
 import RoostOperator
-import RoostServer
+import RoostSettings
 import RoostStorage
 
 /// A further host.

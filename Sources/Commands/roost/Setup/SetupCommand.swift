@@ -1,8 +1,8 @@
 import ArgumentParser
 import Foundation
+import RoostAdmin
 import RoostConnection
 import RoostCore
-import RoostServer
 
 /// `roost setup`
 struct SetupCommand: AsyncParsableCommand {

@@ -10,22 +10,6 @@ public struct AllowedOrigins: Equatable, Sendable {
         self.origins = origins
     }
 
-    /// Whether a text is an origin in the form that browsers send, or `*`.
-    public static func isOrigin(_ text: String) -> Bool {
-        guard text != "*" else { return true }
-        let scheme = ["https://", "http://"].first { text.hasPrefix($0) }
-        guard let scheme else { return false }
-        let host = text.utf8.dropFirst(scheme.utf8.count)
-        return !host.isEmpty
-            && host.allSatisfy { byte in
-                switch byte {
-                case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"): true
-                case UInt8(ascii: "."), UInt8(ascii: "-"), UInt8(ascii: ":"), UInt8(ascii: "["), UInt8(ascii: "]"): true
-                default: false
-                }
-            }
-    }
-
     /// Whether a page of this origin may read the responses.
     func allows(_ origin: String) -> Bool {
         origins.contains { $0 == "*" || $0.utf8.elementsEqual(origin.utf8) }

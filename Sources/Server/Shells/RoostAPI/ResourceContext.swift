@@ -15,7 +15,7 @@ public struct ResourceContext: RequestContext {
     public var clientAddress: IPAddress
 
     /// The client's connection.
-    let channel: any Channel
+    package let channel: any Channel
 
     /// The address of this machine at which the request arrived.
     public let localAddress: IPAddress

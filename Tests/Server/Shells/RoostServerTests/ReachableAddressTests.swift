@@ -1,6 +1,7 @@
 import Foundation
 import RoostCore
 import RoostServer
+import RoostSettings
 import Testing
 
 /// The addresses that a node advertises when it listens on all interfaces.

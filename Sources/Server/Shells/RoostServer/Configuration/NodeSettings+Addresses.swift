@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import RoostCore
+import RoostSettings
 import RoostTransport
 
 extension NodeSettings {

@@ -1,5 +1,6 @@
 import RoostAPI
 import RoostCore
+import RoostSettings
 
 extension RateSettings {
     /// The limits for requests to the HTTP resources.

@@ -2,6 +2,7 @@ import Crypto
 import Foundation
 import RoostAPI
 import RoostCore
+import RoostSettings
 
 extension RelaySettings {
     /// Logins for coturn's `use-auth-secret`. Its quota and its log get a pseudonym in place of the user's name.

@@ -1,4 +1,5 @@
 import Logging
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostNode

@@ -5,6 +5,7 @@ import RoostACME
 import RoostAPI
 import RoostCore
 import RoostRegisters
+import RoostSettings
 import RoostTransport
 
 extension CertificateRecord: ClusterRecord {

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import RoostACME
 import RoostAPI
+import RoostAdmin
 import RoostTransport
 
 /// The admin resources for the client port's certificate.

@@ -3,6 +3,8 @@ import NIOCore
 import NIOPosix
 import RoostACME
 import RoostAPI
+import RoostAdmin
+import RoostSettings
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle

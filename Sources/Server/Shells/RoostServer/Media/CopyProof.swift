@@ -1,4 +1,5 @@
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostFiles
 import RoostMedia

@@ -1,5 +1,6 @@
 import Logging
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostFiles
 import RoostMedia

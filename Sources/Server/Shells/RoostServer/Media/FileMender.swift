@@ -1,6 +1,8 @@
 import Dispatch
 import Logging
 import NIOCore
+import RoostAPI
+import RoostAdmin
 import RoostCore
 import RoostFiles
 import RoostMedia

@@ -1,8 +1,10 @@
 import Logging
 import Metrics
 import NIOPosix
+import RoostAdmin
 import RoostCore
 import RoostMedia
+import RoostSettings
 import RoostStorage
 import RoostTransport
 

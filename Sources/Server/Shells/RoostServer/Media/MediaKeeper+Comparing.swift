@@ -1,4 +1,5 @@
 import Metrics
+import RoostAPI
 import RoostCore
 import RoostFiles
 import RoostMedia

@@ -4,6 +4,7 @@ import RoostControl
 import RoostCore
 import RoostMembership
 import RoostRing
+import RoostSettings
 
 /// Measures the node's memory, and tells operators and other members when it is full.
 extension ControlShell {

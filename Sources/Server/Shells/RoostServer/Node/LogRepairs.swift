@@ -1,4 +1,5 @@
 import Logging
+import RoostAdmin
 import RoostCore
 import RoostLog
 import RoostServerCore

@@ -1,6 +1,7 @@
 import RoostMembership
 import RoostRing
 import RoostServerCore
+import RoostSettings
 
 /// The text that a node prints on standard output once clients can connect.
 struct NodeBanner {

@@ -1,5 +1,6 @@
 import Logging
 import Metrics
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostLog
@@ -7,6 +8,7 @@ import RoostMembership
 import RoostNode
 import RoostRing
 import RoostServerCore
+import RoostSettings
 import RoostStorage
 
 /// A node's data directory in use: the replayed log, and the files beside it.

@@ -4,6 +4,7 @@ import RoostControl
 import RoostCore
 import RoostMembership
 import RoostRing
+import RoostSettings
 import RoostStorage
 import RoostTransport
 

@@ -3,11 +3,13 @@ import Hummingbird
 import Metrics
 import NIOCore
 import RoostAPI
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostNode
 import RoostOverview
 import RoostRing
+import RoostSettings
 import RoostStorage
 import RoostTransport
 import Synchronization

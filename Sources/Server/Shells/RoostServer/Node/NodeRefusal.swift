@@ -1,6 +1,7 @@
 import RoostControl
 import RoostCore
 import RoostRing
+import RoostSettings
 
 /// Why a node must not serve with its data directory. It refuses to start, or stops with ``exitCode``.
 public enum NodeRefusal: Error, Equatable, Sendable, CustomStringConvertible {

@@ -2,9 +2,11 @@ import Hummingbird
 import Logging
 import Metrics
 import RoostAPI
+import RoostAdmin
 import RoostCore
 import RoostOverview
 import RoostRing
+import RoostSettings
 import ServiceLifecycle
 
 /// Joins a node's parts to the HTTP resources of its client port and its admin port.

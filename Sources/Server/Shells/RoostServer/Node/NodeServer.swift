@@ -5,6 +5,8 @@ import Logging
 import Metrics
 import NIOCore
 import NIOPosix
+import RoostAPI
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostFrameCodec
@@ -14,6 +16,7 @@ import RoostNode
 import RoostPushSender
 import RoostRing
 import RoostServerCore
+import RoostSettings
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle

@@ -1,5 +1,6 @@
 import NIOCore
 import RoostAPI
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostRegisters

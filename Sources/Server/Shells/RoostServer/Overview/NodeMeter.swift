@@ -1,9 +1,11 @@
 import Metrics
 import NIOCore
 import NIOPosix
+import RoostAdmin
 import RoostCore
 import RoostOverview
 import RoostRing
+import RoostSettings
 import RoostStorage
 import RoostTransport
 import ServiceLifecycle

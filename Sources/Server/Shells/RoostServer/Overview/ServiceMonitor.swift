@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostOverview
 import RoostS3
 import Synchronization

@@ -3,6 +3,7 @@ import NIOCore
 import RoostAPI
 import RoostCore
 import RoostServerCore
+import RoostSettings
 import RoostTransport
 import Synchronization
 

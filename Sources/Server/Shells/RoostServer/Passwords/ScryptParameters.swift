@@ -1,5 +1,6 @@
 import COpenSSL
 import RoostCore
+import RoostSettings
 
 /// The cost of one password hash (RFC 7914): memory 128 · N · r bytes, time in proportion to N · r · p.
 package struct ScryptParameters: Equatable, Sendable {

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostPush
 import RoostPushSender
+import RoostSettings
 import RoostStorage
 
 extension PushSettings {

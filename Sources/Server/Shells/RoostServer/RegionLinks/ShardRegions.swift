@@ -3,6 +3,7 @@ import RoostCore
 import RoostMessages
 import RoostNode
 import RoostRegionLinks
+import RoostTransport
 
 /// A shard's end of the links to other regions. It belongs to the shard's loop.
 final class ShardRegions {

@@ -1,6 +1,7 @@
 import Logging
 import RoostCore
 import RoostLog
+import RoostSettings
 import RoostStorage
 
 /// The file of `--data-key`, and the keys that it had at the start.

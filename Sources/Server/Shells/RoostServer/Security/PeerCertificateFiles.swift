@@ -1,5 +1,6 @@
 import Logging
 import RoostCore
+import RoostSettings
 import RoostStorage
 import RoostTransport
 

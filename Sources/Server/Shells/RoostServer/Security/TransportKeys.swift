@@ -1,6 +1,7 @@
 import Logging
 import Metrics
 import RoostCore
+import RoostSettings
 import RoostStorage
 import RoostTransport
 import Synchronization

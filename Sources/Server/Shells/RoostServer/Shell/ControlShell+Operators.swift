@@ -1,7 +1,9 @@
 import NIOCore
 import RoostAPI
+import RoostAdmin
 import RoostControl
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostPushSender
 import RoostRing

@@ -1,4 +1,5 @@
 import NIOCore
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostMembership

@@ -1,5 +1,6 @@
 import Logging
 import NIOCore
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostMessages

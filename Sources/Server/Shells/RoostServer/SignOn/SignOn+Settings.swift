@@ -1,6 +1,7 @@
 import Logging
 import RoostAPI
 import RoostOIDC
+import RoostSettings
 import RoostStorage
 
 extension SignOn {

@@ -48,16 +48,4 @@ import Testing
             #expect(try await ask(server, "HEAD /v1/sessions HTTP/1.1").hasPrefix("HTTP/1.1 405 "))
         }
     }
-
-    @Test(arguments: ["https://chat.example", "http://localhost:5173", "http://[::1]:80", "*"])
-    func `an origin consists of a scheme and a host`(text: String) {
-        #expect(AllowedOrigins.isOrigin(text))
-    }
-
-    @Test(arguments: [
-        "chat.example", "https://", "https://chat.example/", "https://Chat.example", "ftp://a", "null", "",
-    ])
-    func `anything else is an invalid setting`(text: String) {
-        #expect(!AllowedOrigins.isOrigin(text))
-    }
 }

@@ -1,5 +1,7 @@
 import Metrics
 import NIOCore
+import RoostAPI
+import RoostAdmin
 import RoostCore
 import RoostFiles
 import RoostMedia

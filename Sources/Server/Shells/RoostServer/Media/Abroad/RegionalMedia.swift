@@ -1,6 +1,7 @@
 import Foundation
 import NIOCore
 import RoostAPI
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostFiles

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import NIOCore
 import RoostAPI
+import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostFiles

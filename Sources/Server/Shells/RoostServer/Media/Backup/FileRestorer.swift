@@ -1,6 +1,7 @@
 import HTTPTypes
 import NIOCore
 import RoostAPI
+import RoostAdmin
 import RoostCore
 import RoostFiles
 import RoostMedia

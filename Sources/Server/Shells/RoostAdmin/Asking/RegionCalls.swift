@@ -1,0 +1,159 @@
+import HTTPTypes
+import NIOCore
+import RoostCore
+import RoostRing
+import RoostTransport
+import Synchronization
+
+/// Lets this node ask any node of another region, and answers such questions. Safe on any thread.
+///
+/// A question has the ids of both clusters, a topic and a body. An answer has a flag for success, and then a body or a
+/// refusal. This layout never changes, so that any two releases can say why they do not fit.
+package final class RegionCalls: Sendable {
+    private struct State {
+        var own: ClusterID = RegionCalls.anyCluster
+        var regions: [Region] = []
+        /// The seed to ask first, modulo their number.
+        var turns: [ClusterID: Int] = [:]
+    }
+
+    package static let anyCluster = ClusterID(high: 0, low: 0)
+    private static let textBytesMax: Int = 4096
+
+    private let pool: RegionCallPool
+    private let firstTurn: Int = .random(in: 0..<1 << 16)
+    private let handlers = TopicHandlers()
+    private let state = Mutex(State())
+
+    package init(tls: PeerTLS?, loop: any EventLoop) { pool = RegionCallPool(tls: tls, loop: loop) }
+
+    package func adopt(_ regions: [Region], of cluster: ClusterID) {
+        state.withLock { ($0.own, $0.regions) = (cluster, regions) }
+    }
+
+    package var own: ClusterID { state.withLock { $0.own } }
+
+    /// The other regions that are not retired.
+    package var others: [Region] {
+        state.withLock { state in state.regions.active.filter { [own = state.own] in $0.id != own } }
+    }
+
+    // MARK: Answering
+
+    package func answer<Question, Answer>(
+        _ topic: Topic<Question, Answer>, with handler: @escaping @Sendable (Question) async throws -> Answer
+    ) {
+        handlers.add(topic, handler)
+    }
+
+    package func reply(to question: [UInt8]) async -> [UInt8] {
+        var writer = ByteWriter()
+        do {
+            let body: [UInt8] = try await carryOut(question)
+            writer.write(true)
+            writer.writeRaw(body)
+        } catch {
+            let refusal: AdminRefusal = AdminRefusal(any: error)
+            writer.write(false)
+            writer.writeText(refusal.code)
+            writer.writeText(refusal.text)
+        }
+        return writer.bytes
+    }
+
+    private func carryOut(_ question: [UInt8]) async throws -> [UInt8] {
+        var reader = ByteReader(question)
+        let (caller, callee): (ClusterID, ClusterID) = (try reader.readUniqueID(), try reader.readUniqueID())
+        let topic: String = try reader.readText(limit: Self.textBytesMax)
+        guard callee.isZero || callee == own else { throw AdminRefusal.retry("its address leads to another cluster") }
+        if let region = state.withLock({ $0.regions }).first(where: { $0.id == caller && $0.isRetired }) {
+            throw AdminRefusal(RegionPlan.Refusal.retired(region.name))
+        }
+        guard let handler = handlers[topic] else {
+            throw AdminRefusal.retry("its node is still starting, or has an older release")
+        }
+        return try await handler(try reader.readRaw(reader.left))
+    }
+
+    // MARK: Asking
+
+    /// Asks one seed after the other, or this node for its own region. Throws an ``AdminRefusal``.
+    @discardableResult
+    package func ask<Question, Answer>(_ region: Region, _ topic: Topic<Question, Answer>, _ question: Question)
+        async throws
+        -> Answer
+    {
+        try topic.answer.decode(
+            try await ask(region, topic.name, topic.question.encode(question), within: topic.timeout))
+    }
+
+    /// Asks one node. Throws its ``AdminRefusal``, or a `RegionCallFailure`.
+    package func ask<Question, Answer>(
+        node address: String, of cluster: ClusterID, _ topic: Topic<Question, Answer>, _ question: Question,
+        within time: TimeAmount? = nil
+    ) async throws -> Answer {
+        let (body, end): ([UInt8], NIODeadline) = (
+            try topic.question.encode(question), .now() + (time ?? topic.timeout)
+        )
+        return try topic.answer.decode(try await ask(node: address, of: cluster, topic.name, body, by: end))
+    }
+
+    private func ask(_ region: Region, _ topic: String, _ body: [UInt8], within time: TimeAmount) async throws
+        -> [UInt8]
+    {
+        if region.id == own { return try Self.body(of: await reply(to: question(topic, body, for: region.id))) }
+        let end: NIODeadline = .now() + time * 2
+        let first: Int = state.withLock { $0.turns[region.id] } ?? firstTurn
+        var refusal = AdminRefusal.retry("no address is known")
+        for turn in first..<first + region.seeds.count where .now() < end && refusal.isTemporary {
+            let seed: String = region.seeds[turn % region.seeds.count]
+            do {
+                return try await ask(node: seed, of: region.id, topic, body, by: min(end, .now() + time))
+            } catch {
+                refusal = (error as? RegionCallFailure).map { .retry("\(seed) \($0.text)") } ?? AdminRefusal(any: error)
+                state.withLock { $0.turns[region.id] = turn % region.seeds.count + 1 }
+            }
+        }
+        throw AdminRefusal(refusal.status, refusal.code, "region \(region.name): \(refusal.text)")
+    }
+
+    private func ask(node address: String, of cluster: ClusterID, _ topic: String, _ body: [UInt8], by end: NIODeadline)
+        async throws -> [UInt8]
+    {
+        try Self.body(of: try await pool.ask(address, question(topic, body, for: cluster), by: end))
+    }
+
+    /// Runs `work` for all regions at once, and yields the results as they come. It goes on if the reader stops.
+    package static func each<Value: Sendable>(
+        _ regions: [Region], _ work: @escaping @Sendable (Region) async throws -> Value
+    ) -> AsyncPrefixSequence<AsyncStream<(Region, Result<Value, AdminRefusal>)>> {
+        let (results, collector) = AsyncStream.makeStream(of: (Region, Result<Value, AdminRefusal>).self)
+        for region in regions {
+            Task {
+                do {
+                    collector.yield((region, .success(try await work(region))))
+                } catch {
+                    collector.yield((region, .failure(AdminRefusal(any: error))))
+                }
+            }
+        }
+        return results.prefix(regions.count)
+    }
+
+    private func question(_ topic: String, _ body: [UInt8], for cluster: ClusterID) -> [UInt8] {
+        var writer = ByteWriter()
+        writer.write(own)
+        writer.write(cluster)
+        writer.writeText(topic)
+        writer.writeRaw(body)
+        return writer.bytes
+    }
+
+    private static func body(of answer: [UInt8]) throws -> [UInt8] {
+        var reader = ByteReader(answer)
+        guard try !reader.readBool() else { return try reader.readRaw(reader.left) }
+        let (code, text) = (try reader.readText(limit: textBytesMax), try reader.readText(limit: textBytesMax))
+        throw AdminRefusal(
+            ["UNAVAILABLE", "OUTCOME_UNKNOWN"].contains(code) ? .serviceUnavailable : .conflict, code, text)
+    }
+}

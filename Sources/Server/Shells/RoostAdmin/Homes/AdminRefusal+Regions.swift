@@ -1,0 +1,54 @@
+import HTTPTypes
+import RoostAPI
+import RoostCore
+import RoostRing
+import RoostTransport
+
+extension AdminRefusal {
+    /// A failure that may pass.
+    package static func retry(_ text: String) -> AdminRefusal { AdminRefusal(.serviceUnavailable, "UNAVAILABLE", text) }
+
+    static func noRegion(_ name: String, in record: EpochRecord) -> AdminRefusal {
+        let names: String = record.regions.active.map(\.name).joined(separator: ", ")
+        return AdminRefusal(
+            .notFound, "NO_SUCH_REGION",
+            names.isEmpty
+                ? "this cluster has no regions: see roost region link --help"
+                : "no region is called \(name.excerpt(bytesMax: UserName.lengthMax)). The regions are: \(names)")
+    }
+
+    static func elsewhere(_ name: UserName, in region: Region) -> AdminRefusal {
+        AdminRefusal(.conflict, "OTHER_REGION", "\(name) is at home in region \(region.name): run the command there")
+    }
+
+    var isTemporary: Bool { status == .serviceUnavailable }
+
+    init(any error: any Error) {
+        self =
+            switch error {
+            case let refusal as AdminRefusal: refusal
+            case let refusal as RegionPlan.Refusal: AdminRefusal(refusal)
+            case let error as ResourceError: .retry(error.answer.error.text)
+            default: .retry("a call between regions has failed: \("\(error)".excerpt(bytesMax: 200))")
+            }
+    }
+
+    init(_ refusal: RegionPlan.Refusal) {
+        let (code, text): (String, String) =
+            switch refusal {
+            case .nameTaken(let name): ("NAME_TAKEN", "another region is called \(name): choose another name")
+            case .hasName(let name): ("ALREADY_LINKED", "the cluster is the region \(name) already, and keeps its name")
+            case .retired(let name):
+                ("WAS_UNLINKED", "region \(name) was unlinked: restore its backup into a new cluster, and link that")
+            case .otherService:
+                ("REGIONS_DIFFER", "that cluster has regions of its own: run the command there, to link one without")
+            case .full:
+                (
+                    "TOO_MANY_SLOTS",
+                    "at most \(Region.countMax) regions, unlinked ones included, have at most \(SlotCount.most) slots"
+                        + " together: create the new cluster with fewer slots"
+                )
+            }
+        self.init(.conflict, code, text)
+    }
+}

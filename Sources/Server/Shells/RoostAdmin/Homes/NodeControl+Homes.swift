@@ -1,0 +1,31 @@
+import RoostAPI
+import RoostCore
+import RoostRing
+
+extension NodeControl {
+    /// The home of a user or a group, if it is another region.
+    func foreignHome(of address: Address) async throws(AdminRefusal) -> Region? {
+        do {
+            let id: ClusterID? = try await registers.foreignRegion(of: address)
+            return regionCalls.others.first { $0.id == id }
+        } catch {
+            throw AdminRefusal(any: error)
+        }
+    }
+
+    /// The names of the nodes that own an address, or else of its region.
+    func place(of address: Address) async throws(AdminRefusal) -> [String] {
+        if let home = try await foreignHome(of: address) { return ["the nodes of region \(home.name)"] }
+        return await owners(of: address)
+    }
+
+    package func restoreTime(of user: UserName) async -> WallTime? {
+        do {
+            guard let home = try await foreignHome(of: Address(user)) else { return await registers.restoredAt }
+            return try await regionCalls.ask(home, RegionDesk.describe, ()).restoredAt
+        } catch {
+            // A restore only relaxes checks.
+            return nil
+        }
+    }
+}

@@ -1,0 +1,121 @@
+import HTTPTypes
+import Hummingbird
+import RoostAPI
+import RoostCore
+import RoostRegisters
+import RoostRing
+import RoostTransport
+
+/// The admin resources for regions, and for the homes of users.
+struct RegionResources: AdminFeature {
+    private struct Unlink: Decodable {
+        /// Several names have commas in between.
+        let name: String
+    }
+
+    private struct Move: Decodable {
+        let user: String
+        let region: String
+    }
+
+    let desk: RegionDesk
+
+    private var registers: any RegisterService { desk.control.registers }
+
+    func add(to router: Router<ResourceContext>) {
+        let linker = RegionLinker(desk: desk)
+        func post<Body: Decodable & Sendable>(
+            _ path: RouterPath, _ work: @escaping @Sendable (Body) async throws -> some Encodable & Sendable
+        ) {
+            router.post(path) { request, context in
+                let body: Body = try await context.body(of: request)
+                return try await Self.answer { try await work(body) }
+            }
+        }
+        router.get("/admin/v1/regions") { _, _ in try await Self.answer { try await linker.list() } }
+        post("/admin/v1/regions/plan", linker.plan)
+        post("/admin/v1/regions/link", linker.link)
+        post("/admin/v1/regions/unlink") { (body: Unlink) in
+            try await linker.unlink(body.name.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
+        }
+        post("/admin/v1/user/move", move)
+        router.get("/admin/v1/user/home") { request, _ in
+            try await Self.answer { try await home(of: try UserAdminResources.name(in: request)).answer }
+        }
+    }
+
+    private static func answer(_ work: @escaping @Sendable () async throws -> some Encodable & Sendable)
+        async throws(AdminRefusal) -> Response
+    {
+        do {
+            return try await .detached(work)
+        } catch {
+            throw AdminRefusal(any: error)
+        }
+    }
+
+    // MARK: Homes
+
+    private func home(of name: UserName) async throws -> (region: Region, answer: HomeAnswer) {
+        let record: EpochRecord = try await desk.control.ring()
+        guard !record.regions.isEmpty else { throw AdminRefusal.noRegion("", in: record) }
+        guard var id = try await registers.region(of: Address(name)) else { throw UserAdminResources.unknownUser }
+        for _ in record.regions {
+            guard let region = record.regions.first(where: { $0.id == id }),
+                case .value(let value) = await registers.perform(.inRegion(id, Address(name).part(HomeMark.part), nil))
+            else { break }
+            guard let mark = HomeMark(stored: value), mark.stage != .here else {
+                return (region, HomeAnswer(user: name.text, home: region.name, movingTo: nil))
+            }
+            if mark.stage == .leaving || mark.stage == .released {
+                let target: String? = record.regions.first { $0.id == mark.region }?.name
+                return (region, HomeAnswer(user: name.text, home: region.name, movingTo: target))
+            }
+            id = mark.region
+        }
+        throw AdminRefusal.retry("\(name) is moving, or the home does not answer: retry, or see roost region list")
+    }
+
+    private func move(_ request: Move) async throws -> HomeAnswer {
+        guard let name = UserName(request.user) else { throw UserAdminResources.badName }
+        let record: EpochRecord = try await desk.control.ring()
+        guard let target = record.regions.active.first(where: { $0.name == request.region }) else {
+            throw AdminRefusal.noRegion(request.region, in: record)
+        }
+        let (region, answer): (Region, HomeAnswer) = try await home(of: name)
+        if answer.movingTo ?? answer.home == target.name { return answer }
+        let busy = AdminRefusal(.conflict, "MOVING", "another move of \(name) is under way: wait for its end")
+        guard answer.movingTo == nil else { throw busy }
+        // The fence stops the user's messages, so it is not set for a move that cannot begin.
+        let mark: Address = Address(name).part(HomeMark.part)
+        guard case .value = await registers.perform(.inRegion(target.id, mark, nil)) else {
+            throw AdminRefusal.retry("region \(target.name) does not answer: see roost region list")
+        }
+        switch await registers.perform(.inRegion(region.id, mark, .home(.leave(for: target.id)))) {
+        case .value: return HomeAnswer(user: name.text, home: region.name, movingTo: target.name)
+        case .refused: throw busy
+        case .unavailable, .outcomeUnknown: throw AdminRefusal.retry("region \(region.name) does not answer: retry")
+        }
+    }
+
+    /// Takes a name that is being released out of the other regions' contacts. Returns how many had it.
+    func forgetAbroad(_ name: UserName) async throws -> Int {
+        if let home = try await desk.control.foreignHome(of: Address(name)) {
+            throw ResourceError(.conflict, .badRequest, AdminRefusal.elsewhere(name, in: home).text)
+        }
+        var count: Int = 0
+        do {
+            for region in desk.calls.others {
+                var next: Int? = 0
+                while let cursor = next {
+                    let page = try await desk.calls.ask(
+                        region, RegionDesk.forget, .init(user: name.text, cursor: cursor))
+                    (next, count) = (page.next, count + page.count)
+                }
+            }
+        } catch {
+            throw ResourceError(.serviceUnavailable, .unavailable, AdminRefusal(any: error).text)
+        }
+        return count
+    }
+}

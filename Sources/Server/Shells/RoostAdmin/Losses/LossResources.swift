@@ -1,0 +1,152 @@
+import HTTPTypes
+import Hummingbird
+import Logging
+import RoostAPI
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostOverview
+import RoostServerCore
+import RoostTransport
+import ServiceLifecycle
+
+/// The answer of `GET /admin/v1/losses`.
+package struct LossesAnswer: Codable, Sendable {
+    /// Those that nobody has accepted, the oldest first.
+    package let losses: [Loss]
+    package let accepted: [Loss]
+    /// Whether the four lists of members are empty.
+    package let isComplete: Bool
+    /// Members that may know of more.
+    package let unreached: [String]
+    /// Members that cannot tell yet whether the damage of their log or their files is a loss.
+    package let repairing: [String]
+    /// Members that cannot read a part of their data.
+    package let unreadable: [String]
+    /// Members whose release records no losses.
+    package let outdated: [String]
+
+    /// Why there may be more losses, in words.
+    package var doubts: [String] {
+        let lists: [(names: [String], text: String)] = [
+            (unreached, "does not answer"), (repairing, "repairs its log or its files"),
+            (unreadable, "cannot read a part of its data"), (outdated, "runs a release that records no losses"),
+        ]
+        return lists.flatMap { list in list.names.map { "\($0) \(list.text)" } }
+    }
+}
+
+/// The answer of `POST /admin/v1/losses/accept`.
+package struct AcceptedLossesAnswer: Codable, Sendable {
+    /// The losses as they were before.
+    package let losses: [Loss]
+    /// Members that learn of it later.
+    package let unreached: [String]
+    /// Lost names that stay taken, because they cannot leave a damaged group.
+    package let closedNames: [String]
+}
+
+/// The admin resources that list and accept losses.
+struct LossResources: AdminFeature, Service {
+    private struct Acceptance: Decodable {
+        let ids: [String]
+    }
+
+    private static let pauseMin: Duration = .seconds(1)
+    private static let pauseMax: Duration = .seconds(60)
+
+    let exchange: LossExchange
+    let accounts: LostAccounts
+    let logger: Logger
+
+    func add(to router: Router<ResourceContext>) {
+        router.answer(get: "/admin/v1/losses") { _ in await list() }
+        router.answer(post: "/admin/v1/losses/accept") { (body: Acceptance) in try await accept(body.ids) }
+    }
+
+    func run() async throws {
+        try await keep([acceptLostOwners()])
+    }
+
+    /// Accepts what this node has lost to `roost forget --accept-loss`, until the task is cancelled. If accounts are
+    /// among that, it stays open: the operator may want to give their names back first.
+    private func acceptLostOwners() -> Task<Void, any Error> {
+        Task {
+            var pause: Duration = Self.pauseMin
+            var handled: [Loss] = []
+            while true {
+                try await Task.sleep(for: pause)
+                let own: [Loss] = exchange.ledger.book.open.filter {
+                    $0.cause == DataLoss.Cause.lostOwners.rawValue && $0.nodeID == exchange.control.local.id.description
+                }
+                guard !own.isEmpty, own != handled else { continue }
+                do {
+                    if try await !accounts.exist(in: own) {
+                        exchange.ledger.edit { $0.accept(own.map(\.id), at: WallClock.now) }
+                    }
+                    handled = own
+                    pause = Self.pauseMin
+                } catch {
+                    pause = min(pause * 2, Self.pauseMax)
+                    let reason: String = (error as? AdminRefusal)?.text ?? "\(error)"
+                    logger.warning(
+                        "cannot tell whether accounts went with their owners: trying again",
+                        metadata: ["error": "\(reason)"])
+                }
+            }
+        }
+    }
+
+    private func list() async -> LossesAnswer {
+        // First, because a repair records its loss before it ends.
+        let statuses: [NodeStatus] = await exchange.control.statuses()
+        let answering: [NodeID] = statuses.filter(\.isAnswer).map(\.id)
+        let figures: [NodeID: NodeFigures] = await ClusterSurveyor.figures(
+            of: answering, asking: exchange.control.questions)
+        let untold: LossExchange.Untold = await exchange.compare(with: answering)
+        func members(where isMeant: (NodeStatus) -> Bool) -> [String] {
+            statuses.filter { $0.standing != .none && $0.standing != .removed && isMeant($0) }.map(\.name)
+        }
+        let outdated: [String] = members { untold.outdated.contains($0.id) }
+        let unreached: [String] = members {
+            untold.silent.contains($0.id) || figures[$0.id] == nil && !untold.outdated.contains($0.id)
+        }
+        let repairing: [String] = members { $0.slotsQuarantined > 0 || figures[$0.id]?.filesInRepair ?? 0 > 0 }
+        let unreadable: [String] = members { figures[$0.id]?.readFailure != nil }
+        let book: LossBook = exchange.ledger.book
+        return LossesAnswer(
+            losses: book.open, accepted: book.accepted,
+            isComplete: (unreached + repairing + unreadable + outdated).isEmpty, unreached: unreached,
+            repairing: repairing, unreadable: unreadable, outdated: outdated)
+    }
+
+    private func openLosses() async -> [Loss] {
+        await exchange.compare(with: await exchange.control.statuses().filter(\.isAnswer).map(\.id))
+        return exchange.ledger.book.open
+    }
+
+    private func accept(_ ids: [String]) async throws -> AcceptedLossesAnswer {
+        let open: [Loss] = await openLosses()
+        if let unknown = ids.first(where: { !open.map(\.id).contains($0) }) {
+            throw AdminRefusal(
+                .notFound, "NO_SUCH_LOSS",
+                "no open loss has the id \(unknown.excerpt(bytesMax: 40)), so nothing was accepted. A loss gets a new "
+                    + "id when it grows: see roost losses")
+        }
+        let others: [Loss] = open.filter { !ids.contains($0.id) }
+        let closed: [UserName] = try await accounts.end(of: open.filter { ids.contains($0.id) }, except: others)
+        // Two acceptances at once would each leave a name to the other.
+        guard Set(await openLosses().map(\.key)).isSuperset(of: others.map(\.key)) else {
+            throw AdminRefusal.retry(
+                "another loss was accepted meanwhile, so this one is still open: repeat this command")
+        }
+        let accepted: [Loss] = exchange.ledger.edit { $0.accept(ids, at: WallClock.now) }
+        guard await exchange.ledger.save() else {
+            throw AdminRefusal(
+                .serviceUnavailable, "OUTCOME_UNKNOWN",
+                "this node cannot store the acceptance or delete the damaged files, and keeps trying: see roost status")
+        }
+        return AcceptedLossesAnswer(
+            losses: accepted, unreached: await list().unreached, closedNames: closed.map(\.text))
+    }
+}

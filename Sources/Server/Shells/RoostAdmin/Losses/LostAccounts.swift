@@ -1,0 +1,87 @@
+import NIOCore
+import RoostAPI
+import RoostCore
+import RoostOverview
+import RoostRing
+import RoostTransport
+
+/// Takes the names of lost accounts out of the groups and contacts of all regions, before an acceptance opens them.
+struct LostAccounts: Sendable {
+    private struct Question: Codable, Sendable {
+        let scope: LostNameSearch.Scope
+        let cursor: Int
+    }
+
+    private static let topic = Topic<Question, LostNameSearch.Page>(
+        "lost-accounts", .json, .json, timeout: .seconds(120))
+
+    private let admission: Admission
+    private let mailboxes: any MailboxService
+    private let control: any NodeControl
+
+    init(admission: Admission, mailboxes: any MailboxService, control: any NodeControl) {
+        (self.admission, self.mailboxes, self.control) = (admission, mailboxes, control)
+        control.regionCalls.answer(Self.topic) { [self] in try await search(for: $0.scope).page(at: $0.cursor) }
+    }
+
+    private var release: LostNameRelease {
+        LostNameRelease(admission: admission, members: KnownReleases(control: control))
+    }
+
+    /// Whether these losses have taken an account that something still names.
+    func exist(in losses: [Loss]) async throws -> Bool {
+        guard let scope = try await scope(of: losses) else { return false }
+        return try await release.hasLostNames(scope, mentions: try await mentions(in: scope))
+    }
+
+    /// Throws if a name of these losses may not be opened yet. Returns those that stay taken.
+    func end(of losses: [Loss], except others: [Loss]) async throws(AdminRefusal) -> [UserName] {
+        do {
+            guard var scope = try await scope(of: losses) else { return [] }
+            if let other = try await self.scope(of: others) { scope.exceptions = [other] }
+            // Away from the event loop of the admin port. It goes on if the caller leaves.
+            return try await Task.detached { [scope] in
+                try await release.run(scope, mentions: try await mentions(in: scope))
+            }.value
+        } catch {
+            let reason: String =
+                (error as? AdminRefusal)?.text ?? (error as? ResourceError)?.answer.error.text ?? "\(error)"
+            throw .retry(
+                "nothing was accepted, because the next holder of a lost name could inherit its groups and contacts "
+                    + "(\(reason)). See roost status, then repeat this command")
+        }
+    }
+
+    private func scope(of losses: [Loss]) async throws -> LostNameSearch.Scope? {
+        let lost: [LostData] = losses.map(\.lost).filter(\.mayUndoChanges)
+        guard !lost.isEmpty else { return nil }
+        let count: SlotCount = try await control.ring().slotCount
+        let names: [String] = lost.flatMap(\.accounts).compactMap { Address($0)?.whole.user?.text }
+        let slots: Set<UInt16>? = lost.contains(where: \.holdsAllNames) ? nil : Set(lost.flatMap(\.unknownSlots))
+        return LostNameSearch.Scope(names: Set(names), slots: slots, of: count)
+    }
+
+    private func mentions(in scope: LostNameSearch.Scope) async throws -> [LostNameSearch.Mention] {
+        let (own, calls): (LostNameSearch, RegionCalls) = (try await search(for: scope), control.regionCalls)
+        var mentions: [LostNameSearch.Mention] = []
+        func collect(_ read: (Int) async throws -> LostNameSearch.Page) async throws {
+            var next: Int? = 0
+            while let cursor = next {
+                let page: LostNameSearch.Page = try await read(cursor)
+                mentions += page.mentions
+                next = page.next
+            }
+        }
+        // The others first: if one is cut off, their error names it.
+        for region in calls.others {
+            try await collect { try await calls.ask(region, Self.topic, Question(scope: scope, cursor: $0)) }
+        }
+        try await collect(own.page)
+        return mentions
+    }
+
+    private func search(for scope: LostNameSearch.Scope) async throws -> LostNameSearch {
+        LostNameSearch(
+            for: scope, admission: admission, mailboxes: mailboxes, slotCount: try await control.ring().slotCount)
+    }
+}

@@ -1,0 +1,95 @@
+import RoostAPI
+import RoostCore
+import RoostOverview
+import RoostRegisters
+import RoostTransport
+
+/// The part of the overview that is stored in registers: the last backup and the actions of operators. It keeps what
+/// it has read, because the overview cannot wait for a majority.
+actor ClusterNotes {
+    private struct BackupRecord: ClusterRecord {
+        static let kind: StoredKind = .lastBackup
+        let last: LastBackup
+    }
+
+    private struct RunRecord: ClusterRecord {
+        static let kind: StoredKind = .backupRun
+        let note: BackupRunNote
+    }
+
+    private static let waitMax = TimeSpan.milliseconds(300)
+
+    private let registers: any RegisterService
+    private let audit: AuditTrail
+    private(set) var backup: LastBackup?
+    private(set) var backupRun: BackupRunNote?
+    private(set) var isBackupKnown: Bool = false
+    private var entries: [AuditEntry] = []
+    private var readAt: Instant?
+    private var isReading: Bool = false
+
+    init(registers: any RegisterService, audit: AuditTrail) {
+        self.registers = registers
+        self.audit = audit
+    }
+
+    var actions: [ClusterChange] {
+        var seen: Set<String> = []
+        return (entries + audit.unstored.suffix(ClusterChange.countMax)).filter { seen.insert($0.id).inserted }.map {
+            let request: String = $0.details.isEmpty ? $0.request : "\($0.request) \($0.details)"
+            let result: String = $0.status < 400 ? "" : " (failed with \($0.status))"
+            let text: String = "\($0.by ?? $0.from) on \($0.node): \(request.excerpt(bytesMax: 200))\(result)"
+            return ClusterChange(atMs: $0.atMs, kind: "operator", text: text)
+        }
+    }
+
+    func store(_ last: LastBackup) async throws {
+        try await registers.update(BackupRecord.self) { $0 = BackupRecord(last: last) }
+        (backup, isBackupKnown) = (last, true)
+    }
+
+    /// Notes the end of a run, once. A run that has saved something is the last backup too.
+    func store(_ report: BackupRunReport, at time: WallTime) async throws -> BackupRunNote? {
+        let earlier: LastBackup? = try await registers.record(BackupRecord.self)?.last
+        let stored: RunRecord? = try await registers.update(RunRecord.self) { record in
+            guard record?.note.run.id != report.id else { return }
+            if report.isPruning == true, var note = record?.note {
+                note.add(warnings: report.warnings ?? [])
+                record = RunRecord(note: note)
+                return
+            }
+            record = RunRecord(note: BackupRunNote(report, at: time, after: record?.note, last: earlier))
+        }
+        backupRun = stored?.note
+        guard let note = stored?.note, report.failure == nil, report.isPruning != true else { return stored?.note }
+        var last = LastBackup(atMs: note.atMs)
+        (last.target, last.bytes, last.accounts) = (report.target, report.bytes, report.accounts)
+        try await store(last)
+        return note
+    }
+
+    /// Reads the registers if the last reading is older. It waits only briefly, and the reading then goes on alone.
+    func refresh(after age: TimeSpan) async throws {
+        guard !isReading, readAt.map({ Instant.now.since($0) >= age }) ?? true else { return }
+        isReading = true
+        Task { await read() }
+        let deadline: Instant = Instant.now + Self.waitMax
+        while isReading, Instant.now < deadline { try await Task.sleep(for: .milliseconds(10)) }
+    }
+
+    private func read() async {
+        defer { isReading = false }
+        do {
+            let runBefore: BackupRunNote? = backupRun
+            let run: RunRecord? = try await registers.record(RunRecord.self)
+            if backupRun == runBefore { backupRun = run?.note }
+            let before: LastBackup? = backup
+            let stored: BackupRecord? = try await registers.record(BackupRecord.self)
+            if backup == before { (backup, isBackupKnown) = (stored?.last, true) }
+            entries = try await AuditStore(registers: registers).latest().suffix(ClusterChange.countMax)
+            readAt = Instant.now
+        } catch {
+            // The slot has no majority, which the overview shows.
+        }
+    }
+}

@@ -1,0 +1,127 @@
+import RoostControl
+import RoostCore
+import RoostMembership
+import RoostOverview
+import RoostRing
+import RoostServerCore
+import RoostTransport
+
+/// Asks all nodes for their figures, and runs the `OverviewMachine`. All callers share one survey.
+actor ClusterSurveyor {
+    private static let figuresTopic = Topic<Void, NodeContribution>("figures", .nothing, .json)
+    private static let memoryTopic = Topic<Void, OverviewMachine.Memory>("overviewMemory", .nothing, .json)
+
+    private let control: any NodeControl
+    private let measure: @Sendable () async -> NodeContribution
+    private let notes: ClusterNotes
+    private let losses: LossExchange
+    private var machine = OverviewMachine()
+    private var gauges = OverviewGauges()
+    private var ring: RingSurvey?
+    private var latest: (view: Overview, at: Instant)?
+    private var running: Task<Overview, Never>?
+    private var hasMetMembers: Bool = false
+
+    init(notes: ClusterNotes, losses: LossExchange, measure: @escaping @Sendable () async -> NodeContribution) {
+        control = losses.control
+        self.measure = measure
+        self.notes = notes
+        self.losses = losses
+    }
+
+    nonisolated func answerQuestions() {
+        control.questions.answer(Self.figuresTopic) { await self.contribution() }
+        control.questions.answer(Self.memoryTopic) { await self.machine.memory }
+    }
+
+    /// The figures of those nodes that give them.
+    static func figures(of nodes: [NodeID], asking questions: NodeQuestions) async -> [NodeID: NodeFigures] {
+        await questions.ask(all: nodes, figuresTopic, ()).compactMapValues { $0.answer?.figures }
+    }
+
+    func overview(ageMax: TimeSpan) async -> Overview {
+        if latest?.view.losses?.map(\.id) != losses.ledger.book.open.map(\.id) { latest = nil }
+        if let latest, latest.view.ring != nil, Instant.now.since(latest.at) < ageMax { return latest.view }
+        let task: Task<Overview, Never> = running ?? Task { await survey() }
+        running = task
+        return await task.value
+    }
+
+    func forgetLatest() {
+        latest = nil
+    }
+
+    private func contribution() async -> NodeContribution {
+        var part: NodeContribution = await measure()
+        part.figures.lossFailure = losses.ledger.failure
+        part.backup = await notes.backup
+        part.backupRun = await notes.backupRun
+        return part
+    }
+
+    private func survey() async -> Overview {
+        let own: NodeID = control.local.id
+        let (record, versions, known) = await control.read {
+            ($0.record, $0.versions, $0.members.map(\.description.id))
+        }
+        let asking = Task { await control.questions.ask(all: known.filter { $0 != own }, Self.figuresTopic, ()) }
+        let statuses: [NodeStatus] = await control.statuses(isExact: false)
+        // After the statuses, because a repair records its loss before it ends.
+        let untold: LossExchange.Untold = await losses.compare(with: statuses.filter(\.isAnswer).map(\.id))
+        var parts: [String: NodeContribution] = [:]
+        for (node, reply) in await asking.value {
+            if let part = reply.answer, part.isInRange { parts[node.description] = part }
+        }
+        let ownPart: NodeContribution = await contribution()
+        await inheritMemory(from: record?.members.map(\.id) ?? [], parts, uptimeMs: ownPart.figures.uptimeMs)
+        parts[own.description] = ownPart
+
+        let silent: [NodeID] = statuses.filter { !$0.isAnswer }.map(\.id)
+        if ring?.figures.epoch != record?.number || ring?.silent != silent {
+            ring = record.map { RingSurvey($0, silent: silent) }
+        }
+        let ahead: Int64 = statuses.first { $0.id == own }?.clockAheadMilliseconds ?? 0
+        let error = TimeSpan.milliseconds(ahead.magnitude)
+        var view = Overview(atMs: ahead > 0 ? WallClock.now - error : WallClock.now + error, node: control.local.name)
+        let links: [NodeID: LinkFailure] = await control.brokenLinks()
+        let present: [NodeStatus] = statuses.filter { $0.isAnswer && $0.standing != .none }
+        let drained: [String] = present.filter { parts[$0.id.description]?.figures.isDrained == true }.map(\.name)
+        view.nodes = statuses.map { status in
+            let safety = ring?.safety[status.id]?.considering(drained: drained, running: present.map(\.name))
+                .considering(repairsIn: present)
+            var node = OverviewNode(status, link: links[status.id], safety: safety)
+            node.release = versions.offer(of: status.id)?.release
+            return node
+        }
+        (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
+        if control.hasLostRing(record) { view.hasLostRing = true }
+        view.region = record?.region?.name
+        // A backup is noted after its end, so it does not contain its own note.
+        if let restoration = record?.restoration, !restoration.isRewind {
+            view.backup = LastBackup(atMs: restoration.backupAt)
+        }
+        view.backupKnown = await notes.isBackupKnown
+        if let restoration = record?.restoration, restoration.isUnderWay {
+            view.restoringSinceMs = restoration.restoredAt
+        }
+        view.losses = losses.ledger.book.open.map(LossNote.init)
+        let unknown: [NodeID] = silent + untold.silent + untold.outdated
+        let unasked: Set<String> = Set(unknown.map(\.description))
+        view.lossesUnknownOn = view.members.filter { unasked.contains($0.id) }.map(\.name)
+        view = machine.complete(view, with: parts, now: Instant.now)
+        gauges.record(view, of: own.description, own: ownPart)
+        (latest, running) = ((view, Instant.now), nil)
+        return view
+    }
+
+    /// Takes the past from the member that has run longest, so that it survives a rolling restart.
+    private func inheritMemory(from members: [NodeID], _ parts: [String: NodeContribution], uptimeMs: UInt64) async {
+        let others: [(id: NodeID, uptimeMs: UInt64)] = members.compactMap { id in
+            parts[id.description].map { (id, $0.figures.uptimeMs) }
+        }
+        guard !hasMetMembers, let eldest = others.max(by: { $0.uptimeMs < $1.uptimeMs }) else { return }
+        hasMetMembers = true
+        guard eldest.uptimeMs > uptimeMs else { return }
+        if let memory = await control.questions.ask(eldest.id, Self.memoryTopic, ()).answer { machine.memory = memory }
+    }
+}

@@ -1,0 +1,95 @@
+import HTTPTypes
+import Hummingbird
+import RoostAPI
+import RoostCore
+import RoostMembership
+import RoostMessages
+import RoostRegisters
+import RoostRing
+import RoostServerCore
+
+/// The admin resources for users. Only the admin port serves them.
+struct UserAdminResources: AdminFeature {
+    let control: any NodeControl
+    let ending: AccountDeletion
+
+    private var registers: any RegisterService { control.registers }
+
+    func add(to router: Router<ResourceContext>) {
+        router.answer(get: "/admin/v1/user") { try await user(try Self.name(in: $0)) }
+        router.answer(post: "/admin/v1/user") { (body: UserActionRequest) in
+            guard let name = UserName(body.user) else { throw Self.badName }
+            try await act(body.action, on: name)
+            return try await user(name)
+        }
+        router.answer(get: "/admin/v1/queue") { try await queue(of: try Self.name(in: $0)) }
+    }
+
+    static let badName = AdminRefusal(
+        .badRequest, "BAD_USER_NAME", "a user name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -")
+    static let unknownUser = AdminRefusal(.notFound, "UNKNOWN_USER", "user not found: check the spelling")
+
+    static func name(in request: Request) throws(AdminRefusal) -> UserName {
+        guard let text = request.uri.queryParameters["user"], let name = UserName(String(text)) else { throw badName }
+        return name
+    }
+
+    // MARK: Users
+
+    private func user(_ name: UserName) async throws(AdminRefusal) -> UserAnswer {
+        let account: Account
+        switch AccountAnswer(await registers.perform(.read(Address(name)))) {
+        case .account(let found?): account = found
+        case .account(nil): throw UserAdminResources.unknownUser
+        case .refused, .unavailable, .outcomeUnknown: throw .accountUnavailable
+        }
+        guard case .value(let value) = await registers.perform(.read(Address(name).part(People.part))) else {
+            throw .accountUnavailable
+        }
+        let people: People
+        do throws(ByteReaderError) {
+            people = try People(decoding: value)
+        } catch {
+            throw AdminRefusal(.internalServerError, "UNREADABLE", "the contacts of \(name) are damaged: \(error)")
+        }
+        var answer = UserAnswer(account, people, owners: try await control.place(of: Address(name)))
+        let own: Region? = await control.record()?.region
+        answer.region = (try await control.foreignHome(of: Address(name)) ?? own)?.name
+        return answer
+    }
+
+    private func act(_ action: UserActionRequest.Action, on name: UserName) async throws(AdminRefusal) {
+        switch action {
+        case .disable, .enable:
+            let change = AccountChange.setDisabled(action == .disable)
+            switch AccountAnswer(await registers.perform(.change(Address(name), .account(change)))) {
+            case .account: return
+            case .refused: throw AdminRefusal(.conflict, "NOT_IN_USE", "there is no active account of this name")
+            case .unavailable, .outcomeUnknown: throw .accountUnavailable
+            }
+        case .delete:
+            switch await ending.delete(name) {
+            case .deleted: return
+            case .unknownUser: throw UserAdminResources.unknownUser
+            case .unavailable: throw .accountUnavailable
+            }
+        }
+    }
+
+    // MARK: Queues
+
+    private func queue(of name: UserName) async throws(AdminRefusal) -> QueueAnswer {
+        let user = Address(name)
+        if let home = try await control.foreignHome(of: user) { throw .elsewhere(name, in: home) }
+        if let facts = try await control.queue(of: user) {
+            return QueueAnswer(facts, user: user, node: control.local.name)
+        }
+        let owners = await control.owners(of: user)
+        throw owners.isEmpty
+            ? .noRing
+            : AdminRefusal(
+                .conflict, "NOT_AN_OWNER",
+                "this node has no copy of the mailbox: run the command on the machine of \(owners.joined(separator: " or "))"
+            )
+    }
+}

@@ -1,0 +1,190 @@
+import HTTPTypes
+import Hummingbird
+import RoostAPI
+import RoostControl
+import RoostCore
+import RoostMessages
+import RoostRing
+import RoostTransport
+
+/// Describes the cluster for a backup, and takes it through the stages of a restore. Each request may be repeated.
+///
+/// The cluster is checked for accounts twice: before it closes, so that a mistake does not disturb one that is in use,
+/// and after all members have ended their changes, so that no sign-up slips in.
+struct RestorationResources: AdminFeature {
+    private static let topic = Topic<Void, Bool>("restoration", .nothing, .flag(no: [0]))
+    /// Longer than a change of a register can take.
+    private static let waitMax = Duration.seconds(20)
+
+    let control: any NodeControl
+    let accounts: AccountDirectory
+
+    private var registers: any RegisterService { control.registers }
+
+    func add(to router: Router<ResourceContext>) {
+        control.questions.answer(Self.topic) { control.isQuiet }
+        router.answer(get: "/admin/v1/backup/cluster") { _ in try await facts() }
+        router.answer(post: "/admin/v1/restoration/check") { (body: RestorationRequest) in
+            let record: EpochRecord? = await control.record()
+            try await check(body, in: record)
+            return ["resumes": record?.restoration?.stage == .filling]
+        }
+        router.answer(post: "/admin/v1/restoration/begin") { (body: RestorationRequest) in
+            try await begin(body)
+            return ClusterFactsAnswer(try await adopted())
+        }
+        router.post("/admin/v1/restoration/finish") { request, _ in
+            Response.json(try await finish(alone: request.uri.queryParameters["alone"] == "true"))
+        }
+    }
+
+    private func facts() async throws -> ClusterFactsAnswer {
+        let record: EpochRecord = try await control.ring()
+        guard record.restoration?.isUnderWay != true else {
+            throw AdminRefusal(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
+        }
+        let versions: KnownVersions = await control.read { $0.versions }
+        for member in record.members
+        where versions.offer(of: member.id)?.capabilities.contains(PeerCapability.backup.rawValue) == false {
+            throw AdminRefusal(
+                .conflict, "UNSUPPORTED_VERSION", "\(member.name) runs a release without backups: upgrade it first")
+        }
+        return ClusterFactsAnswer(record)
+    }
+
+    // MARK: Stages
+
+    private func check(_ request: RestorationRequest, in record: EpochRecord?) async throws {
+        let wanted: Restoration = try request.restoration(at: WallClock.now)
+        if control.hasLostRing(record) { throw AdminRefusal.hasAccounts }
+        guard let record else {
+            if request.create == nil { throw AdminRefusal.nodesWait }
+            return
+        }
+        guard let current = record.restoration else {
+            guard record.regions.isEmpty, try await isEmpty() else { throw AdminRefusal.hasAccounts }
+            guard record.clusterVersion >= EpochRecord.restorationVersion else { throw AdminRefusal.notFinalized }
+            return
+        }
+        if current.stage == .finished {
+            // A cluster that has lost all its accounts has a restoration too.
+            let isSame: Bool = current.hasBackup(of: wanted)
+            guard !isSame, record.regions.isEmpty, try await isEmpty() else {
+                throw AdminRefusal.restored(fromSameBackup: isSame)
+            }
+        }
+        if current.stage == .filling, !current.hasBackup(of: wanted) { throw AdminRefusal.otherBackup }
+    }
+
+    private func begin(_ request: RestorationRequest) async throws {
+        let wanted: Restoration = try request.restoration(at: WallClock.now)
+        let record: EpochRecord? = await control.record()
+        try await check(request, in: record)
+        if record == nil, let create = request.create {
+            try await control.createCluster(create, restoration: wanted)
+            return
+        }
+        guard record?.restoration?.stage != .filling else { return }
+        let begun: Restoration? = record?.restoration?.stage == .closing ? record?.restoration : nil
+        let before: Restoration? = begun == nil ? record?.restoration : nil
+        let closing: Restoration = begun ?? wanted.at(.closing)
+        if begun == nil {
+            try await awaitMembers { try await answering { if case .silent = $0 { false } else { true } } }
+            // The backup's list replaces theirs, so they would stay valid unseen.
+            try await registers.revokeOperatorsInvitations()
+            try await control.decide(.restore(from: before, to: closing))
+        }
+        try await awaitMembers { try await answering { $0.answer == true } }
+        let isStillEmpty: Bool = try await isEmpty()
+        try await control.decide(.restore(from: closing, to: isStillEmpty ? wanted : before))
+        guard !isStillEmpty else { return }
+        _ = try await adopted()
+        throw AdminRefusal.hasAccounts
+    }
+
+    func finish(alone: Bool) async throws -> ClusterFactsAnswer {
+        guard let current = try await control.ring().restoration, current.stage != .closing else {
+            throw AdminRefusal.noRestoreBegun
+        }
+        if current.isUnderWay, try await control.ring().regions.isEmpty,
+            let note = try await registers.record(RegionNote.self)
+        {
+            guard alone else {
+                try await registers.update(FilledMark.self) { $0 = FilledMark() }
+                var answer = ClusterFactsAnswer(try await control.ring())
+                answer.awaitsLinkAs = note.name
+                return answer
+            }
+            try await control.registers(isGated: false).update(RegionNote.self) { $0 = nil }
+        }
+        if current.isUnderWay { try await control.decide(.restore(from: current, to: current.at(.finished))) }
+        return ClusterFactsAnswer(try await adopted())
+    }
+
+    private func isEmpty() async throws -> Bool {
+        var next: Int? = 0
+        while let cursor = next {
+            let page: AccountDirectory.Page = try await accounts.page(at: cursor)
+            guard page.users.isEmpty else { return false }
+            next = page.next
+        }
+        return true
+    }
+
+    // MARK: Members
+
+    /// The ring, once all members use it. A dead one is not awaited: it starts with a ring that turns clients away.
+    func adopted() async throws -> EpochRecord {
+        let record: EpochRecord = try await control.ring()
+        try await awaitMembers {
+            let current: [NodeID] = await control.statuses()
+                .filter { $0.epoch >= record.number && $0.state != .cutOff }.map(\.id)
+            return await control.read { $0.deadMembers } + current
+        }
+        return record
+    }
+
+    private func answering(_ isGood: (NodeQuestions.Reply<Bool>) -> Bool) async throws -> [NodeID] {
+        let members: [NodeID] = try await control.ring().members.map(\.id)
+        return await control.questions.ask(all: members, Self.topic, ()).filter { isGood($0.value) }.map(\.key)
+    }
+
+    /// Waits until `ready` returns all members.
+    private func awaitMembers(_ ready: () async throws -> [NodeID]) async throws {
+        let end: ContinuousClock.Instant = .now + Self.waitMax
+        while true {
+            let done: [NodeID] = try await ready()
+            let late: [String] = try await control.ring().members.filter { !done.contains($0.id) }.map(\.name).sorted()
+            if late.isEmpty { return }
+            guard .now < end else {
+                throw AdminRefusal(
+                    .serviceUnavailable, "UNAVAILABLE",
+                    "the change waits for \(late.joined(separator: ", ")): see roost status, then run it again")
+            }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+}
+
+extension AdminRefusal {
+    package static let noRestoreBegun = AdminRefusal(
+        .conflict, "NOT_RESTORING", "no restore is under way: run roost restore")
+
+    fileprivate static let nodesWait = AdminRefusal(
+        .notFound, "NO_RING", "the nodes form no cluster yet: add --expect with their number, such as --expect 3")
+    fileprivate static let hasAccounts = AdminRefusal(
+        .conflict, "HAS_DATA",
+        "this cluster has data, so nothing was restored: start nodes with empty data directories, and restore there. "
+            + "On this host, roost setup --restore --set-aside moves the present data out of the way")
+    fileprivate static let notFinalized = AdminRefusal(
+        .conflict, "UNSUPPORTED_VERSION",
+        "a restore needs cluster version \(EpochRecord.restorationVersion): see roost upgrade status")
+    fileprivate static let otherBackup = AdminRefusal(
+        .conflict, "OTHER_RESTORE",
+        "this cluster has a part of another backup: restore that one again, or begin with empty data directories")
+
+    fileprivate static func restored(fromSameBackup: Bool) -> AdminRefusal {
+        guard fromSameBackup else { return hasAccounts }
+        return AdminRefusal(.conflict, "HAS_DATA", "this cluster has data: the restore of this backup is complete")
+    }
+}

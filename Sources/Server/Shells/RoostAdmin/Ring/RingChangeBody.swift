@@ -1,0 +1,44 @@
+import RoostControl
+import RoostCore
+import RoostTransport
+
+/// The body of `POST /admin/v1/ring/plan` and `POST /admin/v1/ring/change`.
+struct RingChangeBody: Decodable {
+    /// `add`, `remove`, `replace`, `forget`, `accept-loss`, `pause`, `resume`, `limit` or `abort`.
+    var verb: String
+    /// The name of the node to change; for `add` and `accept-loss`, several names separated by commas.
+    var node: String?
+    /// The name of the node that replaces it.
+    var with: String?
+    /// The limit; 0 for none.
+    var bytesPerSecond: UInt64?
+
+    /// The requested change.
+    func request() throws(AdminRefusal) -> RingRequest {
+        switch verb {
+        case "add":
+            let nodes: [String] = try names()
+            return nodes.count > 1 ? .addAll(nodes) : .add(try name(nodes.first, "node"))
+        case "remove": return .remove(try name(node, "node"))
+        case "replace": return .replace(try name(node, "node"), with: try name(with, "with"))
+        case "forget": return .forget(try name(node, "node"))
+        case "accept-loss": return .acceptLoss(try names(), at: WallClock.now)
+        case "pause": return .pause
+        case "resume": return .resume
+        case "limit":
+            guard let bytesPerSecond else { throw .badRequest("limit needs bytesPerSecond") }
+            return .limit(bytesPerSecond: bytesPerSecond)
+        case "abort": return .abort
+        default: throw .badRequest("unknown verb '\(verb.prefix(32))'")
+        }
+    }
+
+    private func names() throws(AdminRefusal) -> [String] {
+        try name(node, "node").split(separator: ",").prefix(Limits.membersMax).map { String($0) }
+    }
+
+    private func name(_ value: String?, _ field: String) throws(AdminRefusal) -> String {
+        guard let value, !value.isEmpty else { throw .badRequest("\(verb) needs '\(field)'") }
+        return value
+    }
+}

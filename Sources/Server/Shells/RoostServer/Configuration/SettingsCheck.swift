@@ -1,0 +1,73 @@
+import RoostCore
+import RoostSettings
+import RoostStorage
+
+/// The result of `roost config check`. It opens the files that the settings name, but no port, and writes nothing.
+public struct SettingsCheck: Sendable {
+    /// A setting in force.
+    public struct Row: Encodable, Sendable {
+        /// Its name.
+        public let name: String
+        /// Its value, without secrets.
+        public let value: String
+        /// Where it comes from, or `default`.
+        public let source: String
+    }
+
+    /// The settings; `nil` if they cannot be read.
+    public let settings: NodeSettings?
+    /// All settings; empty if they cannot be read.
+    public let rows: [Row]
+    /// What the operator must correct.
+    public let mistakes: [String]
+    /// What may be meant as it is.
+    public let warnings: [String]
+
+    /// Reads the settings as a node does.
+    public init(flags: [String: String], file: String?, environmentFile: String? = nil) {
+        let reading = SettingsReading(flags: flags, file: file, environmentFile: environmentFile)
+        let settings = reading.errors.isEmpty ? reading.settings : nil
+        self.settings = settings
+        rows = Setting.all.compactMap { setting in
+            settings.map {
+                Row(name: setting.name, value: setting.show($0), source: reading.places[setting.name] ?? "default")
+            }
+        }
+        mistakes = reading.errors + reading.tolerated + (settings.map(SettingsCheck.obstacles) ?? [])
+        warnings = reading.warnings
+    }
+
+    /// What a node finds out later in its start.
+    private static func obstacles(_ settings: NodeSettings) -> [String] {
+        var found: [String] = []
+        func attempt(if value: String = "always", _ body: () throws -> Void) {
+            do {
+                if !value.isEmpty { try body() }
+            } catch {
+                found.append("\(error)")
+            }
+        }
+        let (tls, secret, bucket) = (settings.tls, settings.oidc.clientSecretFile, settings.media.bucket)
+        for path in [settings.dataKey, tls.clusterKey] { attempt(if: path) { _ = try KeyFile(path).keyring() } }
+        for (certificate, key) in [(tls.certificate, tls.key), (tls.peerCertificate, tls.peerKey)] {
+            attempt(if: certificate) {
+                try CertificateFiles(certificate: certificate, key: key).check()
+            }
+        }
+        attempt(if: tls.peerAuthorities) { _ = try KeyFile(tls.peerAuthorities).read(isSecret: false) }
+        attempt(if: secret) { _ = try KeyFile(secret).read(isSecret: true) }
+        if !bucket.store.isEmpty { attempt(if: bucket.credentials) { _ = try bucket.keys() } }
+        attempt { _ = try settings.push.open() }
+        attempt { _ = try settings.relay.open() }
+        if tls.clusterKey.isEmpty, IPEndpoint(settings.peerListen)?.address.isLoopback == false {
+            found.append("--peer-listen \(settings.peerListen) is not a loopback address: add --cluster-key FILE")
+        }
+        if settings.seeds.isEmpty, IPEndpoint(settings.advertise)?.address.isUnspecified == true {
+            found.append("other nodes cannot reach \(settings.advertise): add --advertise ADDRESS, or --seeds")
+        }
+        if let obstacle = PlannedDirectory(settings.dataDirectory).obstacle {
+            found.append("cannot write to --data \(settings.dataDirectory): \(obstacle)")
+        }
+        return found
+    }
+}

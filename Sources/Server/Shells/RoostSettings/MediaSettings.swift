@@ -1,0 +1,56 @@
+import RoostMedia
+import RoostS3
+
+/// Where a node keeps files, and how many.
+public struct MediaSettings: Equatable, Sendable {
+    /// The directory for files; empty for `media` in the data directory.
+    public var directory: String
+    /// The longest file, in MiB.
+    public var fileMebibytes: Int
+    /// The unfinished uploads of an account.
+    public var uploads: Int
+    /// The MiB that an account can upload in 24 hours.
+    public var mebibytesPerDay: Int
+    /// How long a file is kept at most, in days.
+    public var days: Int
+    /// New files are refused while less than this share of the disk is free, in percent.
+    public var freePercentMin: Int
+    /// The bucket to which files move.
+    public var bucket: BucketSettings
+    /// The MiB that the backups of one account's chats may keep.
+    public var backupMebibytes = 1024
+
+    /// The default settings.
+    public static let defaults = MediaSettings(
+        directory: "", fileMebibytes: 100, uploads: 4, mebibytesPerDay: 2048, days: 30, freePercentMin: 10,
+        bucket: .none)
+
+    /// Creates settings.
+    public init(
+        directory: String, fileMebibytes: Int, uploads: Int, mebibytesPerDay: Int, days: Int, freePercentMin: Int,
+        bucket: BucketSettings
+    ) {
+        self.directory = directory
+        self.fileMebibytes = fileMebibytes
+        self.uploads = uploads
+        self.mebibytesPerDay = mebibytesPerDay
+        self.days = days
+        self.freePercentMin = freePercentMin
+        self.bucket = bucket
+    }
+
+    /// The limits for uploads.
+    package var limits: MediaLimits {
+        var limits = MediaLimits(
+            fileBytes: fileMebibytes << 20, uploads: uploads, bytesPerDay: mebibytesPerDay << 20, days: days)
+        limits.backupBytes = backupMebibytes << 20
+        return limits
+    }
+
+    func check() throws(SettingsError) {
+        try bucket.check()
+        guard bucket.store.isEmpty || limits.fileBytes <= S3Client.objectBytesMax else {
+            throw .invalid("media-file-mib", "\(fileMebibytes)", "at most \(S3Client.objectBytesMax >> 20) with S3")
+        }
+    }
+}
