@@ -29,7 +29,7 @@ struct AccountTable: Sendable {
     func index(of address: Address) -> Int? { entries.index(forKey: address) }
 
     subscript(index: Int) -> AccountEntry {
-        @inline(__always) get { entries.values[index] }
+        @inline(__always) _read { yield entries.values[index] }
         @inline(__always) _modify { yield &entries.values[index] }
     }
 

@@ -171,13 +171,15 @@ package struct Subscriptions: Sendable {
     mutating func takeDue(now: Instant) -> [GatewayToken] { sweep.take(from: unconfirmed.keys, now: now) }
 
     /// Asks the silent owners again, if it is time. Returns the error that ends the session after its deadline.
-    package func retry(
+    package mutating func retry(
         _ token: GatewayToken, _ sessions: inout Sessions, _ view: GatewayView, now: Instant,
         into actions: inout [ShardAction]
     ) -> ErrorFrame? {
-        guard let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription,
-            now >= subscribed.retryAt, subscribed.unsent == 0
-        else { return nil }
+        guard let index = sessions.index(forKey: token), let subscribed = sessions.values[index].subscription else {
+            unconfirmed.removeValue(forKey: token)
+            return nil
+        }
+        guard now >= subscribed.retryAt, subscribed.unsent == 0 else { return nil }
         guard subscribed.isLive || now < subscribed.deadline else {
             return .init(.unavailable, "this node cannot reach your mailbox: connect to another node")
         }
@@ -194,10 +196,11 @@ package struct Subscriptions: Sendable {
         _ token: GatewayToken, at places: UInt8, _ sessions: inout Sessions, _ view: GatewayView, _ now: Instant,
         _ actions: inout [ShardAction]
     ) {
-        guard let due = sessions[token]?.subscription?.retryAt else { return }
+        guard let index = sessions.index(forKey: token), let due = sessions.values[index].subscription?.retryAt
+        else { return }
         unconfirm(token, at: places, &sessions)
         let soon = now + GatewayMachine.retryInterval
-        sessions[token]?.subscription?.retryAt = due > now ? min(due, soon) : soon
+        sessions.values[index].subscription?.retryAt = due > now ? min(due, soon) : soon
         send(token, sessions, view, &actions) { places & 1 << UInt8($0) != 0 }
     }
 
@@ -248,8 +251,10 @@ package struct Subscriptions: Sendable {
         _ sessions: inout Sessions, _ view: GatewayView, now: Instant, into actions: inout [ShardAction]
     ) {
         for token in renewals.take(now: now) {
-            guard let unsent = sessions[token]?.subscription?.unsent, unsent != 0 else { continue }
-            sessions[token]?.subscription?.unsent = 0
+            guard let index = sessions.index(forKey: token), let unsent = sessions.values[index].subscription?.unsent,
+                unsent != 0
+            else { continue }
+            sessions.values[index].subscription?.unsent = 0
             subscribeAgain(token, at: unsent, &sessions, view, now, &actions)
         }
     }

@@ -70,8 +70,12 @@ extension ReplicaMachine {
             losses.noteLeftOut(numbers, of: fanOut, on: key, for: member, accounts)
         }
         let notice = omitted.isEmpty ? [] : fanOut.messages.last?.leftOutNotice ?? []
-        let marks = floors.map { record, slot in
-            record.logRecord(slot: slot, body: Mark(record) == nil ? notice : [])
+        let marks: [LogRecord] = floors.map { record, slot in
+            if case .message = record {
+                record.logRecord(slot: slot, body: notice)
+            } else {
+                record.logRecord(slot: slot)
+            }
         }
         var slots: [Slot] = []
         for recipient in recipients where slots.last != recipient.slot { slots.append(recipient.slot) }

@@ -66,7 +66,8 @@ extension ReplicaMachine {
         case .restored(let slot, _):
             return repairs.isLive(slot, in: location.segment)
         case .message, .watermark, .receipt, .register, .lastSeen, .lost, .merged:
-            return record.user.flatMap { accounts[$0] }?.isLive(record, at: location) ?? false
+            guard let index = record.user.flatMap({ accounts.index(of: $0) }) else { return false }
+            return accounts[index].isLive(record, at: location)
         }
     }
 

@@ -154,7 +154,7 @@ extension ReplicaMachine {
         setLocation(record, bodyBytes: bodyBytes, at: location)
     }
 
-    /// Replays a record at startup.
+    /// Adds a group message to its recipients' mailboxes.
     private mutating func replay(_ head: ReplicaRecord.FanOutHead, bodyBytes: Int) {
         for recipient in head.recipients {
             let index = enter(recipient.member, of: recipient.slot)

@@ -40,8 +40,8 @@ struct RegisterOperationsTests {
     }
 
     /// Answers the open requests as acceptors with this value would. Those of the other region have `farValue`.
-    private mutating func answer(with value: [UInt8], farValue: [UInt8] = []) {
-        for (owner, kind) in bench.takeRequests() {
+    private mutating func answer(with value: [UInt8], farValue: [UInt8] = [], owners: Int = .max) {
+        for (owner, kind) in bench.takeRequests().prefix(owners) {
             let held: [UInt8] = owner == bench.farNode ? farValue : value
             let ballot: Ballot =
                 held.isEmpty ? .zero : Ballot(round: 1, proposer: owner == bench.farNode ? owner : bench.nodes[0])
@@ -70,8 +70,10 @@ struct RegisterOperationsTests {
 
     @Test mutating func `a read returns the value of a majority, once`() {
         read(for: first)
+        answer(with: [7], owners: 1)
         #expect(outcomes() == [])
-        answer(with: [7])
+        tick(after: .seconds(1))
+        answer(with: [7], owners: 2)
         #expect(outcomes() == [.answer(first, .value([7]))])
         #expect(!registers.isBusy)
     }

@@ -23,13 +23,13 @@ extension GatewaySession {
             machine.readConfirmed(key, upTo: known, from: sender, watermark: facts.watermark, into: &output)
         case .checkRead(let key, let upTo, let sender):
             // The client claims who sent the stream. The owners know, and a receipt goes only to the real sender.
+            // Between the watermark and the top, a crash has made them forget what the device has stored. They send it
+            // again, and the client then repeats what the person has seen.
             if facts.sender == sender, upTo > 0, upTo <= facts.watermark {
                 machine.readConfirmed(key, upTo: upTo, from: sender, watermark: facts.watermark, into: &output)
             } else if facts.sender != sender || upTo == 0 || upTo > facts.top {
                 machine.readRefused(key, upTo: upTo, into: &output)
             }
-        // Otherwise a crash made the owners forget what the device has stored. They send it again, and the client then
-        // repeats what the person has seen.
         case .queryHeld(let id, let key):
             let state = ServerFrame.StreamState(
                 id: id, to: key.to, stream: key.stream, heldUpTo: facts.top, deliveredUpTo: facts.deliveredUpTo,

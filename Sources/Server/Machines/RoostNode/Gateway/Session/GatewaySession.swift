@@ -130,7 +130,7 @@ extension Sessions {
 }
 
 extension SessionMachine {
-    /// Ends the session with an error, and the close code of the same name.
+    /// Ends the session with an error, and the close code of the same name or `unavailable`.
     mutating func expel(_ error: ErrorFrame, into actions: inout [SessionAction]) {
         expel(error.closeCode, error, into: &actions)
     }
