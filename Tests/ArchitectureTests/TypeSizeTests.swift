@@ -7,8 +7,8 @@ import Testing
 
     /// The larger types. Lower a limit when its type has shrunk. Never raise one, and add no type.
     static let exceptions: [String: Int] = [
-        "ReplicaMachine": 5600, "RoostClient": 4450, "GatewayMachine": 2750, "Simulation": 2400,
-        "EncryptedSession": 2450, "History": 1700, "PeerMessageCodec": 1500, "World": 1300, "SessionMachine": 1250,
+        "RoostClient": 4450, "ReplicaMachine": 2750, "EncryptedSession": 2450, "Simulation": 2400,
+        "History": 1700, "PeerMessageCodec": 1500, "World": 1300, "SessionMachine": 1250,
         "Mailbox": 1100, "ClientSession": 1050,
     ]
 
