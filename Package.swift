@@ -382,7 +382,7 @@ let package = Package(
             ]),
         tests("Server/Shells/RoostACMETests", ["RoostCore", "RoostACME"]),
         tests("Server/Shells/RoostS3Tests", ["RoostS3", nioCore, nioPosix, nioHTTP1]),
-        tests("Server/Shells/RoostSettingsTests", ["RoostCore", "RoostServer", "RoostSettings"]),
+        tests("Server/Shells/RoostSettingsTests", ["RoostCore", "RoostSettings"]),
         tests("Server/Shells/RoostAdminTests", ["RoostAdmin", "RoostCore", "RoostPeerCodec", nioCore, nioPosix]),
         tests(
             "Server/Shells/RoostServerTests",

@@ -1,4 +1,3 @@
-import RoostServer
 import RoostSettings
 import Testing
 
@@ -27,15 +26,5 @@ import Testing
     @Test(arguments: ["2048", "-1G", "101%", "much"])
     func `a limit that cannot be meant is refused`(text: String) {
         #expect(SettingsReading(flags: ["memory-limit": text], file: nil).errors.count == 1)
-    }
-
-    @Test func `password hashes grow with the cores as far as the memory allows`() {
-        func hashes(mebibytes: Int, cost: Int) -> [Int] {
-            [1, 2, 4, 16, 64].map { PasswordHasher.atOnce(cores: $0, memoryBytes: mebibytes << 20, cost: cost) }
-        }
-        #expect(hashes(mebibytes: 65_536, cost: 15) == [1, 1, 2, 8, 32])
-        #expect(hashes(mebibytes: 4096, cost: 4) == [1, 1, 2, 8, 8])
-        #expect(hashes(mebibytes: 4096, cost: 16) == [1, 1, 2, 4, 4])
-        #expect(hashes(mebibytes: 256, cost: 15) == [1, 1, 2, 2, 2])
     }
 }

@@ -7,15 +7,14 @@ extension ResourceRouter {
     /// - Parameters:
     ///   - registers: stores accounts.
     ///   - passwords: hashes passwords.
-    ///   - admission: creates accounts and links; `nil` for the default settings.
+    ///   - admission: creates accounts and links.
     /// - Returns: the router.
     public static func operators(
-        registers: any RegisterService, passwords: any PasswordService, admission: Admission? = nil
+        registers: any RegisterService, passwords: any PasswordService, admission: Admission
     ) -> Router<ResourceContext> {
         let router = Router(context: ResourceContext.self, options: .autoGenerateHeadEndpoints)
         router.add(middleware: ErrorAnswerMiddleware())
         let check = PasswordCheck(passwords: passwords, limits: .none)
-        let admission = admission ?? Admission(registers: registers, passwords: passwords, limits: .none)
         let accounts = AccountResources(
             access: AccountAccess(registers: registers), passwords: check,
             linked: LinkedDevices(keys: KeyAccess(registers: registers), passwords: check), admission: admission)

@@ -81,4 +81,14 @@ struct PasswordHasherTests {
         let digits = hexadecimal.utf8.compactMap { hexadecimalValue(of: $0) }
         return stride(from: 0, to: digits.count, by: 2).map { digits[$0] << 4 | digits[$0 + 1] }
     }
+
+    @Test func `password hashes grow with the cores as far as the memory allows`() {
+        func hashes(mebibytes: Int, cost: Int) -> [Int] {
+            [1, 2, 4, 16, 64].map { PasswordHasher.atOnce(cores: $0, memoryBytes: mebibytes << 20, cost: cost) }
+        }
+        #expect(hashes(mebibytes: 65_536, cost: 15) == [1, 1, 2, 8, 32])
+        #expect(hashes(mebibytes: 4096, cost: 4) == [1, 1, 2, 8, 8])
+        #expect(hashes(mebibytes: 4096, cost: 16) == [1, 1, 2, 4, 4])
+        #expect(hashes(mebibytes: 256, cost: 15) == [1, 1, 2, 2, 2])
+    }
 }
