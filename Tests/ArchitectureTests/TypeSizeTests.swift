@@ -24,10 +24,10 @@ import Testing
         }
     }
 
-    @Test func `each exception names a type`() {
-        for name in TypeSizeTests.exceptions.keys {
-            let exists: Bool = TypeSizeTests.sizes.contains { $0.name == name }
-            #expect(exists, "remove the exception for \(name)")
+    @Test func `an exception shrinks with its type`() {
+        for (name, limit) in TypeSizeTests.exceptions {
+            let isNeeded: Bool = TypeSizeTests.sizes.contains { $0.name == name && $0.lines > limit - 200 }
+            #expect(isNeeded, "lower or remove the exception for \(name)")
         }
     }
 

@@ -10,7 +10,7 @@ import RoostRing
 ///
 /// A run begins without faults: the nodes find each other, a ring is created, and people register. In the safety phase
 /// faults happen, and no invariant may be violated. In the liveness phase all faults heal, and all work must get done.
-/// A simulation belongs to the task that created it.
+/// A simulation belongs to the task that created it, and its copies share one run.
 public struct Simulation: Planner {
     /// The result of a run.
     public struct Report: Equatable, Sendable {

@@ -205,7 +205,10 @@ package final class GroupOrderCheck: Witness {
     }
 
     /// The first error in the groups; `nil` if there is none.
-    var unfinishedGroup: String? { groups.indices.lazy.compactMap(missing).first }
+    var unfinishedGroup: String? {
+        for index in groups.indices { if let text = missing(in: index) { return text } }
+        return nil
+    }
 
     private func missing(in index: Int) -> String? {
         let group = groups[index]

@@ -31,6 +31,8 @@ package final class Population: RandomAccessCollection {
 
     package func append(_ person: Person) { people.append(person) }
 
+    func index(of device: DeviceID) -> Int? { people.indices.first { people[$0].device == device } }
+
     func append(hostile user: Address) { hostile.append(user) }
 
     func isHostile(_ user: Address) -> Bool { hostile.contains(user) }
@@ -73,8 +75,8 @@ package final class Population: RandomAccessCollection {
         if let (sibling, place) = copied(key, of: device) {
             return (.init(sender: sibling, reader: people[sibling].outbox[place].to), true)
         }
-        guard !key.isCopy, let sender = people.first(where: { $0.device == key.device }) else { return nil }
-        return (.init(sender: sender.index, reader: first(of: device)), false)
+        guard !key.isCopy, let sender = index(of: key.device) else { return nil }
+        return (.init(sender: sender, reader: first(of: device)), false)
     }
 
     func message(_ number: StreamNumber, of stream: PersonStream) -> DiskIndex.Message {
@@ -91,7 +93,7 @@ package final class Population: RandomAccessCollection {
         // A device does not get its own messages.
         guard !key.isCopy else { return nil }
         if people[device].first == nil { return 1 }
-        return people.contains { $0.device == key.device } ? people[device].owed[key] ?? 1 : nil
+        return index(of: key.device) != nil ? people[device].owed[key] ?? 1 : nil
     }
 
     /// The device and stream whose copies this device gets under a key.

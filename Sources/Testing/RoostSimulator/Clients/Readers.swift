@@ -77,7 +77,7 @@ final class Readers: Planner {
     func readMessages(_ index: Int) {
         people[index].isReading = false
         for (key, stored) in people[index].watermarks
-        where !key.isCopy && people.contains(where: { $0.device == key.device }) {
+        where !key.isCopy && people.index(of: key.device) != nil {
             people[index].seen[key] = stored
         }
         sendReads(index)
@@ -95,18 +95,18 @@ final class Readers: Planner {
         guard case .online(_, let connection) = people[index].link, people[index].hasDrained else { return }
         for (key, upTo) in people[index].seen.sorted(by: { $0.key < $1.key })
         where upTo > people[index].reportedRead[key] ?? 0 {
-            guard let sender = people.first(where: { $0.device == key.device }) else { continue }
+            guard let sender = people.index(of: key.device) else { continue }
             people[index].reportedRead[key] = upTo
             noteUnsent(key, upTo, person: index)
-            sockets.send(.read(from: sender.name, key, upTo: upTo), person: index, connection: connection)
+            sockets.send(.read(from: people[sender].name, key, upTo: upTo), person: index, connection: connection)
         }
     }
 
     /// A single owner may deliver a message that is not `sent`, and forget that it was stored. A `read` of it is
     /// refused until it arrives again.
     private func noteUnsent(_ key: StreamKey, _ number: StreamNumber, person: Int) {
-        guard let sender = people.first(where: { $0.device == key.device }),
-            number > durability.sentUpTo(.init(sender: sender.index, reader: people.first(of: person)))
+        guard let sender = people.index(of: key.device),
+            number > durability.sentUpTo(.init(sender: sender, reader: people.first(of: person)))
         else { return }
         people[person].unsentReads.insert(number)
     }

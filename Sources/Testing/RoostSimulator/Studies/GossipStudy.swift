@@ -51,7 +51,7 @@ public struct GossipStudy {
     private var places: [NodeID: Int] = [:]
     private var addresses: [String: Int] = [:]
     private var timers: [Instant]
-    private var agenda = EventQueue<Event>()
+    private var eventQueue = EventQueue<Event>()
     private var now = Instant.zero
     private var dead: Int?
     private var actions: [MembershipAction] = []
@@ -178,7 +178,7 @@ public struct GossipStudy {
 
     private mutating func step(for span: TimeSpan) {
         let end = now + span
-        while let (time, event) = agenda.next(before: end) {
+        while let (time, event) = eventQueue.next(before: end) {
             now = max(now, time)
             switch event {
             case .timer(let place):
@@ -210,7 +210,7 @@ public struct GossipStudy {
         let deadline = machines[place].nextDeadline
         guard deadline < timers[place] else { return }
         timers[place] = deadline
-        agenda.add(.timer(place), at: max(deadline, now + TimeSpan(nanoseconds: 1000)))
+        eventQueue.add(.timer(place), at: max(deadline, now + TimeSpan(nanoseconds: 1000)))
     }
 
     private mutating func carryOut(_ action: MembershipAction, at place: Int) {
@@ -219,7 +219,7 @@ public struct GossipStudy {
             bytesSent[place] += datagram.encode().count
             guard let to = addresses[target.description], random.below(100) >= lossPercent else { return }
             let latency = TimeSpan(nanoseconds: 200_000 + random.next() % 800_000)
-            agenda.add(.datagram(from: place, to: to, datagram), at: now + latency)
+            eventQueue.add(.datagram(from: place, to: to, datagram), at: now + latency)
         case .memberChanged(let node, let status):
             guard let other = places[node], status == .suspect || status == .dead else { return }
             if other == dead {
