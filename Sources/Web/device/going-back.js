@@ -42,6 +42,18 @@ export function setLatest(state, user, identity, isLost = false) {
 }
 
 /**
+ * The person has agreed to one identity, or was told of it. Another one may come before its chain does.
+ *
+ * @param {State} state
+ * @param {string} user A contact without a stored chain.
+ * @param {string} shown
+ */
+export function differsFromAccepted(state, user, shown) {
+    const { hasGoneBack, verified } = state.people.get(user) ?? {};
+    return !hasGoneBack && !verified && (identitiesOf(state, user).at(-1) ?? shown) !== shown;
+}
+
+/**
  * Takes the identity in an answer of the server.
  *
  * @param {State} state
@@ -59,7 +71,8 @@ export function goesBack(state, user, shown, pinned) {
     const isBack = shown !== latest && (hasGoneBack || identities.includes(shown) || isUnchecked(state, user));
     noteChecked(state, user);
     if (shown === latest) {
-        if (hasGoneBack) state.people.change(user, { hasGoneBack: false, newIdentity: undefined });
+        const hasWaited = hasGoneBack || (newIdentity && !pinned && !verified);
+        if (hasWaited) state.people.change(user, { hasGoneBack: false, newIdentity: undefined });
     } else if (!isBack) {
         for (const identity of [latest, shown]) setLatest(state, user, identity);
     } else if (!hasGoneBack) {

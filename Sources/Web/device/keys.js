@@ -7,7 +7,7 @@ import { compareChains } from "../encryption/views.js";
 import { changeReaders } from "./copies.js";
 import { refuseDrafts } from "./drafts.js";
 import { awaitsPrekey, fetchKeys, fetchLater } from "./fetching.js";
-import { goesBack, noteChecked, setLatest } from "./going-back.js";
+import { differsFromAccepted, goesBack, noteChecked, setLatest } from "./going-back.js";
 import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
 import { day, hour, inParts } from "./state.js";
 
@@ -64,7 +64,8 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
     if (typeof identity !== "string" || !hashText.test(identity) || from > known) return lackKeys(state, user);
     state.link.failed.delete(user);
     const pinned = known > 0 ? toBase64(contact.chain.heads[1]) : undefined;
-    if (goesBack(state, user, identity, pinned) || (pinned ?? identity) !== identity) {
+    if ((!pinned && differsFromAccepted(state, user, identity)) || goesBack(state, user, identity, pinned)
+        || (pinned ?? identity) !== identity) {
         return takeIdentity(state, user, identity);
     }
     if (user === state.user && length < known) return uploadChain(state, length);
@@ -164,8 +165,9 @@ function takeIdentity(state, user, identity) {
         if (state.isListed) retire(state, "the account has a new identity");
         else forgetIdentity(state, user);
     } else if (person?.newIdentity !== identity) {
-        tellOfIdentity(state, user);
-        if (person?.verified || person?.hasGoneBack) state.people.change(user, { newIdentity: identity });
+        const waits = !!(person?.verified || person?.hasGoneBack) || !state.contacts.get(user);
+        tellOfIdentity(state, user, waits);
+        if (waits) state.people.change(user, { newIdentity: identity });
         else forgetIdentity(state, user);
     }
     return !!state.people.get(user)?.newIdentity;
@@ -176,15 +178,16 @@ function takeIdentity(state, user, identity) {
  *
  * @param {State} state
  * @param {string} user
+ * @param {boolean} waits Whether the person must agree to it.
  */
-function tellOfIdentity(state, user) {
+function tellOfIdentity(state, user, waits) {
     const groups = state.groups.entries
         .filter(([, { hasLeft, members }]) => !hasLeft && members.members.includes(user));
-    const { isAccepted, verified, hasGoneBack } = state.people.get(user) ?? {};
+    const { isAccepted, hasGoneBack } = state.people.get(user) ?? {};
     for (const chat of [user, ...groups.map(([name]) => name)]) {
         state.tell(chat, user, { event: "newIdentity", ...(hasGoneBack && { hasGoneBack }) });
-        // An answer would accept a stranger. To a verified contact it would wait until the person agrees.
-        if (chat === user && (!isAccepted || verified || hasGoneBack)) continue;
+        // An answer would accept a stranger. Otherwise it may have to wait until the person agrees.
+        if (chat === user && (!isAccepted || waits)) continue;
         state.updates.push({ type: "newcomer", chat, tells: chat === user });
     }
 }

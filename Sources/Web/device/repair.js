@@ -63,7 +63,10 @@ export function repair(state) {
     // After a recovery no other device has these messages, so the last question stays open while a copy exists.
     const isAwaited = (/** @type {Unread} */ { tries, incoming: { place } }) =>
         state.self.recovered && tries >= triesMax && Math.abs(nowMs - place.atMs) < copyLifetimeMs;
-    const open = unread.all.filter((waiting) => !isAwaited(waiting));
+    // A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
+    const canAsk = (/** @type {string} */ author) => !state.people.get(author)?.newIdentity
+        && !state.people.get(author)?.hasGoneBack && (state.contacts.get(author) || !state.link.fetching.has(author));
+    const open = unread.all.filter((waiting) => !isAwaited(waiting) && canAsk(waiting.incoming.place.author));
     for (const first of open) {
         if (nowMs < first.nextTryMs || asked.has(writerOf(first))) continue;
         asked.add(writerOf(first));

@@ -71,7 +71,7 @@ export const inParts = (items, size) =>
  * @property {boolean} [isAccepted] The user has written to this person, or accepted them.
  * @property {string} [verified] The identity whose safety number was compared.
  * @property {boolean} [isOutdated] The keys must be fetched before the next message to a group with this person.
- * @property {string} [newIdentity] It waits for the user: the contact was verified, or the server has gone back.
+ * @property {string} [newIdentity] It waits for the user, for example because the contact was verified.
  * @property {string[]} [identities] Those that the contact has had, oldest first; absent until the identity changes.
  * @property {boolean} [hasGoneBack] The server has lost the last of them, and the user has not agreed to another one.
  * @property {number} [checkedAfterMs] The restore after which the server last answered for the account.

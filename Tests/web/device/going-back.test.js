@@ -103,3 +103,21 @@ scenario("going back: a new identity after a restore does not wait, also with no
     await tell(alice, erin.name, "to the second", await beginIdentity(erin));
     same([alice.events, alice.trust.held.size], [["newIdentity"], 0]);
 }, { hasFaults: true });
+
+scenario("going back: an agreement covers only the identity that was shown", async () => {
+    const [alice, erin] = await signUp("alice", "erin");
+    await tell(alice, erin.name, "to the first", erin);
+    const former = await keysOf(erin);
+    await tell(alice, erin.name, "to the second", await beginIdentity(erin));
+    await rest(alice);
+    await restore(alice, 1000, former);
+    await until("alice has checked", () => alice.trust.held.get(erin.name) === "goneBack");
+    alice.forgeAnswer = () => {};
+    alice.say(erin.name, "secret");
+    await alice.commands.agree(erin.name);
+    const hasSent = () => alice.sends.some(({ to, kind }) => to === erin.name && !kind);
+    await until("the device holds or sends", () => alice.trust.held.size > 0 || hasSent());
+    same([alice.trust.held.get(erin.name), hasSent()], ["newIdentity", false]);
+    await alice.commands.agree(erin.name);
+    await until("the message leaves", hasSent);
+}, { hasFaults: true });

@@ -83,7 +83,8 @@ struct PersonState: Equatable, Sendable {
     var isAccepted = false
     /// The identity whose safety number was compared. For this account: the one that linking has confirmed.
     var verifiedIdentity: [UInt8]?
-    /// An identity that waits for the user: the contact was verified, or the server has gone back.
+    /// An identity that waits for the user: the contact was verified, the server has gone back, or it has replaced
+    /// the one that the user had just accepted.
     var newIdentity: [UInt8]?
     var mismatch: Mismatch?
     /// When this device last replied automatically to each of their devices.

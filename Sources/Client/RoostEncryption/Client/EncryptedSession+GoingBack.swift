@@ -32,10 +32,6 @@ extension EncryptedSession {
             return false
         }
         if !before.history.hasGoneBack { sendLostIdentities(of: [other]) }
-        if before.newIdentity != shown {
-            changePerson(other) { $0.newIdentity = shown }
-            tell(.newIdentity(other, mustAgree: true))
-        }
         return true
     }
 

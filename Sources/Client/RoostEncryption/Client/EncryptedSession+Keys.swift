@@ -77,7 +77,9 @@ extension EncryptedSession {
         case .keys(let shown) where shown.user == user:
             // The field `identity` is only the server's word.
             let identity = (shown.from == 0 ? shown.entries.first.map(Primitives.hash) : nil) ?? shown.identity
-            if holdsBack(identity, of: user) { return }
+            if differsFromAccepted(identity, of: user) || holdsBack(identity, of: user) {
+                return awaitAgreement(to: identity, of: user)
+            }
             guard self.identity(of: user) ?? identity == identity else { return takeNewIdentity(identity, of: user) }
             if people[user]?.hasNewIdentity == true { changePerson(user) { $0.newIdentity = nil } }
             // The chain was forgotten while the answer was on its way.
@@ -93,12 +95,7 @@ extension EncryptedSession {
             for draft in drafts where draft.to == Address(user) && draft.posted == nil {
                 if code == "NO_KEYS" { tellKeyless(user) } else { refuse(draft) }
             }
-            // Another device of this account may have seen a chain that was deleted with its account.
-            if code == "UNKNOWN_USER", let mismatch = people[self.user]?.mismatch, mismatch.to == user,
-                !mismatch.isReported
-            {
-                changePerson(self.user) { $0.mismatch = nil }
-            }
+            if code == "UNKNOWN_USER" { excuseOwnDevices(about: user) }
             if code == "UNKNOWN_USER", user != self.user, identity(of: user) != nil { noteChecked(user) }
             // Each question for an unknown user counts against a limit.
             if !isCheck, code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
@@ -212,14 +209,31 @@ extension EncryptedSession {
             forgetIdentity(of: user)
             fetchKeys(of: user)
         } else if people[user]?.isVerified == true || people[user]?.hasNewIdentity == true {
-            guard people[user]?.newIdentity != identity else { return }
-            changePerson(user) { $0.newIdentity = identity }
-            tell(.newIdentity(user, mustAgree: true))
+            awaitAgreement(to: identity, of: user)
         } else {
             forgetIdentity(of: user)
             tell(.newIdentity(user, mustAgree: false))
             fetchKeys(of: user)
         }
+    }
+
+    /// The person has agreed to one identity, or was told of it. Another one may come before its chain does.
+    private func differsFromAccepted(_ shown: [UInt8], of user: UserName) -> Bool {
+        guard identity(of: user) == nil, let history = people[user]?.history, !history.hasGoneBack else { return false }
+        return history.identities.last ?? shown != shown
+    }
+
+    private mutating func awaitAgreement(to identity: [UInt8], of user: UserName) {
+        excuseOwnDevices(about: user)
+        guard people[user]?.newIdentity != identity else { return }
+        changePerson(user) { $0.newIdentity = identity }
+        tell(.newIdentity(user, mustAgree: true))
+    }
+
+    /// Another device of this account may have seen the chain of another identity, or of an account that is deleted.
+    private mutating func excuseOwnDevices(about other: UserName) {
+        guard let mismatch = people[user]?.mismatch, mismatch.to == other, !mismatch.isReported else { return }
+        changePerson(user) { $0.mismatch = nil }
     }
 
     mutating func forgetIdentity(of user: UserName) {

@@ -7,7 +7,7 @@ extension EncryptedSession {
         let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
-            if awaitsAuthor(of: unread[index], now: now) { continue }
+            if awaitsAuthor(of: unread[index], now: now) || !canAsk(unread[index].incoming.place.from) { continue }
             let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
             unread[index].tries += 1
@@ -31,6 +31,11 @@ extension EncryptedSession {
             if renews { link.repairedAt[writer] = now }
             write(.resend(messages), to: peer, only: isRemoved ? devices : [writer.device], renews: renews)
         }
+    }
+
+    /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
+    private func canAsk(_ author: UserName) -> Bool {
+        people[author]?.awaitsAgreement != true && !(keys[author].chain.entries.isEmpty && isFetching(author))
     }
 
     private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {

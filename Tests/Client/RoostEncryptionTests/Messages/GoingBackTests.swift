@@ -145,6 +145,66 @@ import Testing
         #expect(!former.shown.contains(secret) && alice.shown.contains(secret) && tablet.shown.contains(secret))
     }
 
+    @Test(arguments: [false, true])
+    func `an agreement covers only the identity that was shown`(hasGoneBack: Bool) throws {
+        try write(.text("to the first"), from: alice)
+        if !hasGoneBack { try server.pass(to: alice) { session, _, _ in session.verify(erin) } }
+        try beginIdentity()
+        try server.pass(to: alice) { session, _, _ in session.refreshKeys(of: erin) }
+        if hasGoneBack { try goBack() }
+        try write(secret, from: alice)
+        let shown = alice.session.safetyNumber(with: erin)
+        let third: Device = try beginIdentity()
+        alice.actions = []
+        try server.pass(to: alice) { $0.agree(to: erin, now: $1, random: &$2) }
+        try server.restart(alice)
+        #expect(third.shown.isEmpty && alice.wasTold(.newIdentity(erin, mustAgree: true)))
+        #expect(alice.session.safetyNumber(with: erin) != shown)
+        try server.pass(to: alice) { $0.agree(to: erin, now: $1, random: &$2) }
+        #expect(third.shown == [secret])
+    }
+
+    @Test func `a device that has written to the former holder raises no alarm, and is told`() throws {
+        let tablet: Device = try server.link(by: alice)
+        try write(.text("to the first"), from: tablet)
+        server.devices.removeAll { $0 === tablet }
+        try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        server.devices.removeAll { $0 === alice }
+        server.devices.append(tablet)
+        let count: Int = tablet.posts.count
+        try write(.text("before the warning"), from: tablet)
+        let missed: [EncryptedSession.Post] = Array(tablet.posts[count...])
+        server.devices.append(alice)
+        try server.restart(alice) {
+            for post in missed {
+                try server.deliver(post.body, isControl: post.isControl, from: tablet, to: post.to, on: alice)
+            }
+        }
+        try server.restart(alice)
+        #expect(!alice.wasTold(.chainsDiffer(alice.user)))
+        try write(secret, from: tablet)
+        try expectWaitUntilAgreed(on: tablet)
+    }
+
+    @Test func `a group's message from an identity that waits is repaired right after the agreement`() throws {
+        try server.createGroup(by: alice)
+        try server.edit(.add([Address(erin)]), by: alice, try server.signature(of: alice, adding: former))
+        try write(.text("to the first"), from: alice)
+        try server.pass(to: alice) { session, _, _ in session.verify(erin) }
+        let second: Device = try beginIdentity()
+        try server.pass(to: alice) { session, _, _ in session.refreshKeys(of: erin) }
+        try server.wait(seconds: 2)
+        try server.pass(to: second) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
+        try server.send(secret, from: second, to: server.address)
+        try server.wait(seconds: 30)
+        try #require(!second.posts.isEmpty && !alice.shown.contains(secret))
+        try server.pass(to: alice) { $0.agree(to: erin, now: $1, random: &$2) }
+        try server.wait(seconds: 30)
+        #expect(alice.shown.contains(secret))
+    }
+
     @Test func `nobody else can say that an identity is lost`() throws {
         try write(.text("to the first"), from: alice)
         let json: String = #"{"type":"lost identities","people":[{"user":"erin","identity":"\#(Self.zeros)"}]}"#
