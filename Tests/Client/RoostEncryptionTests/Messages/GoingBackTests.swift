@@ -181,8 +181,9 @@ import Testing
             for post in missed {
                 try server.deliver(post.body, isControl: post.isControl, from: tablet, to: post.to, on: alice)
             }
+            // The answer about the own account may come after that about erin.
+            try server.pass(to: alice) { session, _, _ in session.refreshKeys(of: session.user) }
         }
-        try server.restart(alice)
         #expect(!alice.wasTold(.chainsDiffer(alice.user)))
         try write(secret, from: tablet)
         try expectWaitUntilAgreed(on: tablet)
