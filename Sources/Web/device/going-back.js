@@ -50,7 +50,8 @@ export function setLatest(state, user, identity, isLost = false) {
  */
 export function differsFromAccepted(state, user, shown) {
     const { hasGoneBack, verified } = state.people.get(user) ?? {};
-    return !hasGoneBack && !verified && (identitiesOf(state, user).at(-1) ?? shown) !== shown;
+    if (hasGoneBack || verified || isUnchecked(state, user)) return false;
+    return (identitiesOf(state, user).at(-1) ?? shown) !== shown;
 }
 
 /**

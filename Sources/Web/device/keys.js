@@ -84,6 +84,8 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
         // The person may have compared the number of a new identity before its chain was here.
         const [verified, found] = [state.people.get(user)?.verified, toBase64(chain.heads[1])];
         if (verified && verified !== found) return takeIdentity(state, user, found);
+        // The field `identity` is only the server's word.
+        if (found !== identity) return lackKeys(state, user);
         state.contacts.set(user, { ...contact, chain });
         if (chain.removed.size > contact.chain.removed.size) {
             state.people.change(user, { removedAtMs: state.people.get(user)?.removedAtMs ?? state.nowMs });

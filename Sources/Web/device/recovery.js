@@ -1,4 +1,5 @@
 import { write } from "./drafts.js";
+import { lostIdentities, takeLostIdentities } from "./going-back.js";
 import { takeVerified, verifiedMarks } from "./keys.js";
 import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
 
@@ -11,7 +12,7 @@ import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
 export async function forBackup(state) {
     const lists = groupKeysForNewDevice(state).filter(({ keys }) => keys.length === 0);
     const accepted = state.people.entries.flatMap(([name, { isAccepted }]) => (isAccepted ? name : [])).sort();
-    const contents = [...verifiedMarks(state), ...lists];
+    const contents = [...verifiedMarks(state), ...lostIdentities(state), ...lists];
     return { own: state.own, chain: await state.chain(state.user), contents, accepted };
 }
 
@@ -26,6 +27,7 @@ export async function takeRecovery(state, { identity, contents, accepted, witnes
     for (const name of accepted) state.people.change(name, { isAccepted: true });
     for (const content of contents) {
         if (content.type === "verified") takeVerified(state, content.people);
+        if (content.type === "lost identities") takeLostIdentities(state, content.people);
         if (content.type === "group keys") await takeGroupKeys(state, state.own, state.user, { ...content, keys: [] });
     }
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));

@@ -66,7 +66,8 @@ export function repair(state) {
     // A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
     const canAsk = (/** @type {string} */ author) => !state.people.get(author)?.newIdentity
         && !state.people.get(author)?.hasGoneBack && (state.contacts.get(author) || !state.link.fetching.has(author));
-    const open = unread.all.filter((waiting) => !isAwaited(waiting) && canAsk(waiting.incoming.place.author));
+    const open = unread.all.filter((waiting) => !isAwaited(waiting))
+        .filter(({ incoming: { place } }) => canAsk(place.author) || nowMs - place.atMs >= copyLifetimeMs);
     for (const first of open) {
         if (nowMs < first.nextTryMs || asked.has(writerOf(first))) continue;
         asked.add(writerOf(first));

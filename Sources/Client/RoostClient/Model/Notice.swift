@@ -4,8 +4,8 @@ import RoostCore
 extension RoostClient {
     /// A fact that the person must know. The description is an English sentence for them.
     public enum Notice: Codable, Hashable, Sendable, CustomStringConvertible {
-        /// A contact has new keys. If `needsTrust` is set, messages wait for `trust(_:)`: for example if the contact was
-        /// verified, or the server has gone back. `explanation(of:)` says if it has.
+        /// A contact has new keys. If `needsTrust` is set, messages wait for `trust(_:)`: for example if the contact
+        /// was verified, or the server has gone back. `explanation(of:)` says if it has.
         case newIdentity(user: String, needsTrust: Bool)
         /// The server hides or forges devices of a contact. Messages wait for `trust(_:)`.
         case devicesDiffer(user: String)

@@ -20,11 +20,12 @@ extension EncryptedSession {
         if isUnchecked(user) { changePerson(user) { $0.history.checkedAfter = restoredAt } }
     }
 
-    /// Takes the identity in an answer. Returns whether it may be an earlier one, which then waits for the person.
+    /// Takes the identity in an answer. Returns whether it must wait for the person.
     mutating func holdsBack(_ shown: [UInt8], of other: UserName) -> Bool {
         guard other != user else { return false }
         let before: PersonState = people[other] ?? PersonState()
         var history: IdentityHistory = before.history
+        if identity(of: other) == nil, history.differsFromAccepted(shown, restoredAt: link.restoredAt) { return true }
         history.take(shown, known: before.newIdentity ?? identity(of: other), restoredAt: link.restoredAt)
         if history != before.history { changePerson(other) { $0.history = history } }
         guard history.hasGoneBack else {
@@ -62,13 +63,14 @@ extension EncryptedSession {
     /// They may never have seen the identities that the server has lost. Without `device`, all are told.
     mutating func sendLostIdentities(of others: [UserName], to device: DeviceID? = nil) {
         let devices: [DeviceID] = device.map { [$0] } ?? keys.readers(of: user).map(\.device)
+        for content in lostIdentities(of: others) where !devices.isEmpty { write(content, to: user, only: devices) }
+    }
+
+    func lostIdentities(of others: [UserName]) -> [Content] {
         let lost: [VerifiedPerson] = others.compactMap { other in
-            guard let history = people[other]?.history, history.hasGoneBack else { return nil }
-            return history.identities.last.map { VerifiedPerson(user: other, identity: $0) }
+            people[other]?.history.lost.map { VerifiedPerson(user: other, identity: $0) }
         }
-        for start in stride(from: 0, to: lost.count, by: Content.listMax) where !devices.isEmpty {
-            write(.lostIdentities(Array(lost[start...].prefix(Content.listMax))), to: user, only: devices)
-        }
+        return lost.inParts.map(Content.lostIdentities)
     }
 
     mutating func takeLostIdentities(_ lost: [VerifiedPerson], from writer: Reader) {

@@ -77,9 +77,7 @@ extension EncryptedSession {
         case .keys(let shown) where shown.user == user:
             // The field `identity` is only the server's word.
             let identity = (shown.from == 0 ? shown.entries.first.map(Primitives.hash) : nil) ?? shown.identity
-            if differsFromAccepted(identity, of: user) || holdsBack(identity, of: user) {
-                return awaitAgreement(to: identity, of: user)
-            }
+            if holdsBack(identity, of: user) { return awaitAgreement(to: identity, of: user) }
             guard self.identity(of: user) ?? identity == identity else { return takeNewIdentity(identity, of: user) }
             if people[user]?.hasNewIdentity == true { changePerson(user) { $0.newIdentity = nil } }
             // The chain was forgotten while the answer was on its way.
@@ -215,12 +213,6 @@ extension EncryptedSession {
             tell(.newIdentity(user, mustAgree: false))
             fetchKeys(of: user)
         }
-    }
-
-    /// The person has agreed to one identity, or was told of it. Another one may come before its chain does.
-    private func differsFromAccepted(_ shown: [UInt8], of user: UserName) -> Bool {
-        guard identity(of: user) == nil, let history = people[user]?.history, !history.hasGoneBack else { return false }
-        return history.identities.last ?? shown != shown
     }
 
     private mutating func awaitAgreement(to identity: [UInt8], of user: UserName) {

@@ -7,7 +7,9 @@ extension EncryptedSession {
         let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
-            if awaitsAuthor(of: unread[index], now: now) || !canAsk(unread[index].incoming.place.from) { continue }
+            if awaitsAuthor(of: unread[index], now: now) || !canAsk(for: unread[index].incoming.place, now: now) {
+                continue
+            }
             let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
             unread[index].tries += 1
@@ -34,8 +36,10 @@ extension EncryptedSession {
     }
 
     /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
-    private func canAsk(_ author: UserName) -> Bool {
-        people[author]?.awaitsAgreement != true && !(keys[author].chain.entries.isEmpty && isFetching(author))
+    private func canAsk(for place: Incoming.Place, now: WallTime) -> Bool {
+        let lacksChain: Bool = keys[place.from].chain.entries.isEmpty && isFetching(place.from)
+        return people[place.from]?.awaitsAgreement != true && !lacksChain
+            || now.since(place.sentAt) >= SentCopy.lifetime
     }
 
     private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {

@@ -36,7 +36,9 @@ extension EncryptedSession {
             acceptNewIdentity(of: user)
             fetchKeys(of: user)
         }
-        if isVerified { trust(shown, of: user) } else { changePerson(user) { $0.verifiedIdentity = nil } }
+        if isVerified { trust(shown, of: user) }
+        // A number that differs is no reason to send the messages that wait.
+        if !isVerified, people[user]?.hasNewIdentity != true { changePerson(user) { $0.verifiedIdentity = nil } }
         return finish()
     }
 
@@ -84,9 +86,7 @@ extension EncryptedSession {
         let marks = people.sorted { $0.key < $1.key }.filter { $0.key != user }.compactMap { other, person in
             person.verifiedIdentity.map { VerifiedPerson(user: other, identity: $0) }
         }
-        return stride(from: 0, to: marks.count, by: Content.listMax).map {
-            .verified(Array(marks[$0...].prefix(Content.listMax)))
-        }
+        return marks.inParts.map(Content.verified)
     }
 
     mutating func takeVerifiedMarks(_ marks: [VerifiedPerson], from writer: Reader) {

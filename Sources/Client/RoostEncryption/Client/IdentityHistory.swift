@@ -14,6 +14,14 @@ struct IdentityHistory: Equatable, Sendable {
     /// Whether the server has not answered for the account since this restore; 0 is none.
     func isUnchecked(after restoredAt: WallTime) -> Bool { restoredAt > 0 && checkedAfter != restoredAt }
 
+    var lost: [UInt8]? { hasGoneBack ? identities.last : nil }
+
+    /// For a contact without a chain: the person has agreed to one identity, or was told of it, and this is another.
+    /// `take` decides in its place if the server may have gone back.
+    func differsFromAccepted(_ shown: [UInt8], restoredAt: WallTime) -> Bool {
+        !hasGoneBack && !isUnchecked(after: restoredAt) && identities.last ?? shown != shown
+    }
+
     /// Takes the identity in an answer of the server. `known` is the last one that the device has seen.
     mutating func take(_ shown: [UInt8], known: [UInt8]?, restoredAt: WallTime) {
         let latest: [UInt8] = identities.last ?? known ?? shown

@@ -32,3 +32,10 @@ public struct VerifiedPerson: Equatable, Sendable, Codable {
         try Fields(user: user.text, identity: Data(identity)).encode(to: encoder)
     }
 }
+
+extension [VerifiedPerson] {
+    /// Lists that each fit into one message.
+    var inParts: [[VerifiedPerson]] {
+        stride(from: 0, to: count, by: Content.listMax).map { Array(self[$0...].prefix(Content.listMax)) }
+    }
+}

@@ -1,9 +1,10 @@
 import RoostCore
 
 extension EncryptedSession {
-    /// What a backup keeps of the person's decisions: the verified contacts and the agreed member lists. No keys.
+    /// What a backup keeps of the person's decisions: verified and lost identities, and agreed member lists. No keys.
     public var trustForBackup: [Content] {
-        verifiedMarks + keys.groupKeysForNewDevice().filter { $0.keys.isEmpty }.map(Content.groupKeys)
+        verifiedMarks + lostIdentities(of: people.keys.sorted())
+            + keys.groupKeysForNewDevice().filter { $0.keys.isEmpty }.map(Content.groupKeys)
     }
 
     /// The people whom the person has written to or accepted.
@@ -24,6 +25,7 @@ extension EncryptedSession {
                 apply(GroupKeys(keys: [], lists: groups.lists), from: own, now: now)
             }
             if case .verified(let marks) = content { takeVerifiedMarks(marks, from: own) }
+            if case .lostIdentities(let lost) = content { takeLostIdentities(lost, from: own) }
         }
         if !wasListed { showEarlyMessages() }
         announceChain(now: now)

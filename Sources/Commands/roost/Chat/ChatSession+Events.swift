@@ -129,7 +129,7 @@ extension ChatSession {
         if case .newIdentity(let user, _) = notice { await warnIfGivenOutAgain(user) }
         if let user = notice.awaitsTrust, await client.hasGoneBack(user) {
             note("Groups leave \(user) out meanwhile. Ask the person you mean, outside this chat, and compare:")
-            note("/safety \(user). If it is the same number: /trust \(user)")
+            note("/safety \(user). If it is the same number: /verify \(user)")
         } else if let advice {
             note(advice)
         }

@@ -69,7 +69,7 @@ export function drawHold(home, chat) {
                 + "out again on {date}.", { name: chat, date: fullDate(known.releasedAtMs) }));
         case "newIdentity":
             return question(t("Is this still {name}?", { name }),
-                t("You had compared your safety number, and it has changed. That "
+                t("Your safety number has changed. That "
                 + "happens when somebody loses all devices. It also happens when somebody pretends. Call or meet, and "
                 + "compare again. Messages wait until you decide."),
             button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));

@@ -206,6 +206,29 @@ import Testing
         #expect(alice.shown.contains(secret))
     }
 
+    @Test func `a backup keeps the identities that the server has lost`() throws {
+        let second: Device = try beginIdentity()
+        try write(.text("to the second"), from: alice)
+        try goBack()
+        try server.restart(alice)
+        guard case .lostIdentities(let lost)? = alice.session.trustForBackup.first else {
+            Issue.record("the backup has no lost identity")
+            return
+        }
+        #expect(lost.map(\.user) == [erin] && lost.first?.identity == second.session.keys.ownChain.identity)
+    }
+
+    @Test func `taking a verification back sends nothing that waits`() throws {
+        try write(.text("to the first"), from: alice)
+        try server.pass(to: alice) { session, _, _ in session.verify(erin) }
+        let tablet: Device = try server.link(by: alice)
+        let second: Device = try beginIdentity()
+        try write(secret, from: tablet)
+        try server.pass(to: tablet) { session, _, _ in session.verify(erin, isVerified: false) }
+        try server.restart(tablet)
+        #expect(second.shown.isEmpty && tablet.session.isBlocked(erin))
+    }
+
     @Test func `nobody else can say that an identity is lost`() throws {
         try write(.text("to the first"), from: alice)
         let json: String = #"{"type":"lost identities","people":[{"user":"erin","identity":"\#(Self.zeros)"}]}"#
