@@ -71,8 +71,8 @@ struct RegisterOperationsTests {
     @Test mutating func `a read returns the value of a majority, once`() {
         read(for: first)
         answer(with: [7], owners: 1)
-        #expect(outcomes() == [])
         tick(after: .seconds(1))
+        #expect(outcomes() == [])
         answer(with: [7], owners: 2)
         #expect(outcomes() == [.answer(first, .value([7]))])
         #expect(!registers.isBusy)
