@@ -62,6 +62,7 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
     const known = contact.chain.entries.length;
     // A proxy may answer with something else, and the chain may have been forgotten since the request.
     if (typeof identity !== "string" || !hashText.test(identity) || from > known) return lackKeys(state, user);
+    const failures = state.link.failed.get(user) ?? 0;
     state.link.failed.delete(user);
     const pinned = known > 0 ? toBase64(contact.chain.heads[1]) : undefined;
     if ((!pinned && differsFromAccepted(state, user, identity)) || goesBack(state, user, identity, pinned)
@@ -85,7 +86,10 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
         const [verified, found] = [state.people.get(user)?.verified, toBase64(chain.heads[1])];
         if (verified && verified !== found) return takeIdentity(state, user, found);
         // The field `identity` is only the server's word.
-        if (found !== identity) return lackKeys(state, user);
+        if (found !== identity) {
+            state.link.failed.set(user, failures);
+            return lackKeys(state, user);
+        }
         state.contacts.set(user, { ...contact, chain });
         if (chain.removed.size > contact.chain.removed.size) {
             state.people.change(user, { removedAtMs: state.people.get(user)?.removedAtMs ?? state.nowMs });

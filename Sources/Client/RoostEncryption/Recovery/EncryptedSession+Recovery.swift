@@ -25,8 +25,9 @@ extension EncryptedSession {
                 apply(GroupKeys(keys: [], lists: groups.lists), from: own, now: now)
             }
             if case .verified(let marks) = content { takeVerifiedMarks(marks, from: own) }
-            if case .lostIdentities(let lost) = content { takeLostIdentities(lost, from: own) }
         }
+        // The latest backup comes first, and the identity that is taken last counts.
+        for case .lostIdentities(let lost) in trust.reversed() { takeLostIdentities(lost, from: own) }
         if !wasListed { showEarlyMessages() }
         announceChain(now: now)
         fetchKeys(of: user)

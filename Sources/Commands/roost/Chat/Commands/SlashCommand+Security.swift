@@ -65,7 +65,8 @@ extension SlashCommand {
                 let user = try arguments.rest.map(Typed.nameOrText) ?? chat.currentPerson()
                 try await chat.client.setVerified(user, false)
                 try await chat.refreshStatus()
-                chat.note("\(user) is no longer verified")
+                let waits: Bool = try await chat.client.notices().contains(.newIdentity(user: user, needsTrust: true))
+                chat.note(waits ? "nothing changed: a new identity of \(user) waits" : "\(user) is no longer verified")
             },
             SlashCommand("/logout", "delete the keys and the history of this device") { chat, _ in
                 let isLast = try await chat.client.devices().allSatisfy { $0.isCurrent == $0.isLinked }
