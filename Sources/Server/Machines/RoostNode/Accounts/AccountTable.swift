@@ -28,10 +28,18 @@ struct AccountTable: Sendable {
     @inline(__always)
     func index(of address: Address) -> Int? { entries.index(forKey: address) }
 
-    subscript(index: Int) -> AccountEntry {
-        @inline(__always) _read { yield entries.values[index] }
-        @inline(__always) _modify { yield &entries.values[index] }
-    }
+    // `_read` saves a copy of the entry, but a draft crashes with it.
+    #if DEBUG
+        subscript(index: Int) -> AccountEntry {
+            @inline(__always) get { entries.values[index] }
+            @inline(__always) _modify { yield &entries.values[index] }
+        }
+    #else
+        subscript(index: Int) -> AccountEntry {
+            @inline(__always) _read { yield entries.values[index] }
+            @inline(__always) _modify { yield &entries.values[index] }
+        }
+    #endif
 
     /// A copy of an entry.
     subscript(address: Address) -> AccountEntry? { entries[address] }
