@@ -128,8 +128,12 @@ public struct ShardMachine: Sendable {
         // Until other nodes confirm the clock, nothing expires.
         replica.timerFired(now: now, wallTime: wallClocks.isCertain ? expiryTime : nil, into: &actions)
         for gap in replica.takeOverdueGaps() { gateway.close(gap, now: now, into: &actions) }
-        deletionCheck.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)
-        presence.timerFired(gateway: &gateway, replica: &replica, now: now, into: &actions)
+        gateway.lend { deletionCheck.timerFired(&$0, &$1, replica: &replica, now: now, into: &actions) }
+        if now >= presence.nextDeadline,
+            presence.timerFired(gateway.currentView, replica: &replica, now: now, into: &actions)
+        {
+            gateway.askVisibilityAgain(now: now, into: &actions)
+        }
         if reach.tick(now: now) { gateway.expelAll(now: now, into: &actions) }
         sequenceGroups(now: now, into: &actions)
         resumeHeld(whileAppendsAre: appends, now: now, into: &actions)
@@ -138,14 +142,14 @@ public struct ShardMachine: Sendable {
 
     mutating func sequenceGroups(now: Instant, into actions: inout [ShardAction]) {
         if regions.areLinked { advanceRegions(now: now, into: &actions) }
-        sequencer.advance(gateway: &gateway, replica: &replica, handoff: &handoff, now: now, into: &actions)
+        gateway.lend { sequencer.advance(&$0, &$1, replica: &replica, handoff: &handoff, now: now, into: &actions) }
     }
 
     mutating func schedule(now: Instant) {
         gateway.schedule(now: now)
         replica.schedule(now: now)
         deletionCheck.schedule(hasUncheckedUsers: replica.hasUncheckedUsers, now: now)
-        presence.schedule(gateway: &gateway, replica: &replica, now: now)
+        presence.schedule(awaitsVisibility: gateway.awaitsVisibility, replica: &replica, now: now)
     }
 
     // MARK: Clients
@@ -260,7 +264,7 @@ public struct ShardMachine: Sendable {
         gateway.nodeReachable(peer, now: now, into: &actions)
         actions.append(.send(peer, .subscribeAgain))
         handoff.reachable(peer, replica: &replica, now: now)
-        presence.reachable(peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+        presence.reachable(peer, gateway.currentView, replica: &replica, now: now, into: &actions)
         reach.setLink(to: peer, isUp: true)
         updateReachability(now: now)
         schedule(now: now)
@@ -270,7 +274,7 @@ public struct ShardMachine: Sendable {
     public mutating func nodeUnreachable(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         gateway.nodeUnreachable(peer, now: now, into: &actions)
         handoff.unreachable(peer)
-        presence.unreachable(peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+        presence.unreachable(peer, gateway.currentView, replica: &replica, now: now, into: &actions)
         reach.setLink(to: peer, isUp: false)
         updateReachability(now: now)
         replica.noteUnsequencedGroups()
@@ -291,7 +295,7 @@ public struct ShardMachine: Sendable {
         guard let ring, reach.state == .whole else { return nil }
         var check: CatchUp = catchUp.take() ?? CatchUp(node: node)
         let behind: [Slot] = check.behind(
-            among: ring.slots(ofShard: shard, of: shardCount), in: ring, isReachable: gateway.mayReach)
+            among: ring.slots(ofShard: shard, of: shardCount), in: ring, isReachable: gateway.currentView.mayReach)
         for slot in check.due(of: behind, now: now) { handoff.compare(slot, now: now) }
         if !behind.isEmpty { catchUp = check }
         return behind.count
@@ -318,7 +322,7 @@ public struct ShardMachine: Sendable {
             gateway.resubscribe(at: peer, withReceipts: regions.areLinked, now: now, into: &actions)
             // What the peer sent to any slot may be lost, while other owners received it.
             handoff.compareAll(with: nil, replica: &replica, now: now)
-            presence.resubscribed(by: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+            presence.resubscribed(by: peer, gateway.currentView, replica: &replica, now: now, into: &actions)
         case .presence(.clockRequest(let token, let asked)):
             let wallTime = wallClocks.ownTime(now: now)
             actions.append(.send(peer, .presence(.clockReply(token, asked: asked, answered: now, wallTime: wallTime))))
@@ -332,7 +336,7 @@ public struct ShardMachine: Sendable {
                 wallClocks.answered(wallTime, by: peer, asked: asked, now: now)
             }
             let arrived = regions.slots(of: peer).map(message.arriving) ?? message
-            presence.received(arrived, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
+            route(arrived, from: peer, now: now, into: &actions)
         case .request(let request):
             requested(request, from: peer, now: now, into: &actions)
         case .reply(let reply):
@@ -432,8 +436,10 @@ public struct ShardMachine: Sendable {
                 case let users = mismatches.map({ Whole(of: $0.user, in: slot) }),
                 replica.admit(.message(.reply(reply), from: peer), about: users, into: &actions)
             else { return }
-            deletionCheck.answered(
-                reply.token, by: peer, mismatches, gateway: &gateway, replica: &replica, now: now, into: &actions)
+            gateway.lend {
+                deletionCheck.answered(
+                    reply.token, by: peer, mismatches, &$0, &$1, replica: &replica, now: now, into: &actions)
+            }
         }
     }
 

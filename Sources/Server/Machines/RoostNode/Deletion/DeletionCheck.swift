@@ -63,19 +63,20 @@ struct DeletionCheck: Sendable {
 
     /// Starts checks for everything that the replica has queued, if that is due.
     mutating func timerFired(
-        gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+        _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine, now: Instant,
+        into actions: inout [ShardAction]
     ) {
         guard now >= nextDeadline else { return }
         nextDeadline = .distantFuture
         // Before the first ring there is nobody to ask.
         guard let ring else { return }
-        for user in gateway.takeDecidedAccounts() { mismatches[user]?.isDeciding = false }
+        for user in registers.takeDecidedAccounts() { mismatches[user]?.isDeciding = false }
         for (token, question) in questions where now >= question.until {
-            giveUp(token, &gateway, &replica, now: now, into: &actions)
+            giveUp(token, &registers, &view, &replica, now: now, into: &actions)
         }
         let asked = Set(questions.values.map(\.slot))
         for slot in replica.slotsToCheck where !asked.contains(slot) && ring.contains(slot) {
-            ask(about: slot, ring, &gateway, &replica, now: now, into: &actions)
+            ask(about: slot, ring, &registers, &view, &replica, now: now, into: &actions)
         }
         if !replica.hasUncheckedUsers, questions.isEmpty { mismatches = [:] }
     }
@@ -86,7 +87,8 @@ struct DeletionCheck: Sendable {
     /// Handles an owner's answer, which lists the accounts that differ there.
     mutating func answered(
         _ token: GatewayToken, by peer: NodeID, _ differing: [GatewayReply.AccountMismatch],
-        gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+        _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine, now: Instant,
+        into actions: inout [ShardAction]
     ) {
         guard var question = questions[token], let place = question.owners.firstIndex(of: peer) else { return }
         question.answered |= 1 << UInt8(place)
@@ -99,7 +101,7 @@ struct DeletionCheck: Sendable {
         }
         questions[token] = question.unconfirmed.isEmpty ? nil : question
         if question.answered.nonzeroBitCount == question.owners.count {
-            giveUp(token, &gateway, &replica, now: now, into: &actions)
+            giveUp(token, &registers, &view, &replica, now: now, into: &actions)
         }
         let newer = differing.compactMap { account in account.newer.map { CopyItem.register(account.user, $0) } }
         guard !newer.isEmpty else { return }
@@ -118,7 +120,8 @@ struct DeletionCheck: Sendable {
     // MARK: Questions
 
     private mutating func ask(
-        about slot: Slot, _ ring: RingTable, _ gateway: inout GatewayMachine, _ replica: inout ReplicaMachine,
+        about slot: Slot, _ ring: RingTable, _ registers: inout RegisterOperations, _ view: inout GatewayView,
+        _ replica: inout ReplicaMachine,
         now: Instant, into actions: inout [ShardAction]
     ) {
         let owners = ring.owners(of: slot)
@@ -126,7 +129,7 @@ struct DeletionCheck: Sendable {
         let (accounts, unsure) = replica.takeUncheckedUsers(of: slot, atMost: DeletionCheck.accountsMax) { user in
             mismatches[user]?.isDeciding != true
         }
-        for user in unsure { noteMismatch(user, place: place, &gateway, now: now, into: &actions) }
+        for user in unsure { noteMismatch(user, place: place, &registers, &view, now: now, into: &actions) }
         guard !accounts.isEmpty else { return }
         let own: UInt8 = 1 << UInt8(place)
         guard !owners.isQuorum(own) else {
@@ -146,7 +149,8 @@ struct DeletionCheck: Sendable {
     /// Ends a question and queues its unconfirmed accounts again. If a majority has answered but disagrees, the account
     /// may have to be decided again: its last change may have been abandoned halfway.
     private mutating func giveUp(
-        _ token: GatewayToken, _ gateway: inout GatewayMachine, _ replica: inout ReplicaMachine, now: Instant,
+        _ token: GatewayToken, _ registers: inout RegisterOperations, _ view: inout GatewayView,
+        _ replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
     ) {
         guard let question = questions.removeValue(forKey: token) else { return }
@@ -154,19 +158,20 @@ struct DeletionCheck: Sendable {
         for user in question.unconfirmed.map({ question.accounts[$0].user }) {
             replica.notConfirmed(user)
             guard question.owners.isQuorum(question.answered) else { continue }
-            noteMismatch(user, place: place, &gateway, now: now, into: &actions)
+            noteMismatch(user, place: place, &registers, &view, now: now, into: &actions)
         }
     }
 
     private mutating func noteMismatch(
-        _ user: Address, place: Int, _ gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction]
+        _ user: Address, place: Int, _ registers: inout RegisterOperations, _ view: inout GatewayView, now: Instant,
+        into actions: inout [ShardAction]
     ) {
         // The owners get different limits, so that they do not all start at once.
         var mismatch = mismatches[user] ?? Mismatch(limit: 2 + 2 * place)
         mismatch.count += 1
         if mismatch.count >= mismatch.limit {
             mismatch = Mismatch(limit: mismatch.limit * 2, isDeciding: true)
-            gateway.operate(.keep, key: user, for: .deletionCheck(user), now: now, into: &actions)
+            registers.operate(.keep, key: user, for: .deletionCheck(user), &view, now: now, into: &actions)
         }
         mismatches[user] = mismatch
     }

@@ -14,19 +14,6 @@ extension GatewayMachine {
         takeOutcomes(now: now, into: &actions)
     }
 
-    /// Changes a register for another part of the shard, or reads it if there is no change.
-    mutating func operate(
-        _ change: StoredChange?, key: Address, in region: ClusterID? = nil, for caller: RegisterCaller, now: Instant,
-        into actions: inout [ShardAction]
-    ) {
-        if let change {
-            registers.propose(change, key: key, in: region, for: caller, &view, now: now, into: &actions)
-        } else {
-            registers.read(key, in: region, for: caller, &view, now: now, into: &actions)
-        }
-        takeOutcomes(now: now, into: &actions)
-    }
-
     /// Handles an owner's `elsewhere`.
     mutating func refused(
         _ token: GatewayToken, about whole: Address, by owner: NodeID, now: Instant, into actions: inout [ShardAction]

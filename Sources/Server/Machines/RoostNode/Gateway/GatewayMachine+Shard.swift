@@ -1,41 +1,22 @@
 import RoostCore
 import RoostMessages
-import RoostRegisters
-import RoostRing
 import RoostSession
 
 /// What the other parts of a shard ask of the gateway's parts.
 extension GatewayMachine {
     mutating func newToken() -> GatewayToken { view.newToken() }
 
-    /// Whether the link to a node is up, or is still being dialled.
-    func mayReach(_ peer: NodeID) -> Bool { !view.unreachable.contains(peer) }
-    func routes(in ring: RingTable) -> Routes { view.routes(in: ring) }
-    func slot(of address: Address, in ring: RingTable) -> Slot { view.slot(of: address, in: ring) }
-    mutating func rank(for group: Address) -> Int? { view.rank(for: group) }
+    /// A copy of the view, for rare events.
+    var currentView: GatewayView { view }
 
-    /// The slot of a group's member; `nil` while the member's region is cut off.
-    func reachableSlot(of member: Address, in ring: RingTable) -> Slot? {
-        let slot: Slot = view.slot(of: member, in: ring)
-        return registers.isStuck(member) || view.isCutOff(slot, in: ring) ? nil : slot
-    }
-
-    /// Searches again for a member whose known home is cut off.
-    mutating func doubt(
-        _ member: Address, for token: GatewayToken, in ring: RingTable, now: Instant, into actions: inout [ShardAction]
-    ) {
-        registers.doubt(member, at: view.slot(of: member, in: ring), for: token, &view, now: now, into: &actions)
-    }
+    /// Lends the registers and the view to another part of the shard, without a copy.
+    @inline(__always)
+    mutating func lend(to body: (inout RegisterOperations, inout GatewayView) -> Void) { body(&registers, &view) }
 
     /// The slots of the open operations.
     var awaitedSlots: [Slot] { calls.awaitedSlots + registers.awaitedSlots }
-    var hasSequencerAnswers: Bool { registers.hasSequencerAnswers }
 
-    mutating func takeSequencerAnswers() -> [(GatewayToken, RegisterAnswer)] { registers.takeSequencerAnswers() }
-    mutating func takeMoveAnswers() -> [(Address, RegisterAnswer)] { registers.takeMoveAnswers() }
     mutating func takeFoundHomes() -> [FoundHome] { registers.takeFoundHomes() }
-    /// Removes and returns the accounts that a deletion check wanted decided again, successfully or not.
-    mutating func takeDecidedAccounts() -> [Address] { registers.takeDecidedAccounts() }
 
     // MARK: Receipts
 
@@ -66,8 +47,6 @@ extension GatewayMachine {
     }
 
     // MARK: Presence
-
-    func send(_ notice: TypingNotice, into actions: inout [ShardAction]) { view.send(notice, into: &actions) }
 
     var awaitsVisibility: Bool { watchers.awaitsReply }
 

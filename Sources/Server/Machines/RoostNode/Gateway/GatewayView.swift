@@ -56,6 +56,9 @@ package struct GatewayView: Sendable {
         capabilities[peer]?.contains(capability) ?? true
     }
 
+    /// Whether the link to a node is up, or is still being dialled.
+    func mayReach(_ peer: NodeID) -> Bool { !unreachable.contains(peer) }
+
     func routes(in ring: RingTable) -> Routes { Routes(node: node, ring: ring, unreachable: unreachable) }
 
     /// The node addresses for a client's `welcome`. Each session's list starts at another one, to spread the load.

@@ -2,8 +2,7 @@ import RoostCore
 import RoostMessages
 import RoostRing
 
-/// Presence and typing in a shard. It passes their messages to the gateway, the hub or the replica, and runs their
-/// checks.
+/// Presence and typing in a shard. It passes their messages to the hub or the replica, and runs their checks.
 struct PresenceTracker: Sendable {
     private let node: NodeID
     private let shard: Int
@@ -21,31 +20,21 @@ struct PresenceTracker: Sendable {
 
     // MARK: Messages
 
-    /// Handles a presence message from a node, which may be this one.
+    /// Handles a message for the hub or for an owner. The peer may be this node.
     mutating func received(
-        _ message: PresenceMessage, from peer: NodeID, gateway: inout GatewayMachine, replica: inout ReplicaMachine,
+        _ message: PresenceMessage, from peer: NodeID, _ view: inout GatewayView, replica: inout ReplicaMachine,
         now: Instant, into actions: inout [ShardAction]
     ) {
         switch message {
         case .want(let slot, let user, let shard, let isWanted):
             guard peer == node, let ring, ring.contains(slot) else { return }
-            let routes = gateway.routes(in: ring)
+            let routes = view.routes(in: ring)
             guard isWanted else { return hub.unwant(user, shard: shard, routes, into: &actions) }
             hub.want(
-                user, of: ring.hasRegions ? gateway.slot(of: user, in: ring) : slot, shard: shard, routes, now: now,
+                user, of: ring.hasRegions ? view.slot(of: user, in: ring) : slot, shard: shard, routes, now: now,
                 into: &actions)
-        case .handed(_, let report, let source):
-            guard peer == node else { return }
-            gateway.showPresence(report, source: source, now: now, into: &actions)
         case .report(_, let reports):
-            if let ring { hub.reported(reports, by: peer, gateway.routes(in: ring), into: &actions) }
-        case .visibility(_, let user, let rule, let permissions):
-            gateway.visibilityKnown(of: user, rule: rule, permissions, now: now, into: &actions)
-        case .sessionAudit(_, let audited):
-            // The owner is told to forget the sessions that are over.
-            for one in audited where ring?.contains(one.slot) == true {
-                _ = gateway.isKnown(one.session, slot: one.slot, owner: peer, into: &actions)
-            }
+            if let ring { hub.reported(reports, by: peer, view.routes(in: ring), into: &actions) }
         case .watch(let slot, let version, let user, let hub, let isWatched):
             guard isServed(slot, version) else { return }
             if hasRegions, isWatched, !replica.serves(user, in: slot, token: hub, of: peer, as: node, into: &actions) {
@@ -61,77 +50,61 @@ struct PresenceTracker: Sendable {
             guard isServed(slot, version) else { return }
             let atHome = hasRegions ? seen.filter { isAtHome($0.user, in: slot, &replica) } : seen
             replica.apply(atHome, of: slot, now: now, into: &actions)
-        case .typing(_, _, let notice), .typingFor(_, _, let notice):
-            typingSent(message, notice, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
-        case .clockRequest:
-            // The shard answers, because it has the wall clock.
-            break
-        case .clockReply(_, let asked, let answered, _):
-            for held in clocks.answered(answered, by: peer, asked: asked) {
-                received(held, from: peer, gateway: &gateway, replica: &replica, now: now, into: &actions)
-            }
+        case .handed, .visibility, .sessionAudit, .typing, .typingFor, .clockRequest, .clockReply:
+            preconditionFailure("the shard routes \(message) elsewhere")
         }
     }
 
     /// Whether this node owns the slot and uses the same version of it.
-    private func isServed(_ slot: Slot, _ version: SlotVersion) -> Bool {
+    func isServed(_ slot: Slot, _ version: SlotVersion) -> Bool {
         guard let ring, ring.contains(slot) else { return false }
         return ring.version(of: slot) == version && ring.owners(of: slot).contains(node)
     }
 
     private var hasRegions: Bool { ring?.hasRegions == true }
 
-    private func isAtHome(_ user: Address, in slot: Slot, _ replica: inout ReplicaMachine) -> Bool {
+    func isAtHome(_ user: Address, in slot: Slot, _ replica: inout ReplicaMachine) -> Bool {
         !hasRegions || replica.ruling(on: user, in: slot, as: node) == .serve
     }
 
-    /// Handles a typing notice. If its age is not known yet, it waits for the peer's clock.
-    private mutating func typingSent(
-        _ message: PresenceMessage, _ notice: TypingNotice, from peer: NodeID, gateway: inout GatewayMachine,
-        replica: inout ReplicaMachine, now: Instant,
+    /// The age of a message's typing notice. If it is not known yet, the message waits for the peer's clock.
+    mutating func age(
+        of notice: TypingNotice, in message: PresenceMessage, from peer: NodeID, now: Instant,
         into actions: inout [ShardAction]
-    ) {
+    ) -> TimeSpan? {
         if peer != node, clocks.shouldAsk(peer, now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
         }
         let isOwn = peer == node
         guard let transit = isOwn ? now.since(notice.stamp) : clocks.age(of: notice.stamp, by: peer, now: now) else {
-            return clocks.hold(message, from: peer)
+            clocks.hold(message, from: peer)
+            return nil
         }
-        let age = notice.age + transit
-        switch message {
-        case .typing(let slot, let version, _):
-            guard isServed(slot, version) else { return }
-            guard isAtHome(notice.to, in: slot, &replica) else {
-                return gateway.forward(notice, age: age, from: peer, now: now, into: &actions)
-            }
-            replica.apply(notice, age: age, now: now, into: &actions)
-            if notice.to.isGroup { forwardGroupTypings(gateway: &gateway, replica: &replica, now: now, into: &actions) }
-        case .typingFor(let token, let slot, _):
-            guard ring?.contains(slot) == true else { return }
-            gateway.typed(token, slot: slot, notice, age: age, by: peer, into: &actions)
-        default:
-            preconditionFailure("\(message) is not about typing")
-        }
+        return notice.age + transit
+    }
+
+    /// Takes a peer's clock. Returns the messages that have waited for it.
+    mutating func clockAnswered(_ answered: Instant, by peer: NodeID, asked: Instant) -> [PresenceMessage] {
+        clocks.answered(answered, by: peer, asked: asked)
     }
 
     /// Forwards group typing notices, each to one owner of every member.
-    private func forwardGroupTypings(
-        gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    func forwardGroupTypings(
+        _ view: GatewayView, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
-        for notice in replica.groupTypings(now: now) { gateway.send(notice, into: &actions) }
+        for notice in replica.groupTypings(now: now) { view.send(notice, into: &actions) }
     }
 
     // MARK: Links and rings
 
     mutating func adopt(
-        _ ring: RingTable, gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant,
+        _ ring: RingTable, _ view: GatewayView, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
     ) {
         let old = exchange(&self.ring, with: ring)
         replica.presenceAdopted(ring, after: old, of: node, now: now)
         hub.rehome(
-            where: { slot, _ in old?.version(of: slot) != ring.version(of: slot) }, gateway.routes(in: ring), now: now,
+            where: { slot, _ in old?.version(of: slot) != ring.version(of: slot) }, view.routes(in: ring), now: now,
             into: &actions)
     }
 
@@ -140,37 +113,35 @@ struct PresenceTracker: Sendable {
         hub.refused(user, by: owner, now: now)
     }
 
-    mutating func found(
-        _ home: FoundHome, gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction]
-    ) {
+    mutating func found(_ home: FoundHome, _ view: GatewayView, now: Instant, into actions: inout [ShardAction]) {
         guard let ring else { return }
-        let slot: Slot? = home.exists ? gateway.slot(of: home.whole, in: ring) : nil
-        hub.found(home.whole, at: slot, gateway.routes(in: ring), now: now, into: &actions)
+        let slot: Slot? = home.exists ? view.slot(of: home.whole, in: ring) : nil
+        hub.found(home.whole, at: slot, view.routes(in: ring), now: now, into: &actions)
     }
 
     mutating func reachable(
-        _ peer: NodeID, gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant,
+        _ peer: NodeID, _ view: GatewayView, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
     ) {
         replica.presenceFound(peer)
-        if let ring { hub.renew(at: peer, gateway.routes(in: ring), now: now, into: &actions) }
+        if let ring { hub.renew(at: peer, view.routes(in: ring), now: now, into: &actions) }
     }
 
     mutating func unreachable(
-        _ peer: NodeID, gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant,
+        _ peer: NodeID, _ view: GatewayView, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
     ) {
         clocks.forget(peer)
         replica.presenceLost(peer, now: now)
-        if let ring { hub.rehome(where: { $1 == peer }, gateway.routes(in: ring), now: now, into: &actions) }
+        if let ring { hub.rehome(where: { $1 == peer }, view.routes(in: ring), now: now, into: &actions) }
     }
 
     /// Handles a restored link from a peer. Whatever it sent before may be lost, including session ends.
     mutating func resubscribed(
-        by peer: NodeID, gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant,
+        by peer: NodeID, _ view: GatewayView, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
     ) {
-        if let ring { hub.renew(at: peer, gateway.routes(in: ring), now: now, into: &actions) }
+        if let ring { hub.renew(at: peer, view.routes(in: ring), now: now, into: &actions) }
         replica.auditSessionsSoon(now: now)
     }
 
@@ -185,21 +156,23 @@ struct PresenceTracker: Sendable {
     var nextDeadline: Instant { min(nextCheck, hub.nextDeadline) }
 
     /// Sets the timer if there is work. Call it after each event.
-    mutating func schedule(gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant) {
-        guard nextCheck == .distantFuture, replica.hasPresenceNews || hub.awaitsReply || gateway.awaitsVisibility
-        else { return }
+    mutating func schedule(awaitsVisibility: Bool, replica: inout ReplicaMachine, now: Instant) {
+        guard nextCheck == .distantFuture, replica.hasPresenceNews || hub.awaitsReply || awaitsVisibility else {
+            return
+        }
         nextCheck = now + PresenceRegistry.gathering
     }
 
+    /// Returns whether the gateway must repeat its overdue questions too.
     mutating func timerFired(
-        gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
-    ) {
-        if now >= hub.nextDeadline, let ring { hub.sendRenewals(gateway.routes(in: ring), now: now, into: &actions) }
-        guard now >= nextCheck else { return }
+        _ view: GatewayView, replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
+    ) -> Bool {
+        if now >= hub.nextDeadline, let ring { hub.sendRenewals(view.routes(in: ring), now: now, into: &actions) }
+        guard now >= nextCheck else { return false }
         nextCheck = .distantFuture
         replica.tickPresence(now: now, into: &actions)
-        forwardGroupTypings(gateway: &gateway, replica: &replica, now: now, into: &actions)
-        if let ring { hub.tick(gateway.routes(in: ring), now: now, into: &actions) }
-        gateway.askVisibilityAgain(now: now, into: &actions)
+        forwardGroupTypings(view, replica: &replica, now: now, into: &actions)
+        if let ring { hub.tick(view.routes(in: ring), now: now, into: &actions) }
+        return true
     }
 }

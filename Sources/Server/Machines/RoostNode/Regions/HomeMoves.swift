@@ -37,9 +37,7 @@ struct HomeMoves: Sendable {
     private(set) var nextDeadline: Instant = .distantFuture
 
     init(token: GatewayToken) {
-        calls = Calls(
-            retryInterval: .seconds(1), callsMax: HomeMoves.runningMax,
-            firstID: CallID(number: token.first(of: .moves).rawValue))
+        calls = Calls(retryInterval: .seconds(1), callsMax: HomeMoves.runningMax, firstID: token.first(of: .moves).call)
     }
 
     var count: Int { moves.count }
@@ -56,19 +54,19 @@ struct HomeMoves: Sendable {
         case .page, .fetched, .confirmed: isAccepted = true
         default: isAccepted = false
         }
-        let id = CallID(number: reply.token.rawValue)
-        calls.answered(id, by: owner, reply.kind, isAccepted: isAccepted, now: now, into: &callActions)
+        calls.answered(reply.token.call, by: owner, reply.kind, isAccepted: isAccepted, now: now, into: &callActions)
     }
 
     /// Begins and continues moves. Call it after each event.
     mutating func advance(
-        gateway: inout GatewayMachine, replica: inout ReplicaMachine, handoff: inout SlotHandoff, now: Instant,
+        _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine,
+        handoff: inout SlotHandoff, now: Instant,
         into actions: inout [ShardAction]
     ) {
         for (user, stage) in replica.takeUnfinishedMoves() {
             guard let home = ring?.clusterID else { continue }
             // A target only has to clean up after a move that was given up.
-            let rank: Int = (gateway.rank(for: user) ?? Owners.countMax) + (stage == .arriving ? Owners.countMax : 0)
+            let rank: Int = (view.rank(for: user) ?? Owners.countMax) + (stage == .arriving ? Owners.countMax : 0)
             let turn: Instant = now + HomeMoves.takeoverDelay * UInt64(rank)
             if let planned = moves[user]?.beginAt { moves[user]?.beginAt = min(planned, turn) }
             moves[user, default: Work(move: HomeMove(user, from: home), beginAt: turn)].hasNews = true
@@ -78,10 +76,10 @@ struct HomeMoves: Sendable {
             if let slot = ring?.slot(of: user) { handoff.compare(slot, now: now) }
         }
         guard !moves.isEmpty, let ring else { return nextDeadline = .distantFuture }
-        if now >= nextDeadline { tick(gateway: &gateway, now: now, into: &actions) }
-        while case let answers = gateway.takeMoveAnswers(), !answers.isEmpty || !callActions.isEmpty {
+        if now >= nextDeadline { tick(&registers, &view, now: now, into: &actions) }
+        while case let answers = registers.takeMoveAnswers(), !answers.isEmpty || !callActions.isEmpty {
             for (user, answer) in answers {
-                step(user, gateway: &gateway, now: now, into: &actions) {
+                step(user, &registers, &view, now: now, into: &actions) {
                     $0.markAnswered(answer, targets: ring.activeRegions, now: now)
                 }
             }
@@ -93,26 +91,30 @@ struct HomeMoves: Sendable {
                         kind: request.kind(GatewayToken(id.number)))
                     actions.append(.send(owner, .request(message)))
                 case .finished(let user, let result):
-                    step(user, gateway: &gateway, now: now, into: &actions) { $0.ownersAnswered(result, now: now) }
+                    step(user, &registers, &view, now: now, into: &actions) { $0.ownersAnswered(result, now: now) }
                 }
             }
         }
         if nextDeadline == .distantFuture { nextDeadline = now + .milliseconds(50) }
     }
 
-    private mutating func tick(gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction]) {
+    private mutating func tick(
+        _ registers: inout RegisterOperations, _ view: inout GatewayView, now: Instant,
+        into actions: inout [ShardAction]
+    ) {
         nextDeadline = .distantFuture
         calls.timerFired(now: now, into: &callActions)
         let room: Int = HomeMoves.runningMax - moves.values.count { $0.beginAt == nil }
         for user in moves.filter({ now >= $0.value.beginAt ?? .distantFuture }).keys.prefix(room) {
             moves[user]?.beginAt = nil
             moves[user]?.hasNews = false
-            step(user, gateway: &gateway, now: now, into: &actions) { $0.begin() }
+            step(user, &registers, &view, now: now, into: &actions) { $0.begin() }
         }
     }
 
     private mutating func step(
-        _ user: Address, gateway: inout GatewayMachine, now: Instant, into actions: inout [ShardAction],
+        _ user: Address, _ registers: inout RegisterOperations, _ view: inout GatewayView, now: Instant,
+        into actions: inout [ShardAction],
         _ event: (inout HomeMove) -> HomeMove.Action
     ) {
         guard let ring, let index = moves.index(forKey: user) else { return }
@@ -120,8 +122,8 @@ struct HomeMoves: Sendable {
         let version: SlotVersion = moves.values[index].sourceVersion
         switch event(&moves.values[index].move) {
         case .change(let change, let region):
-            gateway.operate(
-                change, key: user.part(HomeMark.part), in: region, for: .move(user), now: now, into: &actions)
+            registers.operate(
+                change, key: user.part(HomeMark.part), in: region, for: .move(user), &view, now: now, into: &actions)
         case .export(let move):
             moves.values[index].sourceVersion = ring.version(of: source)
             let request = Request(slot: source) { .exportAccount(token: $0, user: user, move: move, after: nil) }

@@ -36,7 +36,7 @@ extension ShardMachine {
         let world: RingTable = ring.extended(by: regions.rings)
         (regions.world, regions.areLinked) = (world, ring.hasRegions)
         gateway.adopt(world, now: now, into: &actions)
-        presence.adopt(world, gateway: &gateway, replica: &replica, now: now, into: &actions)
+        presence.adopt(world, gateway.currentView, replica: &replica, now: now, into: &actions)
         sequencer.adopt(world, now: now)
         regions.moves.adopt(world, now: now)
     }
@@ -51,12 +51,12 @@ extension ShardMachine {
     }
 
     mutating func advanceRegions(now: Instant, into actions: inout [ShardAction]) {
-        regions.moves.advance(gateway: &gateway, replica: &replica, handoff: &handoff, now: now, into: &actions)
+        gateway.lend { regions.moves.advance(&$0, &$1, replica: &replica, handoff: &handoff, now: now, into: &actions) }
         for home in gateway.takeFoundHomes() {
             if home.token.part == .sequencer {
                 sequencer.found(home)
             } else {
-                presence.found(home, gateway: &gateway, now: now, into: &actions)
+                presence.found(home, gateway.currentView, now: now, into: &actions)
             }
         }
     }
@@ -65,7 +65,7 @@ extension ShardMachine {
     public var waitingAbroad: [ClusterID: Int] {
         guard regions.areLinked, let world = regions.world else { return [:] }
         let ofGroups: [ClusterID] = sequencer.passedOver.flatMap { members in
-            Set(members.map { world.region(ofSlot: gateway.slot(of: $0, in: world)) })
+            Set(members.map { world.region(ofSlot: gateway.currentView.slot(of: $0, in: world)) })
         }
         let all: [ClusterID] = ofGroups + gateway.awaitedSlots.map(world.region(ofSlot:))
         return Dictionary(all.filter { $0 != world.clusterID }.map { ($0, 1) }, uniquingKeysWith: +)

@@ -106,6 +106,7 @@ package struct RegisterOperations: Sendable {
 
     mutating func takeSequencerAnswers() -> [(GatewayToken, RegisterAnswer)] { exchange(&sequencerAnswers, with: []) }
     mutating func takeMoveAnswers() -> [(Address, RegisterAnswer)] { exchange(&moveAnswers, with: []) }
+    /// The accounts that a deletion check wanted decided again, successfully or not.
     mutating func takeDecidedAccounts() -> [Address] { exchange(&decidedAccounts, with: []) }
     mutating func takeFoundHomes() -> [FoundHome] { exchange(&foundHomes, with: []) }
 

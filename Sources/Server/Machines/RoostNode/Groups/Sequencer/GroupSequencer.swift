@@ -38,12 +38,12 @@ struct GroupSequencer: Sendable {
     private var groups: OrderedDictionary<Address, Work> = [:]
     private var restored = RestoredGroups()
     private var rounds = DenseTable<GatewayToken, GroupRound>()
-    /// The actions of rounds that ``advance(gateway:replica:handoff:now:into:)`` has yet to carry out.
+    /// The actions of rounds that ``advance(_:_:replica:handoff:now:into:)`` has yet to carry out.
     private var pending: [(round: GatewayToken, action: GroupRound.Action)] = []
     private var snapshots: [Address: GroupRound.Snapshot] = [:]
     private var snapshotMembers = 0
     private var lastRound: GatewayToken
-    /// When to call ``advance(gateway:replica:handoff:now:into:)`` even without an event.
+    /// When to call ``advance(_:_:replica:handoff:now:into:)`` even without an event.
     private(set) var nextDeadline = Instant.distantFuture
 
     /// Makes a sequencer whose tokens belong to the same shard and the same start as `token`.
@@ -92,14 +92,15 @@ struct GroupSequencer: Sendable {
     /// Starts rounds for new work, continues those with an answer, and handles what is overdue. Call it after each
     /// event that may concern a group.
     mutating func advance(
-        gateway: inout GatewayMachine, replica: inout ReplicaMachine, handoff: inout SlotHandoff, now: Instant,
+        _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine,
+        handoff: inout SlotHandoff, now: Instant,
         into actions: inout [ShardAction]
     ) {
         let isDue = now >= nextDeadline || !pending.isEmpty
-        guard isDue || replica.hasUnsequencedGroups || gateway.hasSequencerAnswers, let ring else { return }
-        if now >= nextDeadline { tick(gateway: &gateway, replica: &replica, now: now) }
+        guard isDue || replica.hasUnsequencedGroups || registers.hasSequencerAnswers, let ring else { return }
+        if now >= nextDeadline { tick(&registers, &view, replica: &replica, now: now) }
         for group in replica.takeUnsequencedGroups() {
-            let rank = gateway.rank(for: group)
+            let rank = view.rank(for: group)
             if groups[group] == nil, replica.awaitsOnlyRestoration(group) {
                 restored.add(group, isOwn: rank == 0)
             } else {
@@ -107,7 +108,7 @@ struct GroupSequencer: Sendable {
             }
         }
         while true {
-            for (token, answer) in gateway.takeSequencerAnswers() {
+            for (token, answer) in registers.takeSequencerAnswers() {
                 step(token) { round, output in round.registerAnswered(answer, now: now, into: &output) }
             }
             guard !pending.isEmpty else { break }
@@ -117,16 +118,17 @@ struct GroupSequencer: Sendable {
                 case .send(let peer, let message):
                     actions.append(.send(peer, message))
                 case .read(let key):
-                    gateway.operate(nil, key: key, for: .sequencer(token), now: now, into: &actions)
+                    registers.operate(nil, key: key, for: .sequencer(token), &view, now: now, into: &actions)
                 case .propose(let change, let key):
-                    gateway.operate(change, key: key, for: .sequencer(token), now: now, into: &actions)
+                    registers.operate(change, key: key, for: .sequencer(token), &view, now: now, into: &actions)
                 case .route:
                     let before: Set<Address> = rounds.values[index].progress.passedOver
                     step(token) { round, output in
-                        round.route(by: { gateway.reachableSlot(of: $0, in: ring) }, now: now, into: &output)
+                        round.route(by: { registers.reachableSlot(of: $0, in: ring, view) }, now: now, into: &output)
                     }
                     for member in rounds.values[index].progress.passedOver.subtracting(before).sorted() {
-                        gateway.doubt(member, for: token, in: ring, now: now, into: &actions)
+                        let slot: Slot = view.slot(of: member, in: ring)
+                        registers.doubt(member, at: slot, for: token, &view, now: now, into: &actions)
                     }
                 case .ended(let end):
                     let group = rounds.values[index].group
@@ -158,17 +160,18 @@ struct GroupSequencer: Sendable {
         groups[group]?.checkAt = now + GroupSequencer.takeoverDelay * UInt64(rank)
     }
 
-    private mutating func tick(gateway: inout GatewayMachine, replica: inout ReplicaMachine, now: Instant) {
+    private mutating func tick(
+        _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine, now: Instant
+    ) {
         nextDeadline = .distantFuture
         for token in rounds.keys { step(token) { round, output in round.timerFired(now: now, into: &output) } }
         for (group, work) in groups.elements.filter({ $0.value.round == nil && now >= $0.value.checkAt }) {
             let (isPending, generation) = (replica.hasPendingWork(group), replica.generation(of: group))
-            guard let rank = gateway.rank(for: group), isPending || work.hasNewWork || work.progress.isOpen else {
+            guard let rank = view.rank(for: group), isPending || work.hasNewWork || work.progress.isOpen else {
                 forget(group)
                 continue
             }
-            if !work.progress.passedOver.isEmpty, waitsForRegions(group, gateway: &gateway, now: now), !work.hasNewWork
-            {
+            if !work.progress.passedOver.isEmpty, waitsForRegions(group, registers, view, now: now), !work.hasNewWork {
                 continue
             }
             if rank == 0 || generation == work.generationSeen {
@@ -182,14 +185,16 @@ struct GroupSequencer: Sendable {
         }
         let turns: [Address] = restored.takeTurns(besideRounds: rounds.count) { replica.mayHaveWork($0) }
         for group in turns {
-            start(group, rank: gateway.rank(for: group), replica: &replica, now: now)
+            start(group, rank: view.rank(for: group), replica: &replica, now: now)
         }
     }
 
     /// Whether all members that were passed over are still cut off. Otherwise the whole window is delivered again.
-    private mutating func waitsForRegions(_ group: Address, gateway: inout GatewayMachine, now: Instant) -> Bool {
+    private mutating func waitsForRegions(
+        _ group: Address, _ registers: RegisterOperations, _ view: GatewayView, now: Instant
+    ) -> Bool {
         guard let ring, let progress = groups[group]?.progress else { return false }
-        guard progress.passedOver.allSatisfy({ gateway.reachableSlot(of: $0, in: ring) == nil }) else {
+        guard progress.passedOver.allSatisfy({ registers.reachableSlot(of: $0, in: ring, view) == nil }) else {
             groups[group]?.progress = GroupRound.Progress(incomplete: progress.incomplete)
             return false
         }
