@@ -71,7 +71,7 @@ struct Conversation {
     mutating func fails(
         _ code: ErrorCode, _ text: String = "no", key: OutboundKey = toCarol, at number: StreamNumber? = nil
     ) -> [SessionAction] {
-        step { machine, _, actions in machine.streamFailed(key, code, text, at: number, into: &actions) }
+        step { machine, _, actions in machine.streamFailed(key, .init(code, text), at: number, into: &actions) }
     }
 
     mutating func pushed(

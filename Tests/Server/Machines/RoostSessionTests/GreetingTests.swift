@@ -55,7 +55,7 @@ import Testing
         var session = Conversation()
         _ = session.hears(.hello(.init(token: "wrong")))
         let answer = session.step { machine, _, actions in
-            machine.refused(.unauthenticated, .init(.unauthenticated, "no such token"), into: &actions)
+            machine.refused(.init(.unauthenticated, "no such token"), into: &actions)
         }
         #expect(
             answer == [.frame(.error(.init(.unauthenticated, "no such token"))), .close(.unauthenticated)])
@@ -117,7 +117,7 @@ import Testing
     @Test func `a replaced session gets an error`() {
         var session = Conversation.live()
         let answer = session.step { machine, _, actions in
-            machine.expel(.sessionReplaced, .init(.sessionReplaced, "elsewhere"), into: &actions)
+            machine.expel(.init(.sessionReplaced, "elsewhere"), into: &actions)
         }
         #expect(answer == [.frame(.error(.init(.sessionReplaced, "elsewhere"))), .close(.sessionReplaced)])
         #expect(session.pushed(1).isEmpty)

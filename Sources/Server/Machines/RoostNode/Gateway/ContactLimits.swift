@@ -35,11 +35,3 @@ struct ContactLimits: Sendable {
         }
     }
 }
-
-extension ErrorFrame {
-    /// `RATE_LIMITED`, with a text that names the wait in milliseconds.
-    static func rateLimited(for wait: TimeSpan, _ text: (UInt64) -> String) -> ErrorFrame {
-        let milliseconds = wait.nanoseconds / 1_000_000 + 1
-        return ErrorFrame(.rateLimited, text(milliseconds), retryAfterMilliseconds: milliseconds)
-    }
-}

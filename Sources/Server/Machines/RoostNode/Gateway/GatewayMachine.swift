@@ -193,7 +193,7 @@ struct GatewayMachine: Sendable {
         case .authenticate(let text):
             guard let token = AccessToken(text) else {
                 let error = ErrorFrame(.unauthenticated, "this is not a token of this service: log in")
-                return step(session, now: now, into: &actions) { $0.refused(.unauthenticated, error, into: &$1) }
+                return step(session, now: now, into: &actions) { $0.refused(error, into: &$1) }
             }
             guard view.ring != nil else { return logIn(session, with: token, .unavailable, now: now, into: &actions) }
             registers.read(Address(token.user), for: .login(session, token), &view, now: now, into: &actions)
@@ -259,7 +259,7 @@ struct GatewayMachine: Sendable {
             if sessions[session]?.batches.giveUp(key) == true {
                 for token in calls.tokens(where: { $0.isOfBatch(key, of: session) }) { calls.cancel(token) }
             }
-            step(session, now: now, into: &actions) { $0.streamFailed(key, code, text, at: number, into: &$1) }
+            step(session, now: now, into: &actions) { $0.streamFailed(key, .init(code, text), at: number, into: &$1) }
         case .read(let key, let read):
             registers.read(key, for: .session(session, read), &view, now: now, into: &actions)
         case .readLater(let key, let read): laterReads.append((key, .session(session, read)))

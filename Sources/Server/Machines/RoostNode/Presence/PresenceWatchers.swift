@@ -4,6 +4,7 @@ import RoostFrames
 import RoostMessages
 import RoostRing
 import RoostServerCore
+import RoostSession
 
 /// The watching sessions of one shard: whom each watches, and what each was shown.
 struct PresenceWatchers: Sendable {

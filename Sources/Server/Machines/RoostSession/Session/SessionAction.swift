@@ -2,7 +2,7 @@ import RoostCore
 import RoostFrames
 
 /// Identifies one of the client's own streams: the recipient and the client's number for the stream.
-public struct OutboundKey: Hashable, Comparable, Sendable {
+public struct OutboundKey: Hashable, Sendable {
     /// The recipient.
     public let to: Address
     /// The stream's number.
@@ -12,11 +12,6 @@ public struct OutboundKey: Hashable, Comparable, Sendable {
     public init(to: Address, stream: StreamID) {
         self.to = to
         self.stream = stream
-    }
-
-    /// Sorts by recipient, then by stream.
-    public static func < (left: OutboundKey, right: OutboundKey) -> Bool {
-        left.to != right.to ? left.to < right.to : left.stream < right.stream
     }
 }
 

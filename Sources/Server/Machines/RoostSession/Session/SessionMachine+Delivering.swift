@@ -253,7 +253,7 @@ extension SessionMachine {
         from: String, _ key: StreamKey, upTo: StreamNumber, now: Instant, into actions: inout [SessionAction]
     ) {
         guard let sender = Address(from) else {
-            refuse(.init(.badUserName, "a user name is 1 to 64 of a-z 0-9 . _ -", to: from), into: &actions)
+            refuse(.init(.badUserName, Self.nameRule, to: from), into: &actions)
             return
         }
         noteRead(key, upTo: upTo)

@@ -9,10 +9,7 @@ extension SessionMachine {
     static let typingPause = TimeSpan.milliseconds(2500)
 
     static func rateLimited(_ frame: String, _ wait: TimeSpan, to name: String = "") -> ErrorFrame {
-        let milliseconds = wait.nanoseconds / 1_000_000 + 1
-        return .init(
-            .rateLimited, "too many \(frame) frames: wait \(milliseconds) ms", to: name,
-            retryAfterMilliseconds: milliseconds)
+        .rateLimited(for: wait, to: name) { "too many \(frame) frames: wait \($0) ms" }
     }
 
     mutating func receivedWatch(_ names: [String], now: Instant, into actions: inout [SessionAction]) {
@@ -26,8 +23,7 @@ extension SessionMachine {
         var users: OrderedSet<Address> = []
         for name in names {
             guard let user = Address(name), user.kind == .user || user.kind == .group else {
-                return refuse(
-                    .init(.badUserName, "a user name is 1 to 64 of a-z 0-9 . _ -", to: name), into: &actions)
+                return refuse(.init(.badUserName, Self.nameRule, to: name), into: &actions)
             }
             users.append(user)
         }
@@ -41,7 +37,7 @@ extension SessionMachine {
             return refuse(SessionMachine.rateLimited("typing", wait, to: name), into: &actions)
         }
         guard let to = Address(name), to.kind == .user || to.kind == .group else {
-            return refuse(.init(.badUserName, "a user name is 1 to 64 of a-z 0-9 . _ -", to: name), into: &actions)
+            return refuse(.init(.badUserName, Self.nameRule, to: name), into: &actions)
         }
         lastTypingAt.removeAll { now.since($0.value) >= SessionMachine.typingPause }
         guard lastTypingAt[to] == nil, lastTypingAt.count < Limits.typingConversationsMax else { return }

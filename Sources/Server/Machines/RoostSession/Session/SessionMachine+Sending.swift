@@ -14,7 +14,7 @@ extension SessionMachine {
         }
         // Other addresses are not for clients: sending to them would reveal which exist.
         guard let to = Address(send.to), to.kind == .user || to.kind == .group else {
-            refuse(error(.badUserName, "a user name is 1 to 64 of a-z 0-9 . _ -"), into: &actions)
+            refuse(error(.badUserName, Self.nameRule), into: &actions)
             return
         }
         guard !isBehindRefused(send, to: to, into: &actions) else { return }
@@ -152,10 +152,9 @@ extension SessionMachine {
     }
 
     private static func rateLimited(_ send: ClientFrame.Send, wait: TimeSpan) -> ErrorFrame {
-        let milliseconds = wait.nanoseconds / 1_000_000 + 1
-        return ErrorFrame(
-            .rateLimited, "too many messages: wait \(milliseconds) ms, then resend", id: send.id,
-            to: send.to, stream: send.stream, number: send.number, retryAfterMilliseconds: milliseconds)
+        var error: ErrorFrame = .rateLimited(for: wait, to: send.to) { "too many messages: wait \($0) ms, then resend" }
+        (error.id, error.stream, error.number) = (send.id, send.stream, send.number)
+        return error
     }
 
     /// Checks the header of a message. Returns the error, or `nil` if it is valid.
@@ -260,17 +259,13 @@ extension SessionMachine {
     /// refused.
     /// - Parameters:
     ///   - key: the stream.
-    ///   - code: the error code.
-    ///   - text: the error as a sentence for people.
+    ///   - error: the reason.
     ///   - number: the message that was refused; `nil` if none of them could be stored.
-    ///   - retryAfterMilliseconds: how long to wait before the next try.
     ///   - actions: receives the resulting actions.
     public mutating func streamFailed(
-        _ key: OutboundKey, _ code: ErrorCode, _ text: String, at number: StreamNumber? = nil,
-        retryAfterMilliseconds: UInt64 = 0, into actions: inout [SessionAction]
+        _ key: OutboundKey, _ error: ErrorFrame, at number: StreamNumber? = nil, into actions: inout [SessionAction]
     ) {
-        giveUp(
-            key, at: number, .init(code, text, retryAfterMilliseconds: retryAfterMilliseconds), into: &actions)
+        giveUp(key, at: number, error, into: &actions)
     }
 
     /// The answer to a query of the client is known.
@@ -281,14 +276,12 @@ extension SessionMachine {
 
     /// A query failed.
     public mutating func queryFailed(
-        id: UInt64, _ key: OutboundKey, _ code: ErrorCode, _ text: String, retryAfterMilliseconds: UInt64 = 0,
-        into actions: inout [SessionAction]
+        id: UInt64, _ key: OutboundKey, _ reason: ErrorFrame, into actions: inout [SessionAction]
     ) {
         guard isAuthenticated else { return }
-        refuse(
-            ErrorFrame(
-                code, text, id: id, to: key.to.text, stream: key.stream,
-                retryAfterMilliseconds: retryAfterMilliseconds), into: &actions)
+        var error: ErrorFrame = reason
+        (error.id, error.to, error.stream) = (id, key.to.text, key.stream)
+        refuse(error, into: &actions)
     }
 
     /// Sends the waiting messages if no batch is in progress.

@@ -24,6 +24,8 @@ public struct SessionMachine: Sendable {
         case over
     }
 
+    static let nameRule: String = "a user name is 1 to 64 of a-z 0-9 . _ -"
+
     var state: State
     let nodeName: String
     /// The client's user; `nil` until authenticated.
@@ -168,17 +170,12 @@ public struct SessionMachine: Sendable {
         _ frame: ClientFrame, deadline: Instant, bearerToken: String?, into actions: inout [SessionAction]
     ) {
         guard case .hello(let hello) = frame else {
-            refuse(.init(.unauthenticated, "the first frame must be hello"), into: &actions)
-            end(.unauthenticated, into: &actions)
-            return
+            return expel(.init(.unauthenticated, "the first frame must be hello"), into: &actions)
         }
         let token = hello.token.isEmpty ? bearerToken ?? "" : hello.token
         guard !token.isEmpty else {
-            refuse(
-                .init(.unauthenticated, "the token is missing: put it into hello or the Authorization header"),
-                into: &actions)
-            end(.unauthenticated, into: &actions)
-            return
+            let text: String = "the token is missing: put it into hello or the Authorization header"
+            return expel(.init(.unauthenticated, text), into: &actions)
         }
         let window = hello.window <= 0 ? Limits.windowDefault : min(hello.window, Limits.windowMax)
         state = .authenticating(deadline: deadline, window: window)
@@ -216,17 +213,15 @@ public struct SessionMachine: Sendable {
     }
 
     /// The token is invalid, or could not be checked.
-    public mutating func refused(_ code: CloseCode, _ error: ErrorFrame, into actions: inout [SessionAction]) {
-        guard case .authenticating = state else { return }
-        refuse(error, into: &actions)
-        end(code, into: &actions)
+    public mutating func refused(_ error: ErrorFrame, into actions: inout [SessionAction]) {
+        if case .authenticating = state { expel(error, into: &actions) }
     }
 
-    /// Ends the session with an optional error frame.
-    public mutating func expel(_ code: CloseCode, _ error: ErrorFrame?, into actions: inout [SessionAction]) {
+    /// Ends the session with an error, and the close code of the same name or `unavailable`.
+    public mutating func expel(_ error: ErrorFrame, into actions: inout [SessionAction]) {
         guard state != .over else { return }
-        if let error { refuse(error, into: &actions) }
-        end(code, into: &actions)
+        refuse(error, into: &actions)
+        end(error.closeCode, into: &actions)
     }
 
     /// The node is stopping: sends `bye` and closes the connection.
@@ -236,11 +231,6 @@ public struct SessionMachine: Sendable {
         guard state != .over else { return }
         actions.append(.frame(.bye(reason: reason, reconnectAfterMilliseconds: reconnectAfterMilliseconds)))
         end(.goingAway, into: &actions)
-    }
-
-    /// The socket has closed.
-    public mutating func disconnected() {
-        state = .over
     }
 
     /// Closes the connection if a deadline has passed. Call this at least every few seconds.
@@ -289,7 +279,7 @@ public struct SessionMachine: Sendable {
             receivedReceiptsKnown(receipts, now: now, into: &actions)
         case .query(let id, let to, let stream):
             guard let to = Address(to), to.kind == .user || to.kind == .group else {
-                refuse(.init(.badUserName, "a user name is 1 to 64 of a-z 0-9 . _ -", id: id, to: to), into: &actions)
+                refuse(.init(.badUserName, Self.nameRule, id: id, to: to), into: &actions)
                 return
             }
             if let wait = questionBucket.take(Limits.questionRate, now: now) {

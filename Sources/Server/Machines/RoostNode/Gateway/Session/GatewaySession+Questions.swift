@@ -60,20 +60,19 @@ extension GatewaySession {
         _ purpose: GatewayCall.Purpose, _ error: ErrorFrame, isTimeout: Bool = false, now: Instant,
         into output: inout [SessionAction]
     ) -> SessionNeed? {
-        let (code, text, wait) = (error.code, error.text, error.retryAfterMilliseconds)
         switch purpose {
         case .open(let key), .ordered(let key):
-            machine.streamFailed(key, code, text, retryAfterMilliseconds: wait, into: &output)
+            machine.streamFailed(key, error, into: &output)
         case .queryHeld(let id, let key):
-            machine.queryFailed(id: id, key, code, text, retryAfterMilliseconds: wait, into: &output)
+            machine.queryFailed(id: id, key, error, into: &output)
         case .queryRead(let state):
-            machine.queryFailed(id: state.id, .init(to: state.to, stream: state.stream), code, text, into: &output)
+            machine.queryFailed(id: state.id, .init(to: state.to, stream: state.stream), error, into: &output)
         case .checkRead(let key, let upTo, let sender):
             // The client is not waiting for an answer, so it would not notice the loss of its read. An overloaded node
             // loses it. The next one covers it: receipts are maxima.
             if isTimeout { machine.checkRead(key, upTo: upTo, from: sender, now: now, into: &output) }
         case .copyTop(let key, _):
-            if batches.isCopying(key) { return .fail(key, text) }
+            if batches.isCopying(key) { return .fail(key, error.text) }
         }
         return nil
     }

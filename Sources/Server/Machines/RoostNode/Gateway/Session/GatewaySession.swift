@@ -130,11 +130,6 @@ extension Sessions {
 }
 
 extension SessionMachine {
-    /// Ends the session with an error, and the close code of the same name or `unavailable`.
-    mutating func expel(_ error: ErrorFrame, into actions: inout [SessionAction]) {
-        expel(error.closeCode, error, into: &actions)
-    }
-
     /// Takes what a majority of the owners has answered to a fetch. `isOfAll` says that no owner was silent.
     mutating func fetched(
         _ answer: GatewayReply.Fetched, of key: StreamKey, from: StreamNumber, isOfAll: Bool, _ clock: GatewayClock,
@@ -151,19 +146,6 @@ extension SessionMachine {
         fetched(key, frames, watermark: answer.watermark, now: now, into: &actions)
         if isOfAll && !answer.isDamaged && !answer.continues(at: from) || shown.isEmpty && !answer.messages.isEmpty {
             gapIsUnfillable(key, into: &actions)
-        }
-    }
-}
-
-extension ErrorFrame {
-    /// The code that closes a connection after this error.
-    var closeCode: CloseCode {
-        switch code {
-        case .unauthenticated: .unauthenticated
-        case .accountDisabled: .accountDisabled
-        case .deviceRemoved: .deviceRemoved
-        case .sessionReplaced: .sessionReplaced
-        default: .unavailable
         }
     }
 }

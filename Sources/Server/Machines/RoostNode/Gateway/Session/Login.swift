@@ -40,7 +40,7 @@ struct Login {
     /// Welcomes the session, or refuses it.
     func admit(_ state: inout GatewaySession, _ view: GatewayView, into output: inout [SessionAction]) {
         guard let stored, let account, account.allows(token) else {
-            return state.machine.refused(refusal.closeCode, refusal, into: &output)
+            return state.machine.refused(refusal, into: &output)
         }
         let (user, privacy) = (Address(token.user), stored.profile.privacy)
         state.privacy = .init(.init(sharesReads: privacy.readReceipts, isOpen: privacy.presence == .everyone))
