@@ -34,8 +34,7 @@ public enum BackupCallCodec {
     /// Encodes the answers to a call.
     public static func encode(_ answers: [BackupCall.Answer]) -> [UInt8] {
         var writer = ByteWriter()
-        writer.writeCount(answers.count)
-        for answer in answers {
+        writer.writeList(answers) { writer, answer in
             var message = ByteWriter()
             PeerMessageCodec.write(PeerMessage.reply(GatewayReply(token: 0, kind: answer.kind)), to: &message)
             writer.write(answer.owner)

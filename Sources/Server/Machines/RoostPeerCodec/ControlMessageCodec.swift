@@ -47,8 +47,7 @@ enum ControlMessageCodec {
             writer.writeFixed(token)
             writer.writeNumber(epoch)
             writer.write(ballot)
-            writer.writeCount(lost.count)
-            for node in lost { writer.write(node) }
+            writer.writeList(lost) { writer, node in writer.write(node) }
         case .epochPromised(let token, let ballot, let accepted, let value):
             writer.write(Kind.epochPromised.rawValue)
             writer.writeFixed(token)
@@ -72,8 +71,7 @@ enum ControlMessageCodec {
             writer.write(promised)
         case .merged(let slots):
             writer.write(Kind.merged.rawValue)
-            writer.writeCount(slots.count)
-            for merged in slots {
+            writer.writeList(slots) { writer, merged in
                 writer.write(merged.slot)
                 writer.writeNumber(merged.version)
             }

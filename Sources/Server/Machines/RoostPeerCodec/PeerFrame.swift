@@ -71,6 +71,7 @@ public enum PeerFrame: Equatable, Sendable {
     public static func read(_ bytes: [UInt8], in range: Range<Int>) throws(ByteReaderError) -> PeerFrame {
         var reader = ByteReader(bytes, in: range)
         guard let kind = Kind(rawValue: try reader.readByte()) else { throw .invalidValue(field: "peer frame kind") }
+        let frame: PeerFrame
         switch kind {
         case .message:
             return .message(try PeerMessageCodec.read(bytes, in: range.lowerBound + 1..<range.upperBound))
@@ -78,26 +79,20 @@ public enum PeerFrame: Equatable, Sendable {
             // Later versions may append fields.
             return .hello(try PeerHello(from: &reader))
         case .ping:
-            let frame = PeerFrame.ping(nonce: try reader.readUInt64(), position: try reader.readCounter())
-            try reader.finish()
-            return frame
+            frame = .ping(nonce: try reader.readUInt64(), position: try reader.readCounter())
         case .pong:
-            let nonce = try reader.readUInt64()
-            try reader.finish()
-            return .pong(nonce: nonce)
+            frame = .pong(nonce: try reader.readUInt64())
         case .control:
-            let message = try ControlMessageCodec.read(from: &reader)
-            try reader.finish()
-            return .control(message)
+            frame = .control(try ControlMessageCodec.read(from: &reader))
         case .question:
-            let question = try QuestionFrame(from: &reader)
-            try reader.finish()
-            return .question(question)
+            frame = .question(try QuestionFrame(from: &reader))
         case .relayed:
             let origin = try RelayedMessage.Origin(from: &reader)
             let message: PeerMessage = try PeerMessageCodec.read(bytes, in: range.suffix(reader.left))
             return .relayed(RelayedMessage(message, from: origin))
         }
+        try reader.finish()
+        return frame
     }
 }
 

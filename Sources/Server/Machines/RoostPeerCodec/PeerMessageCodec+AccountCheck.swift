@@ -6,8 +6,7 @@ import RoostMessages
 extension PeerMessageCodec {
     static func write(_ accountCheck: ReplicaRequest.AccountCheck, to writer: inout ByteWriter) {
         writer.writeFixed(accountCheck.token)
-        writer.writeCount(accountCheck.accounts.count)
-        for account in accountCheck.accounts {
+        writer.writeList(accountCheck.accounts) { writer, account in
             writer.write(account.user)
             writer.write(account.ballot)
         }
@@ -22,8 +21,7 @@ extension PeerMessageCodec {
     }
 
     static func write(_ mismatches: [GatewayReply.AccountMismatch], to writer: inout ByteWriter) {
-        writer.writeCount(mismatches.count)
-        for mismatch in mismatches {
+        writer.writeList(mismatches) { writer, mismatch in
             writer.write(mismatch.user)
             writer.write(mismatch.newer != nil)
             if let newer = mismatch.newer { writer.writeBytes(newer.encode()) }

@@ -4,8 +4,7 @@ import RoostMessages
 /// Encodes the messages of a backup and of a restore.
 extension PeerMessageCodec {
     static func write(_ listing: AccountListing, to writer: inout ByteWriter) {
-        writer.writeCount(listing.entries.count)
-        for entry in listing.entries {
+        writer.writeList(listing.entries) { writer, entry in
             writer.write(entry.whole)
             writer.writeFixed(entry.digest)
             writer.writeFixed(entry.messageBytes)
@@ -24,8 +23,7 @@ extension PeerMessageCodec {
     static func write(_ data: RestoredData, to writer: inout ByteWriter) {
         writer.write(data.page.bundles.isEmpty)
         write(data.page, to: &writer)
-        writer.writeCount(data.runs.count)
-        for run in data.runs {
+        writer.writeList(data.runs) { writer, run in
             writer.write(run.user)
             write(run.stream, to: &writer)
         }

@@ -23,8 +23,7 @@ extension PeerMessageCodec {
 
     static func write(_ page: CopyPage, to writer: inout ByteWriter) {
         write(page.next, to: &writer)
-        writer.writeCount(page.items.count)
-        for item in page.items {
+        writer.writeList(page.items) { writer, item in
             switch item {
             case .register(let user, let state):
                 writer.write(CopyCursor.Part.register.rawValue)
@@ -44,8 +43,7 @@ extension PeerMessageCodec {
             }
         }
         guard !page.bundles.isEmpty else { return }
-        writer.writeCount(page.bundles.count)
-        for bundle in page.bundles {
+        writer.writeList(page.bundles) { writer, bundle in
             bundle.head.encode(to: &writer)
             writer.writeBytes(bundle.body)
         }
@@ -66,8 +64,7 @@ extension PeerMessageCodec {
         write(pull.after, to: &writer)
         writer.write(pull.upTo != nil)
         if let upTo = pull.upTo { writer.write(upTo) }
-        writer.writeCount(pull.known.count)
-        for known in pull.known {
+        writer.writeList(pull.known) { writer, known in
             writer.writeFixed(known.name)
             writer.writeFixed(known.digest)
         }
@@ -85,13 +82,11 @@ extension PeerMessageCodec {
     private static func write(_ stream: StreamCopy, to writer: inout ByteWriter) {
         writer.write(stream.key)
         writer.write(stream.sender)
-        writer.writeCount(stream.watermarks.count)
-        for watermark in stream.watermarks {
+        writer.writeList(stream.watermarks) { writer, watermark in
             watermark.reader.encode(to: &writer)
             writer.writeNumber(watermark.upTo)
         }
-        writer.writeCount(stream.lost.count)
-        for run in stream.lost {
+        writer.writeList(stream.lost) { writer, run in
             writer.writeNumber(run.from)
             writer.writeNumber(run.upTo)
         }
@@ -101,7 +96,7 @@ extension PeerMessageCodec {
 
     static func readPage(from reader: inout ByteReader) throws(ByteReaderError) -> CopyPage {
         let next = try readCursor(from: &reader)
-        let items = try reader.readList { reader throws(ByteReaderError) in try readItem(from: &reader) }
+        let items = try reader.readList(readItem)
         return CopyPage(items: items, next: next)
     }
 

@@ -46,23 +46,20 @@ extension PeerMessageCodec {
         case .report(let token, let report):
             begin(.report, &writer)
             writer.writeFixed(token)
-            writer.writeCount(report.count)
-            for one in report { write(one, to: &writer) }
+            writer.writeList(report) { writer, one in write(one, to: &writer) }
         case .askVisibility(let slot, let version, let token, let user, let watchers):
             begin(.askVisibility, &writer)
             writer.write(slot)
             writer.writeNumber(version)
             writer.writeFixed(token)
             writer.write(user)
-            writer.writeCount(watchers.count)
-            for watcher in watchers { writer.write(watcher) }
+            writer.writeList(watchers) { writer, watcher in writer.write(watcher) }
         case .visibility(let token, let user, let rule, let permissions):
             begin(.visibility, &writer)
             writer.writeFixed(token)
             writer.write(user)
             writer.writeFixed(rule)
-            writer.writeCount(permissions.count)
-            for permission in permissions {
+            writer.writeList(permissions) { writer, permission in
                 writer.write(permission.watcher)
                 writer.write(permission.isAllowed)
             }
@@ -70,16 +67,14 @@ extension PeerMessageCodec {
             begin(.seen, &writer)
             writer.write(slot)
             writer.writeNumber(version)
-            writer.writeCount(seen.count)
-            for one in seen {
+            writer.writeList(seen) { writer, one in
                 writer.write(one.user)
                 writer.writeNumber(one.time)
             }
         case .sessionAudit(let token, let calls):
             begin(.sessionAudit, &writer)
             writer.writeFixed(token)
-            writer.writeCount(calls.count)
-            for call in calls {
+            writer.writeList(calls) { writer, call in
                 writer.write(call.slot)
                 writer.writeFixed(call.session)
             }
@@ -126,8 +121,7 @@ extension PeerMessageCodec {
     }
 
     private static func write(_ steps: [GroupProgress.Step], to writer: inout ByteWriter) {
-        writer.writeCount(steps.count)
-        for step in steps {
+        writer.writeList(steps) { writer, step in
             writer.writeNumber(step.upTo)
             writer.writeCount(Int(step.members))
         }
@@ -159,9 +153,7 @@ extension PeerMessageCodec {
                 slot: try reader.readSlot(), version: try reader.readNumber(), user: try reader.readAddress(),
                 hub: try reader.readID(), isWatched: try reader.readBool())
         case .report:
-            return .report(
-                try reader.readID(),
-                try reader.readList { reader throws(ByteReaderError) in try readReport(from: &reader) })
+            return .report(try reader.readID(), try reader.readList(readReport))
         case .askVisibility:
             return .askVisibility(
                 slot: try reader.readSlot(), version: try reader.readNumber(), token: try reader.readID(),
@@ -221,11 +213,9 @@ extension PeerMessageCodec {
     }
 
     private static func readSteps(from reader: inout ByteReader) throws(ByteReaderError) -> [GroupProgress.Step] {
-        var steps: [GroupProgress.Step] = []
-        for _ in 0..<(try reader.readCount(limit: GroupProgress.stepsMax)) {
-            steps.append(.init(upTo: try reader.readStreamNumber(), members: try readMembers(from: &reader)))
+        try reader.readList(limit: GroupProgress.stepsMax) { reader throws(ByteReaderError) in
+            GroupProgress.Step(upTo: try reader.readStreamNumber(), members: try readMembers(from: &reader))
         }
-        return steps
     }
 
     private static func readMembers(from reader: inout ByteReader) throws(ByteReaderError) -> UInt32 {
@@ -235,9 +225,8 @@ extension PeerMessageCodec {
     private static func readNotice(from reader: inout ByteReader) throws(ByteReaderError) -> TypingNotice {
         let from = try reader.readAddress()
         let to = try reader.readAddress()
-        let text = try reader.readText(limit: Address.lengthMax)
-        let group = Address(text)
-        guard text.isEmpty || group?.kind == .group else { throw .invalidValue(field: "group") }
+        let group: Address? = try reader.readOptionalAddress(field: "group")
+        guard group == nil || group?.kind == .group else { throw .invalidValue(field: "group") }
         return TypingNotice(
             from: from, to: to, group: group, isRecording: try reader.readBool(),
             age: TimeSpan(nanoseconds: try reader.readCounter()), stamp: Instant(nanoseconds: try reader.readUInt64()))

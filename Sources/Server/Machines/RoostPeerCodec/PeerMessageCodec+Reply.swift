@@ -31,8 +31,7 @@ extension PeerMessageCodec {
             writer.writeNumber(UInt64(facts.keys), upTo: UInt64(UInt32.max))
         case .subscribed(let backlog):
             begin(.subscribed, &writer)
-            writer.writeCount(backlog.count)
-            for stream in backlog {
+            writer.writeList(backlog) { writer, stream in
                 writer.write(stream.key)
                 writer.write(stream.sender)
                 writer.writeNumber(stream.watermark)
@@ -89,8 +88,7 @@ extension PeerMessageCodec {
             write(readers, to: &writer)
         case .unread(let streams):
             begin(.unread, &writer)
-            writer.writeCount(streams.count)
-            for stream in streams {
+            writer.writeList(streams) { writer, stream in
                 writer.write(stream.key)
                 writer.write(stream.sender)
                 writer.writeNumber(stream.top)
@@ -222,8 +220,7 @@ extension PeerMessageCodec {
         case .settingsChanged:
             return .settingsChanged(sharesReads: try reader.readBool(), isOpen: try reader.readBool())
         case .readers:
-            return .readers(
-                try reader.readList { reader throws(ByteReaderError) in try readGroupReader(from: &reader) })
+            return .readers(try reader.readList(readGroupReader))
         case .unread:
             return .unread(
                 try reader.readList { reader throws(ByteReaderError) in
@@ -236,7 +233,8 @@ extension PeerMessageCodec {
             return .requests(try readRequests(from: &reader))
         case .requested:
             return .requested(
-                slot: try reader.readSlot(), by: try reader.readAddress(), group: try reader.readOptionalAddress())
+                slot: try reader.readSlot(), by: try reader.readAddress(),
+                group: try reader.readOptionalAddress(field: "address"))
         case .fetched:
             return .fetched(try readFetched(from: &reader))
         case .registerRead:
@@ -264,8 +262,7 @@ extension PeerMessageCodec {
         case .confirmed:
             return .confirmed
         case .collected:
-            return .collected(
-                try reader.readList { reader throws(ByteReaderError) in try readWaiting(from: &reader) })
+            return .collected(try reader.readList(readWaiting))
         case .behind:
             return .behind
         case .finished:
@@ -275,8 +272,7 @@ extension PeerMessageCodec {
         case .erased:
             return .erased(try readPlaces(from: &reader))
         case .accountsChecked:
-            return .accountsChecked(
-                try reader.readList { reader throws(ByteReaderError) in try readMismatch(from: &reader) })
+            return .accountsChecked(try reader.readList(readMismatch))
         case .subscribeAgain, .presence, .replicate, .ask, .subscribe, .unsubscribe, .forget, .acknowledge, .receipt,
             .fetch,
             .readRegister, .prepareRegister, .acceptRegister, .pull, .pullChanges, .compare, .confirm, .collect,
@@ -296,17 +292,9 @@ extension PeerMessageCodec {
         facts.watermark = try reader.readStreamNumber()
         facts.deliveredUpTo = try reader.readStreamNumber()
         facts.receipt = try reader.readReceiptProgress()
-        facts.sender = try readSender(from: &reader)
+        facts.sender = try reader.readOptionalAddress()
         facts.keys = UInt32(truncatingIfNeeded: try reader.readNumber(upTo: UInt64(UInt32.max)))
         return facts
-    }
-
-    /// Reads the sender of a stream; empty when the replica does not know it.
-    private static func readSender(from reader: inout ByteReader) throws(ByteReaderError) -> Address? {
-        let text = try reader.readText(limit: Address.lengthMax)
-        let sender = Address(text)
-        guard text.isEmpty || sender != nil else { throw .invalidValue(field: "user name") }
-        return sender
     }
 
     static func write(_ fetched: GatewayReply.Fetched, to writer: inout ByteWriter) {
@@ -325,7 +313,7 @@ extension PeerMessageCodec {
 
     static func readFetched(from reader: inout ByteReader) throws(ByteReaderError) -> GatewayReply.Fetched {
         let key = try reader.readStreamKey()
-        let sender = try readSender(from: &reader)
+        let sender = try reader.readOptionalAddress()
         let watermark = try reader.readStreamNumber()
         let isDamaged = try reader.readBool()
         let messages = try reader.readList { reader throws(ByteReaderError) in

@@ -41,8 +41,7 @@ extension PeerMessageCodec {
             writer.writeFixed(subscribe.device)
             writer.write(subscribe.mode.rawValue)
             writer.writeCount(Int(subscribe.window))
-            writer.writeCount(subscribe.resume.count)
-            for point in subscribe.resume {
+            writer.writeList(subscribe.resume) { writer, point in
                 writer.write(point.key)
                 writer.writeNumber(point.released)
             }
@@ -161,8 +160,7 @@ extension PeerMessageCodec {
     }
 
     static func write(_ places: [StreamPlace], to writer: inout ByteWriter) {
-        writer.writeCount(places.count)
-        for place in places {
+        writer.writeList(places) { writer, place in
             writer.write(place.key)
             writer.writeNumber(place.upTo)
         }
@@ -232,7 +230,10 @@ extension PeerMessageCodec {
         case .closeGap:
             .closeGap(try readCloseGap(from: &reader))
         case .ask:
-            .ask(try readQuestion(from: &reader))
+            .ask(
+                .init(
+                    token: try reader.readID(), mailbox: try reader.readAddress(), key: try reader.readStreamKey(),
+                    device: try readOptionalDevice(from: &reader), reader: try reader.readOptionalAddress()))
         case .subscribe:
             .subscribe(try readSubscribe(from: &reader))
         case .unsubscribe:
@@ -241,11 +242,18 @@ extension PeerMessageCodec {
         case .forget:
             .forget(session: try reader.readID())
         case .acknowledge:
-            try readAcknowledge(from: &reader)
+            .acknowledge(
+                .init(
+                    user: try reader.readAddress(), by: try StreamReader(from: &reader),
+                    key: try reader.readStreamKey(),
+                    sender: try reader.readAddress(), upTo: try reader.readStreamNumber()))
         case .receipt:
             try readReceiptRequest(from: &reader)
         case .receiptsKnown:
-            .receiptsKnown(try readReceiptsKnown(from: &reader))
+            .receiptsKnown(
+                .init(
+                    user: try reader.readAddress(), device: try reader.readID(),
+                    receipts: try reader.readList(limit: Limits.receiptsKnownMax, readStreamReceipt)))
         case .askReaders:
             .askReaders(token: try reader.readID(), group: try reader.readAddress())
         case .askUnread:
@@ -312,19 +320,6 @@ extension PeerMessageCodec {
         return device == 0 ? nil : device
     }
 
-    private static func readQuestion(
-        from reader: inout ByteReader
-    ) throws(ByteReaderError) -> ReplicaRequest.Question {
-        let token: GatewayToken = try reader.readID()
-        let mailbox = try reader.readAddress()
-        let key = try reader.readStreamKey()
-        let device = try readOptionalDevice(from: &reader)
-        let text = try reader.readText(limit: Address.lengthMax)
-        let name = Address(text)
-        guard text.isEmpty || name != nil else { throw .invalidValue(field: "user name") }
-        return .init(token: token, mailbox: mailbox, key: key, device: device, reader: name)
-    }
-
     private static func readSubscribe(
         from reader: inout ByteReader
     ) throws(ByteReaderError) -> ReplicaRequest.Subscribe {
@@ -350,29 +345,6 @@ extension PeerMessageCodec {
     ) throws(ByteReaderError) -> ReplicaRequest.Kind {
         let token: GatewayToken = try reader.readID()
         return .receipt(try readReceipt(from: &reader), token: token)
-    }
-
-    private static func readReceiptsKnown(
-        from reader: inout ByteReader
-    ) throws(ByteReaderError) -> ReplicaRequest.ReceiptsKnown {
-        let user = try reader.readAddress()
-        let device: DeviceID = try reader.readID()
-        let count = try reader.readCount(limit: Limits.receiptsKnownMax)
-        var receipts: [StreamReceipt] = []
-        for _ in 0..<count { receipts.append(try readStreamReceipt(from: &reader)) }
-        return .init(user: user, device: device, receipts: receipts)
-    }
-
-    private static func readAcknowledge(
-        from reader: inout ByteReader
-    ) throws(ByteReaderError) -> ReplicaRequest.Kind {
-        let user = try reader.readAddress()
-        let progress = try StreamReader(from: &reader)
-        let key = try reader.readStreamKey()
-        return .acknowledge(
-            .init(
-                user: user, by: progress, key: key, sender: try reader.readAddress(),
-                upTo: try reader.readStreamNumber()))
     }
 
     static func readReceipt(

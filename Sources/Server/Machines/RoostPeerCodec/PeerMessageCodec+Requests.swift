@@ -4,8 +4,7 @@ import RoostServerCore
 /// Encodes message requests in the owners' replies.
 extension PeerMessageCodec {
     static func write(_ requests: [MessageRequest], to writer: inout ByteWriter) {
-        writer.writeCount(requests.count)
-        for request in requests {
+        writer.writeList(requests) { writer, request in
             writer.write(request.key)
             writer.write(request.sender)
             writer.writeNumber(request.first)
@@ -21,15 +20,5 @@ extension PeerMessageCodec {
                 sentAt: try reader.readWallTime(),
                 messages: try reader.readCount(limit: 2 * Limits.mailboxMessagesMax))
         }
-    }
-}
-
-extension ByteReader {
-    /// Reads an address; an empty text stands for none.
-    mutating func readOptionalAddress() throws(ByteReaderError) -> Address? {
-        let text = try readText(limit: Address.lengthMax)
-        guard !text.isEmpty else { return nil }
-        guard let address = Address(text) else { throw .invalidValue(field: "address") }
-        return address
     }
 }

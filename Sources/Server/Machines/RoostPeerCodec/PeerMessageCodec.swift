@@ -87,7 +87,7 @@ public enum PeerMessageCodec {
     /// The longest value of a register: an account with its devices.
     static let registerBytesMax = RegisterState.valueBytesMax
     /// The most entries in one list: a frame has no room for more.
-    static let listMax = Limits.peerFrameBytesMax / 8
+    package static let listMax = Limits.peerFrameBytesMax / 8
 
     /// Appends the encoded `message`.
     public static func write(_ message: PeerMessage, to writer: inout ByteWriter) {
@@ -143,18 +143,31 @@ extension ByteWriter {
     mutating func write(_ slot: Slot) {
         writeFixed(slot.index)
     }
+
+    package mutating func writeList<Element>(_ list: [Element], _ write: (inout ByteWriter, Element) -> Void) {
+        writeCount(list.count)
+        for element in list { write(&self, element) }
+    }
 }
 
 extension ByteReader {
-    /// Reads a list of at most ``PeerMessageCodec/listMax`` entries.
-    mutating func readList<Element>(
-        _ element: (inout ByteReader) throws(ByteReaderError) -> Element
+    /// Reads a count of at most `limit`, and that many entries.
+    package mutating func readList<Element>(
+        limit: Int = PeerMessageCodec.listMax, _ element: (inout ByteReader) throws(ByteReaderError) -> Element
     ) throws(ByteReaderError) -> [Element] {
-        let count = try readCount(limit: PeerMessageCodec.listMax)
+        let count = try readCount(limit: limit)
         var result: [Element] = []
         // Do not trust the count: memory is reserved as entries arrive.
         result.reserveCapacity(min(count, 256))
         for _ in 0..<count { result.append(try element(&self)) }
         return result
+    }
+
+    /// Reads an address; an empty text stands for none.
+    mutating func readOptionalAddress(field: String = "user name") throws(ByteReaderError) -> Address? {
+        let text: String = try readText(limit: Address.lengthMax)
+        guard !text.isEmpty else { return nil }
+        guard let address = Address(text) else { throw .invalidValue(field: field) }
+        return address
     }
 }

@@ -118,20 +118,3 @@ public enum RegionFrame: Equatable, Sendable {
             })
     }
 }
-
-extension ByteWriter {
-    fileprivate mutating func writeList<Element>(_ list: [Element], _ write: (inout ByteWriter, Element) -> Void) {
-        writeCount(list.count)
-        for element in list { write(&self, element) }
-    }
-}
-
-extension ByteReader {
-    fileprivate mutating func readList<Element>(
-        limit: Int, _ read: (inout ByteReader) throws(ByteReaderError) -> Element
-    ) throws(ByteReaderError) -> [Element] {
-        var list: [Element] = []
-        for _ in 0..<(try readCount(limit: limit)) { list.append(try read(&self)) }
-        return list
-    }
-}
