@@ -274,19 +274,12 @@ extension ControlMachine {
                     to: node, now: now, into: &actions)
             case .finished(.decided(let value)):
                 self.proposal = nil
-                decided(value, from: local.id, now: now, into: &actions)
+                spreadNext = true
+                learn(value, from: local.id, now: now, into: &actions)
             case .finished:
                 self.proposal = nil
             }
         }
-    }
-
-    /// Handles a decision: a majority of the voters has accepted this record.
-    private mutating func decided(
-        _ bytes: [UInt8], from peer: NodeID, now: Instant, into actions: inout [ControlAction]
-    ) {
-        spreadNext = true
-        learn(bytes, from: peer, now: now, into: &actions)
     }
 
     mutating func tickDecisions(now: Instant, into actions: inout [ControlAction]) {
@@ -328,7 +321,7 @@ extension ControlMachine {
     }
 
     /// Ends proposals that an adopted record has overtaken.
-    mutating func endOvertakenProposals(now: Instant, into actions: inout [ControlAction]) {
+    mutating func endOvertakenProposals(into actions: inout [ControlAction]) {
         guard let record else { return }
         if let over = proposal, over.record.number <= record.number { proposal = nil }
         guard let proposed = proposedChange, proposed.number <= record.number else { return }

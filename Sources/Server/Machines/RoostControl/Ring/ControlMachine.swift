@@ -196,8 +196,7 @@ public struct ControlMachine: Sendable {
         now: Instant, into actions: inout [ControlAction],
         _ event: (inout MembershipMachine, inout [MembershipAction]) -> Void
     ) {
-        var output = membershipActions
-        membershipActions = []
+        var output: [MembershipAction] = exchange(&membershipActions, with: [])
         event(&membership, &output)
         var isChanged = false
         for action in output {
@@ -295,7 +294,7 @@ public struct ControlMachine: Sendable {
         use(record)
         roundWatch.restart(with: vote, after: record, now: now)
         broadcast(record, after: before, into: &actions)
-        endOvertakenProposals(now: now, into: &actions)
+        endOvertakenProposals(into: &actions)
         let gone = (before?.members ?? []).filter { member in !record.members.contains { $0.id == member.id } }
         refuseReturns(of: gone, into: &actions)
         guard record.members.contains(where: { $0.id == local.id }) else {
@@ -308,8 +307,7 @@ public struct ControlMachine: Sendable {
             self.initialization = nil
             actions.append(.initAnswer(token: initialization.token, .made(record)))
         }
-        if let held = heldBack {
-            heldBack = nil
+        if let held = heldBack.take() {
             decisionReceived(held.message, from: held.peer, now: now, into: &actions)
         }
         proposeNext(now: now, into: &actions)

@@ -12,13 +12,9 @@ struct RoundWatch: Sendable {
     /// How much longer each further voter waits, so that they do not compete.
     private static let stagger = TimeSpan.seconds(3)
 
-    private let node: NodeID
+    let node: NodeID
     /// When to call ``abandonedRecord(in:after:now:)`` next.
     private(set) var nextDeadline = Instant.distantFuture
-
-    init(node: NodeID) {
-        self.node = node
-    }
 
     /// Begins to wait, or stops. Call it after each change of the vote or of the current record.
     mutating func restart(with vote: EpochVote?, after record: EpochRecord?, now: Instant) {

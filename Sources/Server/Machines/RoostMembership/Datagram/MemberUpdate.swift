@@ -40,29 +40,26 @@ public enum MemberUpdate: Equatable, Sendable {
     }
 
     func write(to writer: inout ByteWriter) {
+        func begin(_ status: MemberStatus, _ incarnation: Incarnation) {
+            writer.write(status.rawValue)
+            writer.write(id)
+            writer.writeFixed(incarnation.rawValue)
+        }
         switch self {
         case .alive(let description, let cluster, let incarnation):
-            writer.write(MemberStatus.alive.rawValue)
-            writer.write(description.id)
-            writer.writeFixed(incarnation.rawValue)
+            begin(.alive, incarnation)
             writer.write(cluster)
             writer.writeText(description.name)
             writer.writeText(description.zone)
             writer.writeText(description.address)
             writer.writeText(description.clientAddress)
-        case .suspect(let id, let incarnation, let accuser):
-            writer.write(MemberStatus.suspect.rawValue)
-            writer.write(id)
-            writer.writeFixed(incarnation.rawValue)
+        case .suspect(_, let incarnation, let accuser):
+            begin(.suspect, incarnation)
             writer.write(accuser)
-        case .dead(let id, let incarnation):
-            writer.write(MemberStatus.dead.rawValue)
-            writer.write(id)
-            writer.writeFixed(incarnation.rawValue)
-        case .left(let id, let incarnation):
-            writer.write(MemberStatus.left.rawValue)
-            writer.write(id)
-            writer.writeFixed(incarnation.rawValue)
+        case .dead(_, let incarnation):
+            begin(.dead, incarnation)
+        case .left(_, let incarnation):
+            begin(.left, incarnation)
         }
     }
 

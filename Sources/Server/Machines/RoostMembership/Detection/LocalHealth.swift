@@ -5,11 +5,7 @@ import RoostCore
 struct LocalHealth: Sendable {
     /// 0 is healthy; a higher score is worse.
     private(set) var score = 0
-    private let scoreMax: Int
-
-    init(scoreMax: Int) {
-        self.scoreMax = scoreMax
-    }
+    let scoreMax: Int
 
     mutating func improve() {
         score = max(0, score - 1)

@@ -53,24 +53,6 @@ struct RumorQueue: Sendable {
             offered += 1
         }
         unsent += rumors[offered...]
-        merge(sent, unsent)
-    }
-
-    /// Merges two sorted lists: rumours that were sent together move back together.
-    private mutating func merge(_ left: [Rumor], _ right: [Rumor]) {
-        rumors.removeAll(keepingCapacity: true)
-        var leftIndex = 0
-        var rightIndex = 0
-        while leftIndex < left.count, rightIndex < right.count {
-            if left[leftIndex].goesBefore(right[rightIndex]) {
-                rumors.append(left[leftIndex])
-                leftIndex += 1
-            } else {
-                rumors.append(right[rightIndex])
-                rightIndex += 1
-            }
-        }
-        rumors += left[leftIndex...]
-        rumors += right[rightIndex...]
+        rumors = (sent + unsent).sorted { $0.goesBefore($1) }
     }
 }

@@ -215,7 +215,7 @@ public struct MembershipMachine: Sendable {
 
     /// Adds a node to the table, and to the probe order at a random position (SWIM, section 4.3).
     mutating func insert(_ record: MemberRecord) {
-        table.put(record)
+        table.insert(record)
         let left = probeOrder.count - probePosition
         probeOrder.insert(record.id, at: probePosition + random.below(left + 1))
     }

@@ -32,16 +32,4 @@ public struct MemberStatusEntry: Equatable, Sendable {
     public var cluster: ClusterID
     /// Whether the current ring includes the node.
     public var isInRing: Bool
-
-    /// Creates an entry.
-    public init(
-        description: MemberDescription, status: MemberStatus, incarnation: Incarnation, cluster: ClusterID,
-        isInRing: Bool
-    ) {
-        self.description = description
-        self.status = status
-        self.incarnation = incarnation
-        self.cluster = cluster
-        self.isInRing = isInRing
-    }
 }

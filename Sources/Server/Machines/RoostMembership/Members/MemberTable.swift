@@ -53,15 +53,10 @@ struct MemberTable: Sendable {
         index(of: id).map { records[$0] }
     }
 
-    /// Adds a node or replaces its state.
-    mutating func put(_ record: MemberRecord) {
-        let place = place(of: record.id)
-        if place < records.count, records[place].id == record.id {
-            update(at: place) { $0 = record }
-        } else {
-            records.insert(record, at: place)
-            presentCount += record.isPresent ? 1 : 0
-        }
+    /// Adds a member that the table does not have.
+    mutating func insert(_ record: MemberRecord) {
+        records.insert(record, at: place(of: record.id))
+        presentCount += record.isPresent ? 1 : 0
     }
 
     mutating func update(at index: Int, _ change: (inout MemberRecord) -> Void) {

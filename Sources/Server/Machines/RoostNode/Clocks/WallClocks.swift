@@ -45,14 +45,14 @@ public struct WallClocks: Sendable {
         others = members.filter { $0 != node }
         readings = readings.filter { others.contains($0.key) }
         nextQuestion = others.isEmpty ? .distantFuture : now
-        updateMedian(now: now)
+        updateMedian()
     }
 
     /// Returns the nodes to ask for their clocks now.
     public mutating func tick(now: Instant) -> [NodeID] {
         guard now >= nextQuestion else { return [] }
         readings = readings.filter { now.since($0.value.readAt) < WallClocks.freshness }
-        updateMedian(now: now)
+        updateMedian()
         nextQuestion = now + (isCertain ? WallClocks.interval : WallClocks.retryInterval)
         return others
     }
@@ -62,7 +62,7 @@ public struct WallClocks: Sendable {
         guard clock > 0, others.contains(peer), now.since(asked) <= WallClocks.roundTripMax else { return }
         let middle = Instant(nanoseconds: now.nanoseconds - now.since(asked).nanoseconds / 2)
         readings[peer] = Reading(origin: WallClocks.origin(of: clock, at: middle), readAt: now)
-        updateMedian(now: now)
+        updateMedian()
     }
 
     /// This node's own clock; 0 before its first reading.
@@ -90,7 +90,7 @@ public struct WallClocks: Sendable {
         Int64(min(clock, .highest).milliseconds) - elapsed(now)
     }
 
-    private mutating func updateMedian(now: Instant) {
+    private mutating func updateMedian() {
         let known = readings.count + 1
         isCertain = 2 * known > others.count + 1
         (low, high) = (.min, .max)

@@ -19,15 +19,10 @@ struct PeerClocks: Sendable {
         let answered: Instant
     }
 
-    /// A message from a node whose clock is not known yet.
-    struct Held: Sendable {
-        let peer: NodeID
-        let message: PresenceMessage
-    }
-
     private var readings: [NodeID: Reading] = [:]
     private var questions: [NodeID: Instant] = [:]
-    private(set) var held: [Held] = []
+    /// Messages from nodes whose clock is not known yet.
+    private var held: [(peer: NodeID, message: PresenceMessage)] = []
 
     /// The maximum age of something that a peer has stamped; `nil` if its clock is not known.
     func age(of stamp: Instant, by peer: NodeID, now: Instant) -> TimeSpan? {
@@ -63,7 +58,7 @@ struct PeerClocks: Sendable {
     mutating func hold(_ message: PresenceMessage, from peer: NodeID) {
         readings[peer] = nil
         guard held.count < Limits.typingsHeldMax else { return }
-        held.append(Held(peer: peer, message: message))
+        held.append((peer, message))
     }
 
     /// Forgets a peer that has restarted or whose link is down: its clock is a different one, or no answer will come.

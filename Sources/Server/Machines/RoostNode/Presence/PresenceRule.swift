@@ -23,13 +23,7 @@ struct PresenceRule: Equatable, Sendable {
         group = nil
         isUnusedName = account.isEmpty
         var reading: (account: Account, people: People)?
-        if !account.isEmpty {
-            do throws(ByteReaderError) {
-                reading = (try Account(decoding: account), try People(decoding: people))
-            } catch {
-                reading = nil
-            }
-        }
+        if let account = Account(stored: account), let people = People(stored: people) { reading = (account, people) }
         isThere = reading?.account.state == .active
         audience = reading?.account.profile.privacy.presence ?? .nobody
         var consent = Consent()

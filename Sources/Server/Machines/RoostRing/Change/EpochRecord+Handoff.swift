@@ -13,10 +13,7 @@ extension EpochRecord {
     }
 
     /// The number of replicas that still have to be added or removed, including those that are moving now.
-    public var movesLeft: Int { movesLeft(to: target) }
-
-    /// The number of replicas that still have to be added or removed to reach `target`.
-    public func movesLeft(to target: [[NodeID]]) -> Int {
+    public var movesLeft: Int {
         zip(slots, target).reduce(0) { sum, pair in
             let (entry, goal) = pair
             let way = entry.next.isEmpty ? 0 : 1

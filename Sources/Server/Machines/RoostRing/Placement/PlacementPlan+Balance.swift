@@ -31,12 +31,8 @@ extension PlacementPlan {
         var move: (owner: Int, recipient: Int)?
         for (place, owner) in slots[slot].enumerated() where excess(owner) > 0 && mayGive(self, owner, slot) {
             if let move, excess(move.owner) >= excess(owner) { continue }
-            var best: Int?
-            for member in members.indices where excess(member) < 0 && allows(member, in: slot, except: place) {
-                if let known = best, !isNeedier(member, than: known, in: slot) { continue }
-                best = member
-            }
-            if let best { move = (owner, best) }
+            let takers: [Int] = members.indices.filter { excess($0) < 0 && allows($0, in: slot, except: place) }
+            if let best = takers.min(by: { isNeedier($0, than: $1, in: slot) }) { move = (owner, best) }
         }
         return move
     }
@@ -58,12 +54,8 @@ extension PlacementPlan {
         let owned = ownedSlots()
 
         while true {
-            var nearest: Int?
-            for member in members.indices where !isVisited[member] && distances[member] != unreached {
-                if let known = nearest, distances[known] <= distances[member] { continue }
-                nearest = member
-            }
-            guard let donor = nearest else { return false }
+            let open: [Int] = members.indices.filter { !isVisited[$0] && distances[$0] != unreached }
+            guard let donor = open.min(by: { distances[$0] < distances[$1] }) else { return false }
             if excess(donor) < 0 {
                 follow(origins, to: donor)
                 return true

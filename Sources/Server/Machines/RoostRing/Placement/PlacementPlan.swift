@@ -80,11 +80,8 @@ struct PlacementPlan {
     mutating func fill() {
         for slot in slots.indices {
             while slots[slot].count < replicas {
-                var best: Int?
-                for member in members.indices where allows(member, in: slot) {
-                    if let known = best, !isBetter(member, than: known, in: slot) { continue }
-                    best = member
-                }
+                let allowed: [Int] = members.indices.filter { allows($0, in: slot) }
+                let best: Int? = allowed.min { isBetter($0, than: $1, in: slot) }
                 guard let best else { preconditionFailure("no owner for slot \(slot) among \(members.count) members") }
                 slots[slot].append(best)
                 loads[best] += 1

@@ -69,26 +69,6 @@ public struct EpochRecord: Equatable, Sendable {
         return record
     }
 
-    /// Creates a record from unchecked fields.
-    init(
-        clusterID: ClusterID, number: Epoch, previousHash: [UInt8], ancestors: [UInt64], members: [Member],
-        voters: [NodeID], handoff: HandoffSettings, rescue: Rescue, slots: [SlotEntry], clusterVersion: ClusterVersion,
-        restoration: Restoration?, regions: [Region]
-    ) {
-        self.clusterID = clusterID
-        self.number = number
-        self.previousHash = previousHash
-        self.ancestors = ancestors
-        self.members = members
-        self.voters = voters
-        self.handoff = handoff
-        self.rescue = rescue
-        self.slots = slots
-        self.clusterVersion = clusterVersion
-        self.restoration = restoration
-        self.regions = regions
-    }
-
     /// The SHA-256 of the encoding, computed on each call.
     public var hash: [UInt8] { SHA256.hash(encode()) }
 

@@ -11,12 +11,6 @@ public struct Rescue: Comparable, Sendable {
     /// Identifies the members that stayed in the last rescue. If two sides gave each other up, it decides between them.
     public let mark: UInt64
 
-    /// Creates a count with its mark.
-    init(count: UInt64, mark: UInt64) {
-        self.count = count
-        self.mark = mark
-    }
-
     /// No rescue so far.
     public static let none = Rescue(count: 0, mark: 0)
 
