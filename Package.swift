@@ -373,7 +373,7 @@ let package = Package(
             ["RoostCore", "RoostServerCore", "RoostConsensus", "RoostRegisters"]),
         tests("Server/Machines/RoostRingTests", ["RoostCore", "RoostRing", "RoostTestSize"]),
         tests("Server/Machines/RoostServerCoreTests", ["RoostCore", "RoostServerCore"]),
-        tests("Server/Machines/RoostSessionTests", ["RoostCore", "RoostFrames", "RoostSession"]),
+        tests("Server/Machines/RoostSessionTests", ["RoostCore", "RoostServerCore", "RoostFrames", "RoostSession"]),
         tests(
             "Server/Shells/RoostPushSenderTests",
             [

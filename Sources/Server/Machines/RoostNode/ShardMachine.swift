@@ -436,9 +436,9 @@ public struct ShardMachine: Sendable {
                 case let users = mismatches.map({ Whole(of: $0.user, in: slot) }),
                 replica.admit(.message(.reply(reply), from: peer), about: users, into: &actions)
             else { return }
-            gateway.lend {
+            gateway.lend { registers, view in
                 deletionCheck.answered(
-                    reply.token, by: peer, mismatches, &$0, &$1, replica: &replica, now: now, into: &actions)
+                    reply.token, by: peer, mismatches, &registers, &view, replica: &replica, now: now, into: &actions)
             }
         }
     }

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMessages
+import RoostServerCore
 
 extension PeerMessageCodec {
     static func write(_ reply: GatewayReply, to writer: inout ByteWriter) {

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFrames
+import RoostServerCore
 import RoostSession
 
 /// A session under test and its clock. Each call is one event and returns the resulting actions.
@@ -56,7 +57,7 @@ struct Conversation {
         step { machine, _, actions in machine.authenticated(user: bob, device: 0xB0B, into: &actions) }
     }
 
-    mutating func backlog(_ streams: [SessionMachine.BacklogStream]) -> [SessionAction] {
+    mutating func backlog(_ streams: [BacklogStream]) -> [SessionAction] {
         step { machine, now, actions in machine.backlogKnown(streams, now: now, into: &actions) }
     }
 

@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFrames
+import RoostServerCore
 import RoostSession
 
 // The people and streams of the tests: the session belongs to bob, alice writes to him, and he writes to carol.
@@ -42,7 +43,7 @@ func message(
 }
 
 func pending(_ key: StreamKey = fromAlice, watermark: StreamNumber = 0, top: StreamNumber)
-    -> SessionMachine.BacklogStream
+    -> BacklogStream
 {
     .init(key: key, sender: key == fromDave ? name("dave") : alice, watermark: watermark, top: top)
 }

@@ -274,6 +274,7 @@ extension ControlMachine {
                     to: node, now: now, into: &actions)
             case .finished(.decided(let value)):
                 self.proposal = nil
+                // A majority of the voters has accepted this record.
                 spreadNext = true
                 learn(value, from: local.id, now: now, into: &actions)
             case .finished:

@@ -29,7 +29,7 @@ public struct GatewayReply: Equatable, Sendable {
         /// The answer to a question.
         case facts(StreamFacts)
         /// The subscription is active. Contains what is pending for the device.
-        case subscribed([Backlog])
+        case subscribed([BacklogStream])
         /// Another session of the device has a higher number. This one is over, unless it outbids the other.
         case superseded(bySessionNumber: SessionNumber)
         /// The device no longer belongs to the account.
@@ -174,26 +174,6 @@ public struct GatewayReply: Equatable, Sendable {
             self.sender = sender
             self.top = top
             self.seenUpTo = seenUpTo
-        }
-    }
-
-    /// A stream with messages for the device.
-    public struct Backlog: Equatable, Sendable {
-        /// The stream.
-        public var key: StreamKey
-        /// The sender of the stream.
-        public var sender: Address
-        /// How far the device has stored the stream, as this replica knows.
-        public var watermark: StreamNumber
-        /// The highest number held here.
-        public var top: StreamNumber
-
-        /// Makes an entry.
-        public init(key: StreamKey, sender: Address, watermark: StreamNumber, top: StreamNumber) {
-            self.key = key
-            self.sender = sender
-            self.watermark = watermark
-            self.top = top
         }
     }
 

@@ -152,7 +152,7 @@ package struct AccountEntry: Sendable {
     }
 
     private func welcome(_ new: Subscription, slot: Slot, wallTime: WallTime, into actions: inout [ShardAction]) {
-        let backlog: [GatewayReply.Backlog] = mailbox.backlog(of: new.device).map { $1.backlog($0, of: new.device) }
+        let backlog: [BacklogStream] = mailbox.backlog(of: new.device).map { $1.backlog($0, of: new.device) }
         actions.reply(.subscribed(backlog), to: new)
         // An earlier hint may have been lost, and the gateway does not say whether it hides the user.
         if presence != nil { actions.reply(.settingsChanged(sharesReads: sharesReads, isOpen: isOpen), to: new) }
@@ -187,7 +187,7 @@ package struct AccountEntry: Sendable {
     /// Tells a session of streams that are no longer held back. Returns whether it has something to be pushed.
     mutating func offer(_ released: Set<StreamKey>, to index: Int, into actions: inout [ShardAction]) -> Bool {
         let device: DeviceID = subscriptions[index].device
-        let backlog: [GatewayReply.Backlog] = mailbox.backlog(of: device).compactMap { key, stream in
+        let backlog: [BacklogStream] = mailbox.backlog(of: device).compactMap { key, stream in
             released.contains(key) ? stream.backlog(key, of: device) : nil
         }
         guard !backlog.isEmpty else { return false }
@@ -328,11 +328,11 @@ package struct PushItem: Sendable {
 
 extension InboundStream {
     /// The stream's entry in a device's backlog.
-    func backlog(_ key: StreamKey, of device: DeviceID) -> GatewayReply.Backlog {
+    func backlog(_ key: StreamKey, of device: DeviceID) -> BacklogStream {
         let watermark = watermark(of: device)
         // The backlog must not wait for messages that are held back, or for the last ones if the device missed them.
         let top = isHeldBack || hasMissed(device) && pending.isEmpty ? watermark : lastReadable
-        return GatewayReply.Backlog(key: key, sender: sender, watermark: watermark, top: top)
+        return BacklogStream(key: key, sender: sender, watermark: watermark, top: top)
     }
 }
 

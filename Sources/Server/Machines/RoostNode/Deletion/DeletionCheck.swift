@@ -121,8 +121,7 @@ struct DeletionCheck: Sendable {
 
     private mutating func ask(
         about slot: Slot, _ ring: RingTable, _ registers: inout RegisterOperations, _ view: inout GatewayView,
-        _ replica: inout ReplicaMachine,
-        now: Instant, into actions: inout [ShardAction]
+        _ replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         let owners = ring.owners(of: slot)
         guard let place = owners.firstIndex(of: node) else { return }
@@ -150,8 +149,7 @@ struct DeletionCheck: Sendable {
     /// may have to be decided again: its last change may have been abandoned halfway.
     private mutating func giveUp(
         _ token: GatewayToken, _ registers: inout RegisterOperations, _ view: inout GatewayView,
-        _ replica: inout ReplicaMachine, now: Instant,
-        into actions: inout [ShardAction]
+        _ replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         guard let question = questions.removeValue(forKey: token) else { return }
         let place = question.owners.firstIndex(of: node) ?? 0

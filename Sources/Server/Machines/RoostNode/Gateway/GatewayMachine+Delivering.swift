@@ -70,13 +70,13 @@ extension GatewayMachine {
     }
 
     private mutating func subscribed(
-        _ token: GatewayToken, by owner: NodeID, _ backlog: [GatewayReply.Backlog], now: Instant,
+        _ token: GatewayToken, by owner: NodeID, _ backlog: [BacklogStream], now: Instant,
         into actions: inout [ShardAction]
     ) {
         guard let news = subscriptions.confirmed(token, by: owner, backlog, &sessions, view) else { return }
         step(token, now: now, into: &actions) { machine, output in
             guard news.wasLive else { return machine.backlogKnown(news.backlog, now: now, into: &output) }
-            machine.backlogGrew(news.backlog, into: &output)
+            machine.backlogGrew(news.backlog)
         }
         for push in news.pushes { pushed(token, push, by: owner, now: now, into: &actions) }
         guard !backlog.isEmpty, let session = sessions[token] else { return }

@@ -11,7 +11,7 @@ import RoostSession
 /// subscriptions leave in portions. Events that follow each other closely cause one for each session and owner.
 package struct Subscriptions: Sendable {
     /// What a live session learns from an owner's answer, with the pushes that came before it was live.
-    package typealias News = (backlog: [SessionMachine.BacklogStream], wasLive: Bool, pushes: [GatewayReply.Push])
+    package typealias News = (backlog: [BacklogStream], wasLive: Bool, pushes: [GatewayReply.Push])
 
     /// Sessions whose subscription is not confirmed by all owners.
     private var unconfirmed = DenseTable<GatewayToken, Void>()
@@ -85,7 +85,7 @@ package struct Subscriptions: Sendable {
 
     /// Counts an owner's answer; `nil` while the session is not live.
     package mutating func confirmed(
-        _ token: GatewayToken, by owner: NodeID, _ backlog: [GatewayReply.Backlog], _ sessions: inout Sessions,
+        _ token: GatewayToken, by owner: NodeID, _ backlog: [BacklogStream], _ sessions: inout Sessions,
         _ view: GatewayView
     ) -> News? {
         guard case (var subscribed, let owners, let place)? = find(token, at: owner, sessions, view) else { return nil }

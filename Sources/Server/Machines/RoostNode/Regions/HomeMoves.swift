@@ -60,8 +60,7 @@ struct HomeMoves: Sendable {
     /// Begins and continues moves. Call it after each event.
     mutating func advance(
         _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine,
-        handoff: inout SlotHandoff, now: Instant,
-        into actions: inout [ShardAction]
+        handoff: inout SlotHandoff, now: Instant, into actions: inout [ShardAction]
     ) {
         for (user, stage) in replica.takeUnfinishedMoves() {
             guard let home = ring?.clusterID else { continue }
@@ -114,8 +113,7 @@ struct HomeMoves: Sendable {
 
     private mutating func step(
         _ user: Address, _ registers: inout RegisterOperations, _ view: inout GatewayView, now: Instant,
-        into actions: inout [ShardAction],
-        _ event: (inout HomeMove) -> HomeMove.Action
+        into actions: inout [ShardAction], _ event: (inout HomeMove) -> HomeMove.Action
     ) {
         guard let ring, let index = moves.index(forKey: user) else { return }
         let (source, timeout): (Slot, TimeSpan) = (ring.slot(of: user), GatewayMachine.operationDeadline)

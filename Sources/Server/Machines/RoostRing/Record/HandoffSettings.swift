@@ -1,6 +1,8 @@
 import RoostCore
 
 /// The settings for moving slots, decided for the whole cluster.
+///
+/// The defaults are those of a new cluster.
 public struct HandoffSettings: Equatable, Sendable {
     /// Whether no further slot starts to move. Slots that are already moving arrive.
     public var isPaused: Bool = false

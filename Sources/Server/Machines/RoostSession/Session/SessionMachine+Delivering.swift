@@ -11,26 +11,6 @@ extension SessionMachine {
     /// The longest pause between fetches for a gap that no owner could fill.
     static let gapPauseMax = TimeSpan.seconds(5)
 
-    /// A stream of the backlog, merged from the answers of a majority of the owners.
-    public struct BacklogStream: Equatable, Sendable {
-        /// The stream.
-        public var key: StreamKey
-        /// The sender of the stream.
-        public var sender: Address
-        /// The highest number this device is known to have stored.
-        public var watermark: StreamNumber
-        /// The highest stored number.
-        public var top: StreamNumber
-
-        /// Creates an entry.
-        public init(key: StreamKey, sender: Address, watermark: StreamNumber, top: StreamNumber) {
-            self.key = key
-            self.sender = sender
-            self.watermark = watermark
-            self.top = top
-        }
-    }
-
     /// A majority of the owners has reported what is pending: the session goes live.
     public mutating func backlogKnown(_ streams: [BacklogStream], now: Instant, into actions: inout [SessionAction]) {
         guard state == .subscribing else { return }
@@ -46,7 +26,7 @@ extension SessionMachine {
     }
 
     /// An owner that returned after the session went live reports its messages.
-    public mutating func backlogGrew(_ streams: [BacklogStream], into actions: inout [SessionAction]) {
+    public mutating func backlogGrew(_ streams: [BacklogStream]) {
         guard state == .live else { return }
         for stream in streams {
             learn(stream.key, from: stream.sender, watermark: stream.watermark, known: stream.top)

@@ -28,7 +28,7 @@ struct SubscriptionsTests {
         .News?
     {
         let key = StreamKey(device: 9, stream: 7)
-        let backlog = GatewayReply.Backlog(key: key, sender: bench.bob, watermark: watermark, top: top)
+        let backlog = BacklogStream(key: key, sender: bench.bob, watermark: watermark, top: top)
         return subscriptions.confirmed(1, by: bench.nodes[node], [backlog], &sessions, bench.view)
     }
 

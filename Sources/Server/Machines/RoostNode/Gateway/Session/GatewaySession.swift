@@ -75,7 +75,7 @@ package struct GatewaySession: Sendable {
         /// Whether the user has moved to another region during the session. The fence may have dropped acks.
         var hasMoved: Bool = false
         /// The merged backlogs from the owners, until the session is live.
-        var backlog: [StreamKey: SessionMachine.BacklogStream] = [:]
+        var backlog: [StreamKey: BacklogStream] = [:]
         /// Pushes from before the session was live, at most a window. This node's own log is often faster than the
         /// answers of other owners.
         var earlyPushes: [GatewayReply.Push] = []
@@ -94,7 +94,7 @@ package struct GatewaySession: Sendable {
         }
 
         /// Counts an owner's answer, and merges its backlog.
-        mutating func count(_ entries: [GatewayReply.Backlog], at place: Int, of owners: Owners) {
+        mutating func count(_ entries: [BacklogStream], at place: Int, of owners: Owners) {
             answered |= 1 << UInt8(place)
             unconfirmed &= ~(1 << UInt8(place))
             isLive = isLive || owners.isQuorum(answered)

@@ -93,8 +93,7 @@ struct GroupSequencer: Sendable {
     /// event that may concern a group.
     mutating func advance(
         _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine,
-        handoff: inout SlotHandoff, now: Instant,
-        into actions: inout [ShardAction]
+        handoff: inout SlotHandoff, now: Instant, into actions: inout [ShardAction]
     ) {
         let isDue = now >= nextDeadline || !pending.isEmpty
         guard isDue || replica.hasUnsequencedGroups || registers.hasSequencerAnswers, let ring else { return }
