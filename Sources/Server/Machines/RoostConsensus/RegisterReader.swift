@@ -38,9 +38,6 @@ public struct RegisterReader: Equatable, Sendable {
         self.quorum = quorum
     }
 
-    /// The nodes to ask.
-    public var members: [NodeID] { quorum.members }
-
     /// Handles an acceptor's answer, which must be its state on disk. Without `promised`, it has promised nothing above
     /// `accepted`. Returns the outcome as soon as it is known.
     public mutating func answered(

@@ -2,7 +2,7 @@ import RoostCore
 import RoostServerCore
 
 /// Log bytes that a change has made dead, by segment. Reported to the log's cleaning.
-public struct FreedSpace: Equatable, Sendable {
+public struct FreedSpace: Sendable {
     /// Segments with their dead bytes, in the order of first use. Short, because a change affects few segments.
     public private(set) var segments: [(segment: UInt32, bytes: UInt32)] = []
 
@@ -39,11 +39,5 @@ public struct FreedSpace: Equatable, Sendable {
     public mutating func clear() {
         segments.removeAll(keepingCapacity: true)
         shares.removeAll(keepingCapacity: true)
-    }
-
-    /// Whether both have the same entries in the same order.
-    public static func == (left: FreedSpace, right: FreedSpace) -> Bool {
-        left.segments.elementsEqual(right.segments) { $0.segment == $1.segment && $0.bytes == $1.bytes }
-            && left.shares == right.shares
     }
 }

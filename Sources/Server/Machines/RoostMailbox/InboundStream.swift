@@ -1,4 +1,5 @@
 import RoostCore
+import RoostServerCore
 
 /// A mailbox's knowledge of one stream sent to it.
 ///
@@ -129,13 +130,7 @@ public struct InboundStream: Equatable, Sendable {
         guard number > first else { return 0 }
         let place = first.distance(to: number)
         if place < pending.count, pending[place].number == number { return place }
-        var low = 0
-        var high = pending.count
-        while low < high {
-            let middle = (low + high) / 2
-            if pending[middle].number < number { low = middle + 1 } else { high = middle }
-        }
-        return low
+        return pending.partitionPoint { $0.number < number }
     }
 
     /// Marks all log records of the stream as dead.

@@ -260,9 +260,7 @@ public struct Mailbox: Sendable {
     /// Removes a message that the log refused: it was never stored. Its arrival number may be used again, so lower all
     /// cursors to ``lastArrival``.
     public mutating func withdraw(_ key: StreamKey, number: StreamNumber) {
-        guard let place = streams.index(forKey: key) else { return }
-        let index = streams.values[place].position(of: number)
-        guard index < streams.values[place].pending.count, streams.values[place].pending[index].number == number,
+        guard let place = streams.index(forKey: key), let index = streams.values[place].index(of: number),
             streams.values[place].pending[index].location == nil
         else { return }
         let entry = streams.values[place].pending.remove(at: index)

@@ -21,19 +21,6 @@ public struct PendingMessage: Equatable, Sendable {
     /// The index of its author's share of the mailbox.
     var share = ShareTable.nowhere
 
-    /// Makes an entry.
-    public init(
-        number: StreamNumber, bodyHash: UInt64, sentAt: WallTime, bodyBytes: UInt32,
-        expiry: MessageExpiry = .never, location: LogLocation?
-    ) {
-        self.number = number
-        self.bodyHash = bodyHash
-        self.sentAt = sentAt
-        self.bodyBytes = bodyBytes
-        self.expiry = expiry
-        self.location = location
-    }
-
     /// The message's size in the log's count of live and dead bytes.
     public var logBytes: UInt32 {
         bodyBytes + PendingMessage.headBytesEstimate

@@ -8,7 +8,6 @@ import Testing
 
     @Test func `a majority with the same ballot gives the value`() {
         var reader = RegisterReader(quorum: Quorum(current: nodes(1, 2, 3)))
-        #expect(reader.members == nodes(1, 2, 3))
         #expect(reader.answered(by: node(2), accepted: first, value: [1]) == nil)
         #expect(reader.answered(by: node(3), accepted: first, value: [1]) == .value([1]))
     }

@@ -32,11 +32,11 @@ public struct CleanerPolicy: Equatable, Sendable {
     }
 
     /// Segments are copied while the live share of the whole log is below this.
-    public var utilisationMax: Double
+    public var utilisationMax: Double = 0.70
     /// A segment with a higher live share is never copied: the gain would be too small.
-    public var victimUtilisationMax: Double
+    public var victimUtilisationMax: Double = 0.95
     /// Disk space held in reserve, in segments, so that cleaning and acknowledgements continue when the disk is full.
-    public var reservedSegments: Int
+    public var reservedSegments: Int = 3
 
     /// The open segment may hold this many dead bytes before it is sealed early, whatever the rest of the log looks
     /// like.
@@ -47,15 +47,7 @@ public struct CleanerPolicy: Equatable, Sendable {
     private static let sparseUtilisationMax = 0.25
 
     /// Creates a policy; the defaults are the design's figures.
-    public init(
-        utilisationMax: Double = 0.70, victimUtilisationMax: Double = 0.95, reservedSegments: Int = 3,
-        openDeadBytesMax: Int = 1 << 20
-    ) {
-        self.utilisationMax = utilisationMax
-        self.victimUtilisationMax = victimUtilisationMax
-        self.reservedSegments = reservedSegments
-        self.openDeadBytesMax = openDeadBytesMax
-    }
+    public init(openDeadBytesMax: Int = 1 << 20) { self.openDeadBytesMax = openDeadBytesMax }
 
     /// Whether to seal the open segment before it is full, so that it can be cleaned. Otherwise a log with little
     /// traffic would keep all of its dead data.

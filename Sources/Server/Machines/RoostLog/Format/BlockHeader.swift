@@ -59,42 +59,6 @@ public struct BlockHeader: Equatable, Sendable {
     /// The offset of the next block in the segment.
     public var end: Int { offset + LogFormat.blockHeaderBytes + storedBytes }
 
-    /// Decodes the header at the start of `bytes`, and checks that it belongs to this segment and offset.
-    public init(decoding bytes: UnsafeRawBufferPointer, name: SegmentName, offset: Int) throws(LogError) {
-        let length = LogFormat.blockHeaderBytes
-        guard bytes.count >= length else { throw .blockTruncated(needed: length, left: bytes.count) }
-        var reader = RawReader(UnsafeRawBufferPointer(rebasing: bytes[..<length]))
-        guard reader.fixed(UInt32.self) == LogFormat.blockMagic, let type = reader.byte().flatMap(BlockType.init),
-            let encoding = reader.byte().flatMap(Encoding.init), reader.fixed(UInt16.self) == 0,
-            let storedBytes = reader.fixed(UInt32.self), let decodedBytes = reader.fixed(UInt32.self),
-            let tag = reader.fixed(UInt64.self), let lsn = reader.lsn(),
-            let records = reader.fixed(UInt32.self), let ownOffset = reader.fixed(UInt32.self),
-            let payloadChecksum = reader.fixed(UInt32.self), let headerChecksum = reader.fixed(UInt32.self),
-            headerChecksum == CRC32C.checksum(UnsafeRawBufferPointer(rebasing: bytes[..<(length - 4)])),
-            decodedBytes <= LogFormat.decodedBytesMax, storedBytes <= Int(decodedBytes) + encoding.overheadBytes,
-            encoding.isCompressed || storedBytes == Int(decodedBytes) + encoding.overheadBytes
-        else { throw .blockHeaderDamaged }
-        guard tag == name.tag, ownOffset == offset else { throw .blockMisplaced }
-        self.init(
-            type: type, encoding: encoding, storedBytes: Int(storedBytes), decodedBytes: Int(decodedBytes), tag: tag,
-            lsn: lsn, records: Int(records), offset: offset, payloadChecksum: payloadChecksum)
-    }
-
-    init(
-        type: BlockType, encoding: Encoding, storedBytes: Int, decodedBytes: Int, tag: UInt64, lsn: UInt64,
-        records: Int, offset: Int, payloadChecksum: UInt32
-    ) {
-        self.type = type
-        self.encoding = encoding
-        self.storedBytes = storedBytes
-        self.decodedBytes = decodedBytes
-        self.tag = tag
-        self.lsn = lsn
-        self.records = records
-        self.offset = offset
-        self.payloadChecksum = payloadChecksum
-    }
-
     /// The header without its two checksums. The authentication tag of an encrypted block covers these bytes.
     var authenticatedBytes: [UInt8] {
         var bytes = [UInt8](repeating: 0, count: LogFormat.blockHeaderBytes)
@@ -124,5 +88,28 @@ public struct BlockHeader: Equatable, Sendable {
         put(UInt32(offset))
         put(payloadChecksum)
         put(CRC32C.checksum(UnsafeRawBufferPointer(rebasing: target[..<position])))
+    }
+}
+
+extension BlockHeader {
+    /// Decodes the header at the start of `bytes`, and checks that it belongs to this segment and offset.
+    public init(decoding bytes: UnsafeRawBufferPointer, name: SegmentName, offset: Int) throws(LogError) {
+        let length = LogFormat.blockHeaderBytes
+        guard bytes.count >= length else { throw .blockTruncated(needed: length, left: bytes.count) }
+        var reader = RawReader(UnsafeRawBufferPointer(rebasing: bytes[..<length]))
+        guard reader.fixed(UInt32.self) == LogFormat.blockMagic, let type = reader.byte().flatMap(BlockType.init),
+            let encoding = reader.byte().flatMap(Encoding.init), reader.fixed(UInt16.self) == 0,
+            let storedBytes = reader.fixed(UInt32.self), let decodedBytes = reader.fixed(UInt32.self),
+            let tag = reader.fixed(UInt64.self), let lsn = reader.lsn(),
+            let records = reader.fixed(UInt32.self), let ownOffset = reader.fixed(UInt32.self),
+            let payloadChecksum = reader.fixed(UInt32.self), let headerChecksum = reader.fixed(UInt32.self),
+            headerChecksum == CRC32C.checksum(UnsafeRawBufferPointer(rebasing: bytes[..<(length - 4)])),
+            decodedBytes <= LogFormat.decodedBytesMax, storedBytes <= Int(decodedBytes) + encoding.overheadBytes,
+            encoding.isCompressed || storedBytes == Int(decodedBytes) + encoding.overheadBytes
+        else { throw .blockHeaderDamaged }
+        guard tag == name.tag, ownOffset == offset else { throw .blockMisplaced }
+        self.init(
+            type: type, encoding: encoding, storedBytes: Int(storedBytes), decodedBytes: Int(decodedBytes), tag: tag,
+            lsn: lsn, records: Int(records), offset: offset, payloadChecksum: payloadChecksum)
     }
 }

@@ -4,13 +4,9 @@ import RoostCore
 /// trap.
 struct RawReader {
     let bytes: UnsafeRawBufferPointer
-    private(set) var offset: Int
+    private(set) var offset: Int = 0
 
-    init(_ bytes: UnsafeRawBufferPointer, from offset: Int = 0) {
-        precondition(offset >= 0 && offset <= bytes.count, "\(offset) is outside \(bytes.count) bytes")
-        self.bytes = bytes
-        self.offset = offset
-    }
+    init(_ bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
 
     var left: Int { bytes.count - offset }
 

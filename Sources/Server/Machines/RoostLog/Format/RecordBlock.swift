@@ -97,20 +97,10 @@ public struct RecordBlock: Sendable {
             body: extent.body)
     }
 
-    /// The length of a record's body.
-    public func bodyBytes(at index: Int) -> Int {
-        records[index].body.count
-    }
-
     /// The body of a record.
     public func body(at index: UInt32) throws(LogError) -> [UInt8] {
         guard index < records.count else { throw .noSuchRecord(index: index, records: records.count) }
         return Array(payload[records[Int(index)].body])
-    }
-
-    /// The slots with records in this block, each once, in ascending order.
-    public var slots: [Slot] {
-        Set(records.map(\.slot)).sorted()
     }
 
     static func append(_ record: LogRecord, to payload: inout RawBytes) {
@@ -133,12 +123,4 @@ public struct LogEntry: Equatable, Sendable {
     public let head: [UInt8]
     /// The length of the body.
     public let bodyBytes: Int
-
-    /// Creates an entry.
-    public init(slot: Slot, kind: UInt8, head: [UInt8], bodyBytes: Int) {
-        self.slot = slot
-        self.kind = kind
-        self.head = head
-        self.bodyBytes = bodyBytes
-    }
 }

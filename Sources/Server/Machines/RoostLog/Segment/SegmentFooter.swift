@@ -33,12 +33,6 @@ public struct SegmentFooter: Equatable, Sendable {
     /// The sum of the slots' sizes.
     public var accountedBytes: Int { slots.reduce(0) { $0 + $1.accountedBytes } }
 
-    init(indexOffsets: [Int], slots: [SlotUsage], nextLSN: UInt64) {
-        self.indexOffsets = indexOffsets
-        self.slots = slots
-        self.nextLSN = nextLSN
-    }
-
     func encode(into output: inout RawBytes) {
         output.appendFixed(nextLSN)
         output.appendVarint(indexOffsets.count)
@@ -50,7 +44,9 @@ public struct SegmentFooter: Equatable, Sendable {
             output.appendVarint(usage.accountedBytes)
         }
     }
+}
 
+extension SegmentFooter {
     init(decoding payload: [UInt8]) throws(LogError) {
         guard let footer = payload.withUnsafeBytes(SegmentFooter.decode) else { throw .payloadMalformed }
         self = footer

@@ -5,7 +5,7 @@ import RoostCore
 ///
 /// Invalid bytes at the very end of the newest segment, with no valid block after them, are torn: no client was told
 /// that they are stored. All other invalid bytes are corruption, and so are those that are known to have been synced.
-public struct SegmentScan: Equatable, Sendable {
+public struct SegmentScan: Sendable {
     /// The segment's header; `nil` when it is damaged.
     public private(set) var header: SegmentHeader?
     /// The footer of a sealed segment.
@@ -147,12 +147,5 @@ public struct SegmentScan: Equatable, Sendable {
         let touched = indexedSlots.filter { range.contains($0.offset) }
         guard !touched.contains(where: \.isOfMany) else { return .all }
         return .these(Set(touched.flatMap(\.slots)).sorted())
-    }
-
-    /// Whether two scans have equal results.
-    public static func == (left: SegmentScan, right: SegmentScan) -> Bool {
-        left.header == right.header && left.footer == right.footer && left.validBytes == right.validBytes
-            && left.tornBytes == right.tornBytes && left.corruptions == right.corruptions
-            && left.records == right.records && left.nextLSN == right.nextLSN && left.isSealed == right.isSealed
     }
 }

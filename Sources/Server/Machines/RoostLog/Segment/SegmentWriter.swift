@@ -123,9 +123,7 @@ public struct SegmentWriter: ~Copyable {
     public mutating func finishBlock() {
         guard blockRecords > 0 else { return }
         let offset = length
-        SegmentWriter.appendBlock(
-            .records, payload: block.bytes, lsn: nextLSN - UInt64(blockRecords), records: blockRecords, offset: offset,
-            tag: header.name.tag, compressor: compressor, encryption: &encryption, to: &pending)
+        appendBlock(.records, payload: block.bytes, lsn: nextLSN - UInt64(blockRecords), records: blockRecords)
         block.clear()
         let records = blockRecords
         blockRecords = 0
@@ -153,16 +151,12 @@ public struct SegmentWriter: ~Copyable {
         let footerOffset = length
         block.clear()
         footer.encode(into: &block)
-        SegmentWriter.appendBlock(
-            .footer, payload: block.bytes, lsn: nextLSN, records: 0, offset: footerOffset, tag: header.name.tag,
-            compressor: compressor, encryption: &encryption, to: &pending)
+        appendBlock(.footer, payload: block.bytes, lsn: nextLSN, records: 0)
         let endOffset = length
         block.clear()
         block.appendFixed(UInt32(footerOffset))
         block.appendFixed(UInt32(endOffset - footerOffset))
-        SegmentWriter.appendBlock(
-            .end, payload: block.bytes, lsn: nextLSN, records: 0, offset: endOffset, tag: header.name.tag,
-            compressor: compressor, encryption: &encryption, to: &pending)
+        appendBlock(.end, payload: block.bytes, lsn: nextLSN, records: 0)
         block.clear()
         isSealed = true
     }
@@ -185,20 +179,14 @@ public struct SegmentWriter: ~Copyable {
 
     private mutating func finishIndex() {
         guard indexRecords > 0 else { return }
-        let offset = length
-        SegmentWriter.appendBlock(
-            .index, payload: index.bytes, lsn: nextLSN, records: indexRecords, offset: offset,
-            tag: header.name.tag, compressor: compressor, encryption: &encryption, to: &pending)
-        indexOffsets.append(offset)
+        indexOffsets.append(length)
+        appendBlock(.index, payload: index.bytes, lsn: nextLSN, records: indexRecords)
         index.clear()
         indexRecords = 0
     }
 
-    private static func appendBlock(
-        _ type: BlockType, payload: UnsafeRawBufferPointer, lsn: UInt64, records: Int, offset: Int, tag: UInt64,
-        compressor: borrowing LZ4Compressor, encryption: inout SegmentEncryption?, to output: inout RawBytes
-    ) {
-        let room = output.room(LogFormat.blockHeaderBytes + payload.count + SegmentKey.overheadBytes)
+    private mutating func appendBlock(_ type: BlockType, payload: UnsafeRawBufferPointer, lsn: UInt64, records: Int) {
+        let room = pending.room(LogFormat.blockHeaderBytes + payload.count + SegmentKey.overheadBytes)
         let target = UnsafeMutableRawBufferPointer(rebasing: room[LogFormat.blockHeaderBytes...])
         let usefulBytes = Int(Double(payload.count) * LogFormat.compressedShareMax)
         // If the space is too small, LZ4 gives up: the block is then not worth compressing.
@@ -211,11 +199,11 @@ public struct SegmentWriter: ~Copyable {
         let storedBytes = (compressed ?? payload.count) + encoding.overheadBytes
         let stored = UnsafeMutableRawBufferPointer(rebasing: target[..<storedBytes])
         var header = BlockHeader(
-            type: type, encoding: encoding, storedBytes: storedBytes, decodedBytes: payload.count, tag: tag, lsn: lsn,
-            records: records, offset: offset, payloadChecksum: 0)
+            type: type, encoding: encoding, storedBytes: storedBytes, decodedBytes: payload.count,
+            tag: self.header.name.tag, lsn: lsn, records: records, offset: length, payloadChecksum: 0)
         if isEncrypted { encryption?.encrypt(stored, of: header) }
         header.payloadChecksum = CRC32C.checksum(UnsafeRawBufferPointer(stored))
         header.encode(into: UnsafeMutableRawBufferPointer(rebasing: room[..<LogFormat.blockHeaderBytes]))
-        output.commit(LogFormat.blockHeaderBytes + storedBytes)
+        pending.commit(LogFormat.blockHeaderBytes + storedBytes)
     }
 }

@@ -52,7 +52,7 @@ struct BundleIndex: Sendable {
     /// The rows from a name on.
     func rows(of slot: Slot, from first: Address?) -> ArraySlice<Row> {
         let rows: [Row] = rows(of: slot)
-        return rows[(first.map { BundleIndex.place(of: $0, in: rows) } ?? 0)...]
+        return rows[(first.map { first in rows.partitionPoint { $0.whole < first } } ?? 0)...]
     }
 
     /// The sum of the digests of a slot's idle accounts.
@@ -71,7 +71,7 @@ struct BundleIndex: Sendable {
             rowsBySlot.append([])
             digests.append(0)
         }
-        let place: Int = BundleIndex.place(of: whole, in: rowsBySlot[line])
+        let place: Int = rowsBySlot[line].partitionPoint { $0.whole < whole }
         if let row { count(row, in: line, times: 1) }
         guard place < rowsBySlot[line].count, case let old = rowsBySlot[line][place], old.whole == whole else {
             if let row { rowsBySlot[line].insert(row, at: place) }
@@ -96,15 +96,6 @@ struct BundleIndex: Sendable {
         idle.addresses += Int(row.summary.addresses) * times
         idle.messages += Int(row.summary.messages) * times
         idle.messageBytes += Int(row.summary.messageBytes) * times
-    }
-
-    private static func place(of whole: Address, in rows: [Row]) -> Int {
-        var (low, high): (Int, Int) = (0, rows.count)
-        while low < high {
-            let middle: Int = (low + high) / 2
-            if rows[middle].whole < whole { low = middle + 1 } else { high = middle }
-        }
-        return low
     }
 
     // MARK: Accounts

@@ -48,7 +48,7 @@ public struct People: Equatable, Sendable {
     /// Whether a list contains a user.
     public func has(_ name: UserName, on list: List) -> Bool {
         let names = names(on: list)
-        let index = names.position(of: name, \.self)
+        let index = names.partitionPoint { $0 < name }
         return index < names.count && names[index] == name
     }
 
@@ -74,7 +74,7 @@ public struct People: Equatable, Sendable {
     public mutating func add(_ name: UserName, to list: List) -> Bool {
         if list == .contacts { declined.remove(name) }
         var names = names(on: list)
-        let index = names.position(of: name, \.self)
+        let index = names.partitionPoint { $0 < name }
         guard index == names.count || names[index] != name else { return true }
         guard names.count < list.countMax, makeRoom(for: People.bytes(of: name)) else { return false }
         names.insert(name, at: index)
@@ -85,7 +85,7 @@ public struct People: Equatable, Sendable {
     /// Removes a user from a list.
     public mutating func remove(_ name: UserName, from list: List) {
         var names = names(on: list)
-        let index = names.position(of: name, \.self)
+        let index = names.partitionPoint { $0 < name }
         guard index < names.count, names[index] == name else { return }
         names.remove(at: index)
         set(names, on: list)

@@ -21,19 +21,19 @@ public struct TimedNames: Equatable, Sendable {
 
     /// The time of a name; `nil` if the list does not contain it.
     public func time(of name: UserName) -> WallTime? {
-        let index = entries.position(of: name, \.name)
+        let index = entries.partitionPoint { $0.name < name }
         return index < entries.count && entries[index].name == name ? entries[index].time : nil
     }
 
     /// Adds a name or changes its time.
     mutating func set(_ name: UserName, time: WallTime) {
         remove(name)
-        entries.insert(Entry(name: name, time: time), at: entries.position(of: name, \.name))
+        entries.insert(Entry(name: name, time: time), at: entries.partitionPoint { $0.name < name })
     }
 
     /// Removes a name if the list contains it.
     mutating func remove(_ name: UserName) {
-        let index = entries.position(of: name, \.name)
+        let index = entries.partitionPoint { $0.name < name }
         if index < entries.count, entries[index].name == name { entries.remove(at: index) }
     }
 
@@ -64,18 +64,5 @@ public struct TimedNames: Equatable, Sendable {
             if let last = entries.last, last.name >= entry.name { throw .invalidValue(field: "people order") }
             entries.append(entry)
         }
-    }
-}
-
-extension Array {
-    /// The index of a name in a sorted array, or the index at which to insert it.
-    func position(of name: UserName, _ key: (Element) -> UserName) -> Int {
-        var low = 0
-        var high = count
-        while low < high {
-            let middle = (low + high) / 2
-            if key(self[middle]) < name { low = middle + 1 } else { high = middle }
-        }
-        return low
     }
 }
