@@ -374,8 +374,7 @@ public struct ShardMachine: Sendable {
             ring.owners(of: request.slot).contains(node)
         else {
             if let token = request.kind.token {
-                let stale = GatewayReply(token: token, kind: .stale(epoch: ring?.epoch ?? 0))
-                actions.append(.send(peer, .reply(stale)))
+                actions.reply(.stale(epoch: ring?.epoch ?? 0), token: token, to: peer)
             }
             return
         }

@@ -238,11 +238,13 @@ package struct AccountEntry: Sendable {
 
     /// Pushes the next messages for a device, in order of arrival, while its window is open. Returns those whose
     /// bodies must be read from the log first.
-    package mutating func pump(to index: Int, fresh: FreshMessages?, into actions: inout [ShardAction]) -> [PushItem] {
+    package mutating func pump(to index: Int, fresh: FreshMessages?, into actions: inout [ShardAction]) -> [Mailbox
+        .DueMessage]
+    {
         guard subscriptions[index].mode == .full else { return [] }
         let device = subscriptions[index].device
         let window = subscriptions[index].window
-        var wanted: [PushItem] = []
+        var wanted: [Mailbox.DueMessage] = []
         var wantedBytes = 0
         while true {
             // Field by field: a copy of the subscription would retain everything it holds, for every message.
@@ -265,7 +267,7 @@ package struct AccountEntry: Sendable {
             } else {
                 let pushed = subscriptions[index].flows[due.key]?.pushed ?? 0
                 if due.message.number > pushed {
-                    wanted.append(PushItem(key: due.key, sender: due.sender, message: due.message))
+                    wanted.append(due)
                     wantedBytes += Int(due.message.bodyBytes)
                 }
             }
@@ -294,7 +296,7 @@ package struct AccountEntry: Sendable {
 
     /// Pushes the bodies that ``pump(to:fresh:into:)`` asked for. Returns the session's index, unless it has ended.
     mutating func push(
-        _ items: [PushItem], bodies: [[UInt8]?], to device: DeviceID, _ sessionNumber: SessionNumber,
+        _ items: [Mailbox.DueMessage], bodies: [[UInt8]?], to device: DeviceID, _ sessionNumber: SessionNumber,
         into actions: inout [ShardAction]
     ) -> Int? {
         let index: Int? = subscriptions.firstIndex { $0.device == device && $0.sessionNumber == sessionNumber }
@@ -318,13 +320,6 @@ package struct AccountEntry: Sendable {
 
 /// A batch whose bodies are still in memory, and the indices of its new messages.
 package typealias FreshMessages = (batch: ReplicaRequest.Replicate, appended: [Int])
-
-/// A message whose body is being read for a session.
-package struct PushItem: Sendable {
-    let key: StreamKey
-    let sender: Address
-    let message: PendingMessage
-}
 
 extension InboundStream {
     /// The stream's entry in a device's backlog.

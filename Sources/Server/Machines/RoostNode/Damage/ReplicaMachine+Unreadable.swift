@@ -68,12 +68,15 @@ extension ReplicaMachine {
         !missing[slot].wantsReaders && !missing.isRewriting(slot) && !log.hasSuspects
     }
 
-    /// Call it when damage is reported. That can overtake the log's answer for the same bytes.
-    mutating func suspectOpenAppends() { log.suspectOpenAppends() }
+    /// Call it first when damage is reported. Returns whether an unreadable body is shared.
+    mutating func distrust(_ damage: [SlotDamage]) -> Bool {
+        log.suspectOpenAppends()
+        return shared.close(in: damage)
+    }
 
     /// Forgets what a late answer of the log has placed in damaged bytes.
     mutating func forgetAgain(_ damage: [SlotDamage], into actions: inout [ShardAction]) {
-        let hasShares: Bool = closeShares(in: Array(Set(damage.flatMap(\.parts))))
+        let hasShares: Bool = shared.close(in: damage)
         for found in damage {
             forgetUnreadable(found, hasShares: hasShares, into: &actions)
             keepUnreadableAccounts(of: found.slot)
@@ -89,9 +92,6 @@ extension ReplicaMachine {
         !isBlind(slot) && hasExamined(slot) && !isLoggingCopies(of: slot)
             && !missing[slot].messages.reversed().contains(where: accounts.lacks)
     }
-
-    /// Returns whether an unreadable body is shared.
-    mutating func closeShares(in parts: [DamagedBytes]) -> Bool { shared.close(in: parts) }
 }
 
 extension LogLocation {

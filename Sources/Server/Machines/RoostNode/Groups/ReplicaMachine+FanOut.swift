@@ -71,11 +71,8 @@ extension ReplicaMachine {
         }
         let notice = omitted.isEmpty ? [] : fanOut.messages.last?.leftOutNotice ?? []
         let marks: [LogRecord] = floors.map { record, slot in
-            if case .message = record {
-                record.logRecord(slot: slot, body: notice)
-            } else {
-                record.logRecord(slot: slot)
-            }
+            guard case .message = record else { return record.logRecord(slot: slot) }
+            return record.logRecord(slot: slot, body: notice)
         }
         var slots: [Slot] = []
         for recipient in recipients where slots.last != recipient.slot { slots.append(recipient.slot) }

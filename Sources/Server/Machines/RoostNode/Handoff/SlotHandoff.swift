@@ -78,8 +78,7 @@ struct SlotHandoff: Sendable {
         _ slots: [SlotDamage], replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         let first: Int = actions.count
-        replica.suspectOpenAppends()
-        let hasShares: Bool = replica.closeShares(in: Array(Set(slots.flatMap(\.parts))))
+        let hasShares: Bool = replica.distrust(slots)
         for damage in slots where damage.slot.shard(of: shardCount) == shard {
             guard replica.quarantine(damage, hasShares: hasShares, on: node, into: &actions), let ring else { continue }
             // A future owner may already have reported that it holds everything, and may become an owner at any moment.

@@ -62,8 +62,8 @@ struct SlotMerge: Sendable {
     mutating func request(to source: NodeID, token: GatewayToken, replica: inout ReplicaMachine) -> ReplicaRequest {
         if isByChanges != replica.usesBundles { (isByChanges, cursors, runs) = (replica.usesBundles, [:], []) }
         if isByChanges, runs.isEmpty {
-            let pull = replica.pullChanges(of: slot, after: cursors[source], token: token)
-            return ReplicaRequest(slot: slot, version: version, kind: pull)
+            let pull = replica.excerpt(of: slot, after: cursors[source]).pull(after: cursors[source], token: token)
+            return ReplicaRequest(slot: slot, version: version, kind: .pullChanges(pull))
         }
         let fetch = runs.first.map { run in
             ReplicaRequest.Kind.fetch(

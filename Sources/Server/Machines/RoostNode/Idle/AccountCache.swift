@@ -16,8 +16,6 @@ struct AccountCache: Sendable {
         /// The latest bundles of cancelled evictions, oldest first. They are dead, but a start would use them.
         private(set) var abandoned: [LogLocation] = []
 
-        init(slot: Slot, usedAt: Instant) { (self.slot, self.usedAt) = (slot, usedAt) }
-
         mutating func abandon(_ bundle: LogLocation) {
             abandoned = abandoned.filter { $0.segment != bundle.segment }.suffix(15) + [bundle]
         }

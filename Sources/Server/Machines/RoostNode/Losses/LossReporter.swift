@@ -34,18 +34,11 @@ struct ExpiringInGroup: Sendable {
 /// stream: one has the author's numbers and names the group, its *twin* has the group's numbers and names the author.
 /// Both kinds of numbers rise together, so they pair up by their order.
 struct LossReporter: Sendable {
-    /// Messages that expired before any device stored them. Their sender must be told.
-    private struct ExpiredMessages: Sendable {
-        let user: Address
-        let sender: Address
-        let key: StreamKey
-        var numbers: NumberRuns
-    }
-
     /// Streams from this number on were chosen at random. A client may use a lower one for several recipients.
     private static let firstRandomStream = StreamID(1 << 32)
 
-    private var expired: [ExpiredMessages] = []
+    /// Reports for senders that may still have to be shortened or withheld.
+    private var expired: [LossReport] = []
     private var lossReports: [LossReport] = []
 
     var isEmpty: Bool { lossReports.isEmpty && expired.isEmpty }
@@ -54,12 +47,13 @@ struct LossReporter: Sendable {
     mutating func take(_ accounts: inout AccountTable, _ presence: inout PresenceRegistry) -> [LossReport] {
         for var loss in exchange(&expired, with: []) {
             // A message request is reported when it is accepted.
-            guard let stream = accounts.stream(loss.key, of: loss.user), !stream.isHeldBack else { continue }
+            guard let stream = accounts.stream(loss.key, of: loss.reader), !stream.isHeldBack else { continue }
             loss.numbers.remove(upTo: max(stream.deliveredUpTo, stream.goneUpTo))
             guard !loss.numbers.isEmpty else { continue }
-            if presence.mayNotice(loss.sender, of: loss.user, &accounts) {
-                lossReports.append(.init(mailbox: loss.sender, key: loss.key, reader: loss.user, numbers: loss.numbers))
-            } else if let report = LossReport(withholding: loss.numbers, loss.key, from: loss.sender, to: loss.user) {
+            if presence.mayNotice(loss.mailbox, of: loss.reader, &accounts) {
+                lossReports.append(loss)
+            } else if let report = LossReport(withholding: loss.numbers, loss.key, from: loss.mailbox, to: loss.reader)
+            {
                 lossReports.append(report)
             }
         }
@@ -70,10 +64,10 @@ struct LossReporter: Sendable {
     mutating func noteLoss(from: StreamNumber, upTo: StreamNumber, _ key: StreamKey, sender: Address, user: Address) {
         // Copies of a device's own messages have no sender who waits to be told.
         guard !key.isCopy, let run = NumberRuns.Run(from: from, upTo: upTo) else { return }
-        if expired.last?.user == user, expired.last?.key == key, expired[expired.count - 1].numbers.hasRoom {
+        if expired.last?.reader == user, expired.last?.key == key, expired[expired.count - 1].numbers.hasRoom {
             expired[expired.count - 1].numbers.insert(run)
         } else {
-            expired.append(ExpiredMessages(user: user, sender: sender, key: key, numbers: NumberRuns([run])))
+            expired.append(LossReport(mailbox: sender, key: key, reader: user, numbers: NumberRuns([run])))
         }
     }
 

@@ -44,9 +44,9 @@ struct Relocation: Sendable {
 /// What to do after a read.
 enum ReadPurpose: Sendable {
     /// Push the bodies to a session.
-    case push(user: Address, device: DeviceID, sessionNumber: SessionNumber, [PushItem])
+    case push(user: Address, device: DeviceID, sessionNumber: SessionNumber, [Mailbox.DueMessage])
     /// Continue a report of what waits.
-    case headers(user: Address, [PushItem], checked: [PushItem])
+    case headers(user: Address, [Mailbox.DueMessage], checked: [Mailbox.DueMessage])
     /// Tell the authors of expiring group messages. There is one for each body.
     case origins([ExpiringInGroup])
     /// Answer a fetch.

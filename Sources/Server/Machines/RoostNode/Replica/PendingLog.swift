@@ -210,13 +210,11 @@ struct PendingLog: Sendable {
     /// with something else. Marks in pending appends were accepted by the log and come before whatever is logged next.
     mutating func takeStalledMarks(
         of slot: Slot? = nil, _ accounts: inout AccountTable
-    ) -> [(record: ReplicaRecord, logRecord: LogRecord)] {
+    ) -> [(record: ReplicaRecord, slot: Slot)] {
         guard !stalledMarks.isEmpty else { return [] }
         let marks = slot.map { slot in stalledMarks.filter { accounts[$0.user]?.slot == slot } } ?? stalledMarks
         stalledMarks.subtract(marks)
-        return marks.compactMap { mark in
-            accounts.current(mark).map { record, slot in (record, record.logRecord(slot: slot)) }
-        }
+        return marks.compactMap { accounts.current($0) }
     }
 
     // MARK: Receipts

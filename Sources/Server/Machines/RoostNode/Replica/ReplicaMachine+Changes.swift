@@ -13,10 +13,6 @@ extension ReplicaMachine {
         return excerpt
     }
 
-    mutating func pullChanges(of slot: Slot, after cursor: CopyCursor?, token: GatewayToken) -> ReplicaRequest.Kind {
-        .pullChanges(excerpt(of: slot, after: cursor).pull(after: cursor, token: token))
-    }
-
     /// Logs bundles. Returns false if one of their accounts has appeared here since the request: it must be merged.
     mutating func take(_ copies: [CopyPage.Bundle], of slot: Slot, into actions: inout [ShardAction]) -> Bool {
         var records: [CopiedRecord] = []

@@ -46,9 +46,9 @@ extension ReplicaMachine {
             moved.append(record)
             copies.append(record.logRecord(slot: stored.slot, body: stored.body))
         }
-        for (record, logRecord) in log.takeStalledMarks(&accounts) where Mark(record).map(marks.contains) != true {
+        for (record, slot) in log.takeStalledMarks(&accounts) where Mark(record).map(marks.contains) != true {
             moved.append(record)
-            copies.append(logRecord)
+            copies.append(record.logRecord(slot: slot))
         }
         let relocation = Relocation(records: moved, copies: copies, segment: segment, unpacked: unpacked)
         guard !copies.isEmpty else { return relocationDurable(relocation, locations: [], into: &actions) }

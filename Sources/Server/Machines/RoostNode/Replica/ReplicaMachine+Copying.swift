@@ -83,16 +83,11 @@ extension ReplicaMachine {
     /// Logs that a merge is complete: all of its data is in the log before this record. The other owners may drop their
     /// copies after that.
     mutating func endMerge(of slot: Slot, version: SlotVersion, into actions: inout [ShardAction]) {
-        let marks = log.takeStalledMarks(of: slot, &accounts)
-        var records = marks.map(\.record)
-        var copies = marks.map(\.logRecord)
-        if isQuarantined(slot) {
-            let restored = ReplicaRecord.restored(slot, repairs.parts(of: slot) + missing[slot].parts)
-            records.append(restored)
-            copies.append(restored.logRecord(slot: slot))
-        }
-        copies.append(ReplicaRecord.merged(slot, version: version).logRecord(slot: slot))
-        log.append(copies, for: .merged(slot: slot, version: version, records), into: &actions)
+        var records: [ReplicaRecord] = log.takeStalledMarks(of: slot, &accounts).map(\.record)
+        if isQuarantined(slot) { records.append(.restored(slot, repairs.parts(of: slot) + missing[slot].parts)) }
+        records.append(.merged(slot, version: version))
+        let purpose = AppendPurpose.merged(slot: slot, version: version, records)
+        log.append(records.map { $0.logRecord(slot: slot) }, for: purpose, into: &actions)
     }
 
     // MARK: Dropping

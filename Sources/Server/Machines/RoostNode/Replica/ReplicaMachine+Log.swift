@@ -43,9 +43,8 @@ extension ReplicaMachine {
             readWanted(into: &actions)
         case .evicted(let eviction):
             evictionDurable(eviction, locations: locations)
-        case .merged(let slot, let version, let marks):
-            for case .restored(let slot, let parts) in marks { repairs.noteRepaired(parts, of: slot) }
-            let records = marks + [.merged(slot, version: version)]
+        case .merged(let slot, let version, let records):
+            for case .restored(let slot, let parts) in records { repairs.noteRepaired(parts, of: slot) }
             for (record, location) in zip(records, locations) { setLocation(record, at: location) }
             copies.endMerge(.merged(slot, version: version))
         case .moved(let relocation):
@@ -92,8 +91,8 @@ extension ReplicaMachine {
             readWanted(into: &actions)
         case .evicted(let eviction):
             for draft in eviction.drafts { accounts.cache.cancelEviction(eviction.number, of: draft.whole.address) }
-        case .merged(let slot, _, let marks):
-            log.stallMarks(of: marks)
+        case .merged(let slot, _, let records):
+            log.stallMarks(of: records)
             copies.endMerge(.refused(slot))
         case .moved(let relocation):
             log.stall(relocation)

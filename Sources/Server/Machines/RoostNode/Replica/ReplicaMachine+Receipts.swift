@@ -16,8 +16,7 @@ extension ReplicaMachine {
     /// Handles a receipt from a reader's gateway.
     mutating func apply(_ receipt: ReplicaRequest.Receipt, slot: Slot, into actions: inout [ShardAction]) {
         let index = enter(receipt.user, of: slot)
-        guard !accounts[index].accountState.isDeleted else { return }
-        if let merged = merge(receipt, of: slot, into: &actions) {
+        if !accounts[index].accountState.isDeleted, let merged = merge(receipt, of: slot, into: &actions) {
             log.logMark(.receipt(merged), slot: slot, &accounts, into: &actions)
         }
     }

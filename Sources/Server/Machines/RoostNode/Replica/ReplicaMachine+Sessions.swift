@@ -96,7 +96,7 @@ extension ReplicaMachine {
 
     /// Pushes the next messages to a session. If bodies must be read, the push continues when they arrive.
     mutating func pump(entry: Int, subscription: Int, fresh: FreshMessages? = nil, into actions: inout [ShardAction]) {
-        let wanted: [PushItem] = accounts[entry].pump(to: subscription, fresh: fresh, into: &actions)
+        let wanted: [Mailbox.DueMessage] = accounts[entry].pump(to: subscription, fresh: fresh, into: &actions)
         guard !wanted.isEmpty else { return }
         let user: Address = accounts[entry].address
         let reader: Subscription = accounts[entry].subscriptions[subscription]

@@ -118,8 +118,8 @@ package struct SharedRecords: Sendable {
     mutating func close(_ location: LogLocation) { shared[location]?.takesGuests = false }
 
     /// Lets no further mailbox share an unreadable body. Returns whether one is shared, also with an idle account.
-    mutating func close(in parts: [DamagedBytes]) -> Bool {
-        let locations: [LogLocation] = shared.keys.filter(parts.cover)
+    mutating func close(in damage: [SlotDamage]) -> Bool {
+        let locations: [LogLocation] = shared.keys.filter(Array(Set(damage.flatMap(\.parts))).cover)
         for location in locations { shared[location]?.takesGuests = false }
         return !locations.isEmpty
     }

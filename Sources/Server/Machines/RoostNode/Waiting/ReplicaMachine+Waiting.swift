@@ -14,8 +14,8 @@ extension ReplicaMachine {
 
     mutating func noteInherited(now: Instant) { work += waiting.noteInherited(&accounts, now: now) }
 
-    mutating func reportWaiting(of user: Address, checked: [PushItem], into actions: inout [ShardAction]) {
-        let unchecked: [PushItem] = waiting.report(of: user, checked: checked, &accounts, presence)
+    mutating func reportWaiting(of user: Address, checked: [Mailbox.DueMessage], into actions: inout [ShardAction]) {
+        let unchecked: [Mailbox.DueMessage] = waiting.report(of: user, checked: checked, &accounts, presence)
         guard !unchecked.isEmpty else { return }
         let purpose = ReadPurpose.headers(user: user, unchecked, checked: checked)
         readBodies(of: unchecked.map(\.message), in: user, for: purpose, into: &actions)
@@ -23,7 +23,7 @@ extension ReplicaMachine {
 
     /// Continues a report. An unreadable message counts as unread, because another owner will deliver it.
     mutating func readForReport(
-        of user: Address, _ items: [PushItem], bodies: [[UInt8]?], checked: [PushItem],
+        of user: Address, _ items: [Mailbox.DueMessage], bodies: [[UInt8]?], checked: [Mailbox.DueMessage],
         into actions: inout [ShardAction]
     ) {
         var checked = checked

@@ -83,8 +83,8 @@ struct WaitingWatch: Sendable {
     /// the log knows whether a message counts as unread.
     /// - Returns: the messages whose headers must be read first.
     mutating func report(
-        of user: Address, checked: [PushItem], _ accounts: inout AccountTable, _ presence: PresenceRegistry
-    ) -> [PushItem] {
+        of user: Address, checked: [Mailbox.DueMessage], _ accounts: inout AccountTable, _ presence: PresenceRegistry
+    ) -> [Mailbox.DueMessage] {
         var report = WaitingReport()
         guard let index = accounts.index(of: user), slots.contains(accounts[index].slot),
             let account = accounts[index].storedAccount, account.state != .disabled
@@ -92,23 +92,22 @@ struct WaitingWatch: Sendable {
             events.append((user, .report(report)))
             return []
         }
-        var unchecked: [PushItem] = []
+        var unchecked: [Mailbox.DueMessage] = []
         for known in account.devices {
             var device = WaitingReport.Device(id: known.id, tokenMark: account.tokenMark(of: known.id) ?? 0)
             device.warnedAt = known.warnedAt
             device.isConnected = accounts[index].subscriptions.contains { $0.device == known.id && presence.counts($0) }
             let unread = device.isConnected ? [] : accounts[index].mailbox.unreadMessages(for: known.id)
             // A checked message comes first. Otherwise a steady flow of new ones would delay the report for ever.
-            let confirmed = checked.compactMap { item in
-                unread.contains { $0.key == item.key && $0.message.number >= item.message.number } ? item : nil
+            let confirmed = checked.filter { item in
+                unread.contains { $0.key == item.key && $0.message.number >= item.message.number }
             }
-            let items = unread.map { PushItem(key: $0.key, sender: $0.sender, message: $0.message) }
-            if let newest = confirmed.max(by: PushItem.isOlder) {
+            if let newest = confirmed.max(by: Mailbox.DueMessage.isOlder) {
                 device.newest = MessageReference(
                     key: newest.key, number: newest.message.number, sentAt: newest.message.sentAt)
-                let ends = items.map(\.message.expiry)
+                let ends = unread.map(\.message.expiry)
                 device.expiry = ends.contains(.never) ? .never : ends.max() ?? .never
-            } else if let newest = items.max(by: PushItem.isOlder) {
+            } else if let newest = unread.max(by: Mailbox.DueMessage.isOlder) {
                 unchecked.append(newest)
             }
             report.devices.append(device)
@@ -122,7 +121,7 @@ struct WaitingWatch: Sendable {
     }
 }
 
-extension PushItem {
+extension Mailbox.DueMessage {
     fileprivate static func isOlder(_ one: Self, _ other: Self) -> Bool {
         (one.message.sentAt, one.key) < (other.message.sentAt, other.key)
     }
