@@ -63,8 +63,7 @@ extension AccountEntry {
                 location.segment, key: .init(stream: receipt.key, reader: receipt.reader), receipt.progress,
                 freed: &freed)
         case .register(_, let state):
-            guard register != nil else { return freed.add(segment: location.segment, bytes: bytes) }
-            register?.setLogged(state, in: location.segment, bytes: bytes, freed: &freed)
+            setLogged(state, in: location.segment, bytes: bytes, freed: &freed)
         case .lost(let loss):
             mailbox.setLossSegment(
                 location.segment, key: loss.key, LostNumbers(from: loss.from, upTo: loss.upTo), freed: &freed)

@@ -144,6 +144,13 @@ extension AccountEntry {
         return record(key, from: sender, by: reader, upTo: passed ?? upTo)
     }
 
+    /// How far the streams of a sender go, for an erasure.
+    func places(ofStreamsFrom sender: Address) -> [StreamPlace] {
+        let sent: [StreamKey] = mailbox.streams.keys.filter { !$0.isCopy && mailbox.streams[$0]?.sender == sender }
+        return sent.sorted().prefix(Limits.erasedStreamsMax)
+            .map { StreamPlace(key: $0, upTo: mailbox.streams[$0]?.top ?? 0) }.filter { $0.upTo > 0 }
+    }
+
     /// Updates the unread count for a new message. Reactions, edits and the like do not count, nor do the user's own
     /// group messages. A deletion also removes the deleted message from the count.
     mutating func noteUnread(_ header: MessageHeader, _ key: StreamKey, number: StreamNumber, from sender: Address) {

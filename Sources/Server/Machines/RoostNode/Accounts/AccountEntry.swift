@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostMailbox
 import RoostMessages
+import RoostRegisters
 import RoostServerCore
 
 /// All that a replica has at one address: a mailbox, a register, and the sessions of its user.
@@ -16,7 +17,7 @@ package struct AccountEntry: Sendable {
     /// Whether this entry holds losses of a user that their senders must not learn of yet.
     let isOfWithheld: Bool
     var mailbox = Mailbox()
-    var register: StoredRegister?
+    private(set) var register: StoredRegister?
     var lastSeen = LastSeen()
     private(set) var subscriptions: [Subscription] = []
     /// The state of the account, as far as this replica knows.
@@ -53,6 +54,12 @@ package struct AccountEntry: Sendable {
     mutating func setRegister(_ state: RegisterState) {
         if register == nil { register = StoredRegister() }
         register?.state = state
+    }
+
+    /// Notes a register's record on disk. It is dead if the entry was wiped meanwhile.
+    mutating func setLogged(_ state: RegisterState, in segment: UInt32, bytes: UInt32, freed: inout FreedSpace) {
+        guard register != nil else { return freed.add(segment: segment, bytes: bytes) }
+        register?.setLogged(state, in: segment, bytes: bytes, freed: &freed)
     }
 
     // MARK: Account
@@ -182,6 +189,17 @@ package struct AccountEntry: Sendable {
     /// Tells the sessions to which this replica pushes. So only one replica tells a device.
     mutating func tellPushed(_ kind: GatewayReply.Kind, into actions: inout [ShardAction]) {
         for subscription in subscriptions where subscription.mode == .full { actions.reply(kind, to: subscription) }
+    }
+
+    /// Tells the devices of each new invitation in the user's list of groups.
+    mutating func announceInvitations(
+        in value: [UInt8], after old: [UInt8], slot: Slot, into actions: inout [ShardAction]
+    ) {
+        let known: [JoinedGroups.Invitation] = JoinedGroups(stored: old)?.invitations ?? []
+        for new in JoinedGroups(stored: value)?.invitations ?? [] where !known.contains(new) {
+            tellPushed(
+                .requested(slot: slot, by: Address(new.author), group: Address(group: new.group)), into: &actions)
+        }
     }
 
     /// Tells a session of streams that are no longer held back. Returns whether it has something to be pushed.

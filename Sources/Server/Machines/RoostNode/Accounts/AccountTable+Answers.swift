@@ -9,10 +9,47 @@ import RoostServerCore
 /// Answers to questions about one mailbox.
 extension AccountTable {
     /// The length of the device chain of a mailbox's user, or the version of a group's member list. 0 if there is none.
-    func keysVersion(of mailbox: Address) -> UInt32 {
+    private func keysVersion(of mailbox: Address) -> UInt32 {
         if mailbox.isGroup { return UInt32(clamping: self.list(of: mailbox)?.version.rawValue ?? 0) }
         guard let register = mailbox.publishedKeys.flatMap({ self.register($0) }) else { return 0 }
         return UInt32(PublishedKeys.length(stored: register.durable.value))
+    }
+
+    /// What this owner knows of a stream. Its sender learns of deliveries only if it may see the presence.
+    mutating func facts(_ question: ReplicaRequest.Question, _ presence: inout PresenceRegistry)
+        -> GatewayReply.StreamFacts
+    {
+        var facts = GatewayReply.StreamFacts()
+        let index = self.index(of: question.mailbox)
+        facts.exists =
+            register(question.mailbox).map { !$0.durable.value.isEmpty } ?? false
+            && index.map { self[$0].accountState.isGone } != true
+        facts.keys = keysVersion(of: question.mailbox)
+        if let stream = stream(question.key, of: question.mailbox) {
+            facts.top = stream.top
+            facts.watermark = question.device.map(stream.watermark) ?? stream.goneUpTo
+            let mayNotice: Bool = presence.mayNotice(stream.sender, of: question.mailbox, &self)
+            facts.deliveredUpTo = mayNotice ? stream.deliveredUpTo : 0
+            facts.sender = stream.sender
+        }
+        if let index, let reader = question.reader {
+            let receipt = self[index].mailbox.receipts.entries[.init(stream: question.key, reader: reader)]
+            facts.receipt = receipt?.progress.known(toNoneBut: []) ?? ReceiptProgress()
+        }
+        return facts
+    }
+
+    /// Whether a value that is about to count as durable begins a new identity.
+    func beginsIdentity(_ value: [UInt8], at key: Address) -> Bool {
+        guard key.whole.publishedKeys == key, case let before = register(key)?.durable.value ?? [], before != value
+        else { return false }
+        do throws(ByteReaderError) {
+            let (old, new) = (try PublishedKeys(stored: before), try PublishedKeys(stored: value))
+            return new.map { $0.chain > 1 && $0.identity != old?.identity } ?? false
+        } catch {
+            // Written by a later version, whose node tells the gateways itself.
+            return false
+        }
     }
 
     /// With this ballot, the replica counts as an acceptor of the account's value.

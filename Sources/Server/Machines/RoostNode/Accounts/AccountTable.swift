@@ -177,6 +177,18 @@ struct AccountTable: Sendable {
         }
     }
 
+    /// The mailboxes of a slot in which messages wait.
+    func mailboxSizes(in slot: Slot) -> [MailboxSize] {
+        users(of: slot).compactMap { user in
+            guard let mailbox = entries[user]?.mailbox, mailbox.pendingMessages > 0 else { return nil }
+            let oldest: WallTime? = mailbox.streams.values.compactMap { stream in
+                stream.pending.first { $0.number > stream.fullyAckedUpTo }?.sentAt
+            }.min()
+            return MailboxSize(
+                user: user, messages: mailbox.pendingMessages, bytes: mailbox.pendingBytes, oldestSentAt: oldest)
+        }
+    }
+
     func count(into counts: inout ShardMachine.Counts) {
         for entry in entries.values {
             counts.cachedAccounts += entry.isAccount ? 1 : 0

@@ -36,7 +36,7 @@ struct BundleIndex: Sendable {
     }
 
     /// Sums over the accounts that are not in memory.
-    struct Totals: Sendable {
+    private struct Totals: Sendable {
         var accounts: Int = 0
         var addresses: Int = 0
         var messages: Int = 0
@@ -45,7 +45,7 @@ struct BundleIndex: Sendable {
 
     private(set) var rowsBySlot: [[Row]] = []
     private var digests: [UInt64] = []
-    private(set) var idle = Totals()
+    private var idle = Totals()
 
     func rows(of slot: Slot) -> [Row] { Int(slot.index) < rowsBySlot.count ? rowsBySlot[Int(slot.index)] : [] }
 
@@ -89,6 +89,14 @@ struct BundleIndex: Sendable {
         return rows
     }
 
+    /// Adds the idle accounts to those in memory.
+    func count(into counts: inout ShardMachine.Counts) {
+        counts.pendingMessages += idle.messages
+        counts.pendingBytes += idle.messageBytes
+        counts.mailboxes += idle.addresses
+        counts.idleAccounts = idle.accounts
+    }
+
     private mutating func count(_ row: Row, in line: Int, times: Int) {
         guard row.isIdle else { return }
         digests[line] &+= row.summary.digest &* UInt64(truncatingIfNeeded: times)
@@ -104,6 +112,14 @@ struct BundleIndex: Sendable {
 
     func idleReaders(of slot: Slot) -> [Whole] {
         rows(of: slot).filter { $0.isIdle && $0.hasReferences }.map { Whole(of: $0.whole, in: slot) }
+    }
+
+    /// The idle accounts of a slot for which messages wait.
+    func mailboxSizes(in slot: Slot) -> [MailboxSize] {
+        rows(of: slot).filter { $0.isIdle && $0.summary.messages > 0 }.map { row in
+            let (messages, bytes): (Int, Int) = (Int(row.summary.messages), Int(row.summary.messageBytes))
+            return MailboxSize(user: row.whole, messages: messages, bytes: bytes, oldestSentAt: nil)
+        }
     }
 
     /// Where the log has a body of an account.
@@ -131,6 +147,32 @@ struct BundleIndex: Sendable {
         guard let row = self[whole.address, in: whole.slot], row.state == .loaded else { return }
         self[whole.address, in: whole.slot]?.state = .outdated
         freed.add(segment: row.location.segment, bytes: row.bytes)
+    }
+
+    /// Replaces the bundles of accounts in memory by their records. A copy of such a bundle would supersede what was
+    /// logged since.
+    mutating func unpackLoaded(
+        _ records: [FoundRecord], freed: inout FreedSpace
+    ) -> (records: [FoundRecord], unpacked: [Whole]) {
+        var result: [FoundRecord] = []
+        var unpacked: [Whole] = []
+        for found in records {
+            guard case .bundle(let head) = found.record, let row = self[head.whole, in: found.slot],
+                row.location == found.location, !row.isIdle
+            else {
+                result.append(found)
+                continue
+            }
+            let whole = Whole(of: head.whole, in: found.slot)
+            let body: [UInt8] = found.body
+            guard let bundle = AccountBundle(of: head.whole, read: body) else {
+                preconditionFailure("the bundle of \(head.whole) has changed since it was loaded")
+            }
+            outdate(whole, freed: &freed)
+            unpacked.append(whole)
+            result += bundle.sections.flatMap(\.items).map { FoundRecord($0, in: body, slot: found.slot) }
+        }
+        return (result, unpacked)
     }
 
     /// Forgets bundles whose live records are on disk by themselves.

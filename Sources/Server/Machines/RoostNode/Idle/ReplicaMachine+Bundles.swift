@@ -7,31 +7,6 @@ import RoostServerCore
 extension ReplicaMachine {
     // MARK: Cleaning
 
-    /// Replaces the bundles of accounts in memory by their records. A copy of such a bundle would supersede what was
-    /// logged since.
-    mutating func unpackLoaded(_ records: [FoundRecord]) -> (records: [FoundRecord], unpacked: [Whole]) {
-        var result: [FoundRecord] = []
-        var unpacked: [Whole] = []
-        for found in records {
-            guard case .bundle(let head) = found.record, let row = bundles[head.whole, in: found.slot],
-                row.location == found.location, !row.isIdle
-            else {
-                result.append(found)
-                continue
-            }
-            let whole = Whole(of: head.whole, in: found.slot)
-            let body: [UInt8] = found.body
-            guard let bundle = AccountBundle(of: head.whole, read: body) else {
-                preconditionFailure("the bundle of \(head.whole) has changed since it was loaded")
-            }
-            bundles.outdate(whole, freed: &freed)
-            accounts.cache.residents[head.whole]?.eviction = nil
-            unpacked.append(whole)
-            result += bundle.sections.flatMap(\.items).map { FoundRecord($0, in: body, slot: found.slot) }
-        }
-        return (result, unpacked)
-    }
-
     /// Handles the log's answer for a bundle that was moved or copied; `nil` if it refused a copy.
     mutating func bundleWritten(of whole: Whole, at location: LogLocation?) {
         guard var row = bundles.replace(whole.address, in: whole.slot, by: nil) else { return }

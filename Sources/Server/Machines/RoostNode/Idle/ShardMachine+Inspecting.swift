@@ -3,6 +3,11 @@ import RoostMessages
 import RoostServerCore
 
 extension ShardMachine {
+    /// The mailboxes of a slot in which messages wait, the fullest first. It loads no account.
+    public func fullestMailboxes(in slot: Slot) -> [MailboxSize] {
+        replica.mailboxSizes(in: slot).sorted { $0.messages > $1.messages }
+    }
+
     /// Whether a record inside the bundle at this location is still needed.
     public func isLive(
         _ item: AccountBundle.Item, inBundleOf whole: Address, slot: Slot, at location: LogLocation

@@ -12,7 +12,8 @@ extension ReplicaMachine {
         if accounts.cache.isActive {
             let needed: [Whole] = bundles.wholesNeeded(toClean: found, loads, shared)
             guard admit(.clean(segment: segment, records), about: needed, into: &actions) else { return }
-            (found, unpacked) = unpackLoaded(found)
+            (found, unpacked) = bundles.unpackLoaded(found, freed: &freed)
+            for whole in unpacked { accounts.cache.residents[whole.address]?.eviction = nil }
         }
         var moved: [ReplicaRecord] = []
         var copies: [LogRecord] = []

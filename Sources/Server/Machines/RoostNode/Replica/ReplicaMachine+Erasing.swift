@@ -16,12 +16,7 @@ extension ReplicaMachine {
             return actions.reply(.erased([]), token: erase.token, to: gateway)
         }
         let streams = accounts[index].mailbox.streams
-        let sent = streams.keys.filter { !$0.isCopy && streams[$0]?.sender == erase.other }.sorted()
-        var places: [StreamPlace] = []
-        for key in sent.prefix(Limits.erasedStreamsMax) {
-            guard let top = streams[key]?.top, top > 0 else { continue }
-            places.append(StreamPlace(key: key, upTo: top))
-        }
+        let places: [StreamPlace] = accounts[index].places(ofStreamsFrom: erase.other)
         var records: [ReplicaRecord] = []
         // Includes streams that this owner does not know: other owners' copies of them may still arrive.
         for place in erase.inbound.prefix(Limits.erasedStreamsMax)

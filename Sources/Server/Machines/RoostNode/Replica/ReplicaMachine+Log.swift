@@ -31,7 +31,7 @@ extension ReplicaMachine {
             for (record, location) in zip(records, locations) { setLocation(record, at: location) }
         case .answered(let records, let slot, let version, let gateway, let answer):
             for case .register(let key, let state) in records {
-                noteIdentity(key, state.value)
+                if accounts.beginsIdentity(state.value, at: key) { newIdentities.append(key.whole) }
                 // A round that began before this may have found the old member list on all disks.
                 if key.isGroup, accounts.list(of: key)?.hasUnpublishedChanges == true { unsequencedGroups.append(key) }
             }

@@ -117,27 +117,6 @@ extension ReplicaMachine {
 
     mutating func takeNotices() -> [ReceiptNotice] { hiddenReceipts.take() }
 
-    mutating func answer(_ question: ReplicaRequest.Question, to gateway: NodeID, into actions: inout [ShardAction]) {
-        var facts = GatewayReply.StreamFacts()
-        let index = accounts.index(of: question.mailbox)
-        facts.exists =
-            accounts.register(question.mailbox).map { !$0.durable.value.isEmpty } ?? false
-            && index.map { accounts[$0].accountState.isGone } != true
-        facts.keys = accounts.keysVersion(of: question.mailbox)
-        if let stream = accounts.stream(question.key, of: question.mailbox) {
-            facts.top = stream.top
-            facts.watermark = question.device.map(stream.watermark) ?? stream.goneUpTo
-            let mayNotice: Bool = presence.mayNotice(stream.sender, of: question.mailbox, &accounts)
-            facts.deliveredUpTo = mayNotice ? stream.deliveredUpTo : 0
-            facts.sender = stream.sender
-        }
-        if let index, let reader = question.reader {
-            let receipt = accounts[index].mailbox.receipts.entries[.init(stream: question.key, reader: reader)]
-            facts.receipt = receipt?.progress.known(toNoneBut: []) ?? ReceiptProgress()
-        }
-        actions.reply(.facts(facts), token: question.token, to: gateway)
-    }
-
     mutating func fetch(_ fetch: ReplicaRequest.Fetch, from gateway: NodeID, into actions: inout [ShardAction]) {
         let (answer, wanted): (GatewayReply.Fetched, [PendingMessage]) = accounts.begin(fetch)
         if answer.watermark < fetch.from, let first = wanted.first, first.number > fetch.from,

@@ -33,12 +33,13 @@ extension ReplicaMachine {
 
     func queue(of user: Address) -> QueueFacts { QueueFacts(accounts[user]?.mailbox ?? Mailbox()) }
 
+    func mailboxSizes(in slot: Slot) -> [MailboxSize] {
+        bundles.mailboxSizes(in: slot) + accounts.mailboxSizes(in: slot)
+    }
+
     func count(into counts: inout ShardMachine.Counts) {
         accounts.count(into: &counts)
-        counts.pendingMessages += bundles.idle.messages
-        counts.pendingBytes += bundles.idle.messageBytes
-        counts.mailboxes += bundles.idle.addresses
-        counts.idleAccounts = bundles.idle.accounts
+        bundles.count(into: &counts)
         counts.accounts = counts.idleAccounts + counts.cachedAccounts
         counts.slotsQuarantined = missing.quarantinedCount
     }

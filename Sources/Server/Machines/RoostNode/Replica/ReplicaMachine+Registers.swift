@@ -68,7 +68,8 @@ extension ReplicaMachine {
         accounts[index].setRegister(state)
         switch (kind, source) {
         case (.groups, .proposal):
-            announceInvitations(in: state.value, after: old.value, to: user, of: slot, into: &actions)
+            guard let index = accounts.index(of: user) else { break }
+            accounts[index].announceInvitations(in: state.value, after: old.value, slot: slot, into: &actions)
         case (.keys, .proposal):
             // The chain may not be decided yet.
             let length = UInt32(PublishedKeys.length(stored: state.value))
@@ -157,31 +158,6 @@ extension ReplicaMachine {
         accounts.take(list, of: id, at: index, freed: &freed)
         if list.hasUnpublishedChanges || accounts.isOutdated(group, by: ring?.rewind) {
             unsequencedGroups.append(group)
-        }
-    }
-
-    /// Tells a user's devices of each new invitation in their list of groups.
-    private mutating func announceInvitations(
-        in value: [UInt8], after old: [UInt8], to user: Address, of slot: Slot, into actions: inout [ShardAction]
-    ) {
-        guard let index = accounts.index(of: user), let joined = JoinedGroups(stored: value) else { return }
-        let known = JoinedGroups(stored: old)?.invitations ?? []
-        for invitation in joined.invitations where !known.contains(invitation) {
-            let (author, group): (Address, Address) = (Address(invitation.author), Address(group: invitation.group))
-            accounts[index].tellPushed(.requested(slot: slot, by: author, group: group), into: &actions)
-        }
-    }
-
-    /// Notes a value that is about to count as durable, if it begins a new identity.
-    mutating func noteIdentity(_ key: Address, _ value: [UInt8]) {
-        guard case let user = key.whole, user.publishedKeys == key,
-            case let before = accounts.register(key)?.durable.value ?? [], before != value
-        else { return }
-        do throws(ByteReaderError) {
-            let (old, new) = (try PublishedKeys(stored: before), try PublishedKeys(stored: value))
-            if let new, new.chain > 1, new.identity != old?.identity { newIdentities.append(user) }
-        } catch {
-            // Written by a later version, whose node tells the gateways itself.
         }
     }
 

@@ -76,7 +76,7 @@ struct ReplicaMachine: Sendable {
         case .replicate(let batch):
             store(batch, slot: slot, version: request.version, from: gateway, into: &actions)
         case .ask(let question):
-            answer(question, to: gateway, into: &actions)
+            actions.reply(.facts(accounts.facts(question, &presence)), token: question.token, to: gateway)
         case .subscribe(let subscribe):
             self.subscribe(subscribe, slot: slot, from: gateway, into: &actions)
         case .unsubscribe(let user, _, let session):
