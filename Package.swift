@@ -280,7 +280,7 @@ let package = Package(
             [
                 "RoostCore", "RoostRegionLinks", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing",
                 "RoostMembership", "RoostConsensus", "RoostMailbox", "RoostLog", "RoostControl", "RoostRegisters",
-                "RoostNode", "RoostPeerCodec", "RoostMessages",
+                "RoostNode", "RoostPeerCodec", "RoostMessages", heaps,
             ]),
         library(
             "Testing/RoostDeviceSimulator",
