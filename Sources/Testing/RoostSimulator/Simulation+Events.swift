@@ -31,8 +31,6 @@ extension Simulation {
         case .ask(let person, let connection): writers.query(person, connection: connection)
         case .account(let node, let operation): submit(accounts.ask(operation, at: node))
         case .changeGroup(let node, let group): submit(groupLoad.change(group, at: node))
-        case .resendToGroup(let person, let connection, let group):
-            writers.resendToGroup(person, connection: connection, group: group)
         case .type(let person): typists.type(person)
         case .readMessages(let person): readers.readMessages(person)
         case .knowReceipts(let person, let connection): readers.knowReceipts(person, connection: connection)

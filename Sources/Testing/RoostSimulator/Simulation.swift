@@ -108,9 +108,8 @@ public struct Simulation: Planner {
     let readers: Readers
     let typists: Typists
 
-    /// Reused by the machines.
+    /// Reused by the shards.
     var shardActions: [ShardAction] = []
-    var controlActions: [ControlAction] = []
     /// Called with every event that reaches a machine from outside.
     public var observer: ((RecordedEvent) -> Void)?
 

@@ -68,17 +68,9 @@ extension ReplicaRequest {
     /// The gateway's token of a request whose answers are counted towards a majority.
     fileprivate var countedToken: GatewayToken? {
         switch kind {
-        case .replicate(let batch): batch.token
-        case .ask(let question): question.token
-        case .askUnread(let token, _), .askRequests(let token, _), .askReaders(let token, _): token
-        case .fetch(let fetch): fetch.token
-        case .readRegister(let token, _), .prepareRegister(let token, _, _), .acceptRegister(let token, _, _, _): token
-        case .collect(let collect): collect.token
-        case .finish(let finish): finish.token
-        case .accountCheck(let accountCheck): accountCheck.token
-        case .erase(let erase): erase.token
-        case .exportAccount(let token, _, _, _): token
-        case .closeGap(let close): close.isFinal ? nil : close.token
+        case .replicate, .ask, .askUnread, .askRequests, .askReaders, .fetch, .readRegister, .prepareRegister,
+            .acceptRegister, .collect, .finish, .accountCheck, .erase, .exportAccount, .closeGap:
+            kind.token
         case .subscribe, .unsubscribe, .forget, .acknowledge, .receipt, .receiptsKnown, .pull, .pullChanges, .compare,
             .confirm, .listAccounts, .restore:
             nil

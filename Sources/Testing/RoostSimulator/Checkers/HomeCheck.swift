@@ -116,14 +116,6 @@ extension Address {
 extension ReplicaRecord {
     /// Shared bodies do not count: the check of waiting messages finds those.
     fileprivate func isData(of user: Address) -> Bool {
-        switch self {
-        case .message(let head): head.recipient.whole == user
-        case .watermark(let mark): mark.user.whole == user
-        case .receipt(let receipt): receipt.user.whole == user
-        case .register(let key, _): key.whole == user && !key.isHomeMark
-        case .lastSeen(let address, _): address == user
-        case .lost(let loss): loss.user == user
-        case .merged, .restored, .fanOut, .sharing, .bundle: false
-        }
+        self.user.map { $0.whole == user && !$0.isHomeMark } ?? false
     }
 }

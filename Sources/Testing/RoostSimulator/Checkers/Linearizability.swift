@@ -29,7 +29,6 @@ struct Linearizability {
 
     init(_ history: [Operation]) {
         operations = history.filter { operation in
-            guard operation.begin != nil else { return false }
             switch operation.answer {
             // The answer says that nothing was changed, and it reveals nothing.
             case .unavailable: return false

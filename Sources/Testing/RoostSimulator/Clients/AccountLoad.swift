@@ -22,8 +22,6 @@ final class AccountLoad: Planner {
         var end: Instant?
         var answer: AccountAnswer?
         var node = 0
-        /// The operation was never requested, because its node was down.
-        var isSkipped = false
 
         /// The request to the shard.
         var request: RegisterRequest {
@@ -68,10 +66,7 @@ final class AccountLoad: Planner {
 
     /// Begins an operation, if its node runs.
     func ask(_ index: Int, at node: Int) -> Errand? {
-        guard nodes[node].isRunning else {
-            operations[index].isSkipped = true
-            return nil
-        }
+        guard nodes[node].isRunning else { return nil }
         (operations[index].begin, operations[index].node) = (now, node)
         open.append(index)
         let request: RegisterRequest = operations[index].request
@@ -106,7 +101,7 @@ final class AccountLoad: Planner {
 
     func checkRegisters() {
         for key in Set(operations.map(\.key)).sorted() {
-            let history = operations.filter { $0.key == key && !$0.isSkipped }
+            let history = operations.filter { $0.key == key && $0.begin != nil }
             var search = Linearizability(history)
             guard !search.hasOrder() else { continue }
             let lines = history.map(\.line).joined(separator: "; ")

@@ -84,12 +84,17 @@ struct Writers: Planner {
         people[index].outbox[stream].copiedFrom = number
     }
 
-    func resend(_ index: Int, connection: Int, to: Int) {
-        guard case .online(_, connection) = people[index].link,
-            let stream = people[index].outbox.firstIndex(where: { $0.to == to })
-        else { return }
-        people[index].outbox[stream].rewind()
-        pump(index)
+    func resend(_ index: Int, connection: Int, to recipient: Recipient) {
+        guard case .online(_, connection) = people[index].link else { return }
+        switch recipient {
+        case .person(let reader):
+            guard let stream = people[index].outbox.firstIndex(where: { $0.to == reader }) else { return }
+            people[index].outbox[stream].rewind()
+            pump(index)
+        case .group(let group):
+            people[index].groupOutbox[group].rewind()
+            pumpGroups(index)
+        }
     }
 
     /// Sends all messages again that are not `sent`, on a new connection.
@@ -147,7 +152,9 @@ struct Writers: Planner {
             }
             guard let stream = people[person].outbox.firstIndex(where: { $0.to == to && !$0.isPausing }) else { return }
             people[person].outbox[stream].isPausing = true
-            agenda.add(.resend(person: person, connection: connection, to: to), inMilliseconds: 50 + random.below(500))
+            agenda.add(
+                .resend(person: person, connection: connection, to: .person(to)), inMilliseconds: 50 + random.below(500)
+            )
         case .sessionReplaced, .deviceRemoved, .accountDisabled, .unauthenticated:
             break
         case .badAck where durability.hasLostMajority(people[person].name):
@@ -194,12 +201,6 @@ struct Writers: Planner {
         pumpGroups(index)
     }
 
-    func resendToGroup(_ index: Int, connection: Int, group: Int) {
-        guard case .online(_, connection) = people[index].link else { return }
-        people[index].groupOutbox[group].rewind()
-        pumpGroups(index)
-    }
-
     /// A message to a group was refused.
     private func refusedByGroup(_ group: Int, _ error: ErrorFrame, person: Int, connection: Int) {
         guard people[person].groupOutbox.indices.contains(group), error.stream == Person.streamID else { return }
@@ -222,7 +223,6 @@ struct Writers: Planner {
         guard !people[person].groupOutbox[group].isPausing else { return }
         people[person].groupOutbox[group].isPausing = true
         agenda.add(
-            .resendToGroup(person: person, connection: connection, group: group),
-            inMilliseconds: 50 + random.below(500))
+            .resend(person: person, connection: connection, to: .group(group)), inMilliseconds: 50 + random.below(500))
     }
 }

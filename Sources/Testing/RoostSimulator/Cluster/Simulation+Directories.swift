@@ -39,9 +39,9 @@ extension Simulation {
     private mutating func directory(of index: Int) -> DirectoryCopy? {
         let disk = nodes[index].disk.copied()
         let reading = disk.log.copied()
-        let recovery = journal.require(try reading.recover { _ in }, .log, "n\(index)'s log cannot be read by another")
-        return recovery.map {
-            DirectoryCopy(node: index, disk: disk, recovered: $0.corruptions.isEmpty ? reading.durablePosition : nil)
+        let found = journal.require(try reading.recover { _ in }, .log, "n\(index)'s log cannot be read by another")
+        return found.map {
+            DirectoryCopy(node: index, disk: disk, recovered: $0.isEmpty ? reading.durablePosition : nil)
         }
     }
 

@@ -113,12 +113,9 @@ extension Simulation {
     /// Passes an event to a node's control machine.
     mutating func control(_ index: Int, _ event: (inout ControlMachine, Instant, inout [ControlAction]) -> Void) {
         guard nodes[index].isRunning else { return }
-        var actions = controlActions
-        controlActions = []
+        var actions: [ControlAction] = []
         event(&nodes[index].control, clock(index), &actions)
         for action in actions { carryOut(action, on: index) }
-        actions.removeAll(keepingCapacity: true)
-        controlActions = actions
         schedule(index)
     }
 

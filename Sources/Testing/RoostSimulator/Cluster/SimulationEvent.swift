@@ -23,11 +23,10 @@ enum SimulationEvent {
     case write(person: Int, to: Recipient)
     case insist(groupChange: Int)
     case acknowledge(person: Int, connection: Int)
-    case resend(person: Int, connection: Int, to: Int)
+    case resend(person: Int, connection: Int, to: Recipient)
     case ask(person: Int, connection: Int)
     case account(node: Int, operation: Int)
     case changeGroup(node: Int, group: Int)
-    case resendToGroup(person: Int, connection: Int, group: Int)
     case type(person: Int)
     case readMessages(person: Int)
     case knowReceipts(person: Int, connection: Int)
@@ -56,9 +55,8 @@ enum SimulationEvent {
         case .signal(let end, _): end.node
         case .dial(let from, _), .linkLost(let from, _, _): from
         case .restart, .serverFrame, .serverClosed, .connect, .produce, .link, .revoke, .write, .insist, .acknowledge,
-            .resend, .resendToGroup,
-            .ask, .type, .readMessages, .knowReceipts, .relationChange, .askRelationChange, .stepHandle, .misbehave,
-            .look, .fault, .heartbeat, .saveIncarnations, .setRight, .setFence:
+            .resend, .ask, .type, .readMessages, .knowReceipts, .relationChange, .askRelationChange, .stepHandle,
+            .misbehave, .look, .fault, .heartbeat, .saveIncarnations, .setRight, .setFence:
             nil
         }
     }

@@ -115,9 +115,9 @@ extension Simulation {
     mutating func replay(on index: Int) -> [LogCorruption] {
         let node = nodes[index]
         var stored: [VirtualLog.Stored] = []
-        let recovery = journal.require(
+        let found = journal.require(
             try node.disk.log.recover { stored.append($0) }, .log, "n\(index) cannot read its own log")
-        let corruptions: [LogCorruption] = recovery?.corruptions ?? []
+        let corruptions: [LogCorruption] = found ?? []
         for corruption in corruptions where !node.disk.rotten.contains(corruption.segment) {
             violate(.log, "n\(index) treats a torn write as damage: \(corruption)")
         }

@@ -28,8 +28,6 @@ package struct VirtualDisk {
     /// The damage that the current incarnation has found.
     var damage = DamageIndex()
 
-    init(log: VirtualLog) { self.log = log }
-
     /// Whether the disk lacks something, known to its node or not.
     var isHarmed: Bool { !damagedSlots.isEmpty || !log.unnoticedSegments.isEmpty }
 

@@ -43,12 +43,6 @@ final class VirtualLog {
         var isGone: Bool = false
     }
 
-    /// The result of a scan at the start of a node.
-    struct Recovery: Sendable {
-        var tornBytes = 0
-        var corruptions: [LogCorruption] = []
-    }
-
     static let sectorBytes = 512
     private static let filler: UInt8 = 0xA5
 
@@ -186,15 +180,14 @@ final class VirtualLog {
 
     /// Reads the log as a start does: it cuts off a torn end and seals that segment. It reports no damaged block of a
     /// segment whose indexes are whole, because it takes the heads from there.
-    func recover(_ visit: (Stored) -> Void) throws(LogError) -> Recovery {
-        var recovery = Recovery()
+    func recover(_ visit: (Stored) -> Void) throws(LogError) -> [LogCorruption] {
+        var corruptions: [LogCorruption] = []
         (nextLSN, failedReads) = (headerPosition, [])
         writer = nil
         for index in segments.indices {
             segments[index].damage.restart()
-            let found: [LogCorruption] =
-                segments[index].isMissing ? giveUp(at: index) : try survey(at: index, tornBytes: &recovery.tornBytes)
-            recovery.corruptions += segments[index].damage.report(found)
+            let found: [LogCorruption] = segments[index].isMissing ? giveUp(at: index) : try survey(at: index)
+            corruptions += segments[index].damage.report(found)
             segments[index].accountedBytes = segments[index].records.reduce(0) { $0 + $1.record.countedBytes }
             (segments[index].deadBytes, segments[index].unanswered, segments[index].isSealed) = (0, 0, true)
             for stored in segments[index].records { visit(stored) }
@@ -203,7 +196,7 @@ final class VirtualLog {
         // The last segments may have been deleted: their numbers are not used again.
         synced = max(synced, end)
         durablePosition = nextLSN
-        return recovery
+        return corruptions
     }
 
     private func giveUp(at index: Int) -> [LogCorruption] {
@@ -216,7 +209,7 @@ final class VirtualLog {
     }
 
     /// Finds the records that a start replays of a segment, and the damage that it reports.
-    private func survey(at index: Int, tornBytes: inout Int) throws(LogError) -> [LogCorruption] {
+    private func survey(at index: Int) throws(LogError) -> [LogCorruption] {
         let segment: Segment = segments[index]
         let number: UInt32 = segment.name.number
         // A real log always keeps the header of a later segment, even if that has no records.
@@ -227,7 +220,6 @@ final class VirtualLog {
         let scan = try VirtualLog.scan(segment, isLast: isLast, synced: noted) { blocks.append($0) }
         segments[index].bytes.removeLast(scan.tornBytes)
         segments[index].damage.update(scan.corruptions)
-        tornBytes += scan.tornBytes
         nextLSN = max(nextLSN, scan.nextLSN)
         if !scan.corruptions.isEmpty, scan.header != nil, scan.isSealed,
             scan.footer?.indexOffsets.allSatisfy(segments[index].damage.spares) == true

@@ -81,7 +81,7 @@ final class MessageSaboteur {
         case (.retryNotMarked, .replicate(var batch)):
             for place in batch.messages.indices { batch.messages[place].isRetry = false }
             tampered.kind = .replicate(batch)
-        case (.acknowledgedAtOne, .acknowledge):
+        case (.acknowledgedAtOne, .acknowledge), (.erasedAtOne, .erase):
             let first = nodes[index].table?.owners(of: request.slot).first
             guard first == nodes[index].id else { return [] }
         case (.subscribedOnce, .subscribe(let subscribe)):
@@ -111,9 +111,6 @@ final class MessageSaboteur {
             return []
         case (.authorForgotten, .receipt(let receipt, _)) where receipt.key.isCopy:
             return []
-        case (.erasedAtOne, .erase):
-            let first = nodes[index].table?.owners(of: request.slot).first
-            guard first == nodes[index].id else { return [] }
         case (.blockNotKept, .acceptRegister(let token, let key, let ballot, let value)):
             tampered.kind = .acceptRegister(
                 token: token, key: key, ballot: ballot, value: withoutBlocks(value, of: key))

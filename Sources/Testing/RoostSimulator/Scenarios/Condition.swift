@@ -28,8 +28,6 @@ enum Condition: Equatable, Sendable {
     case made(GroupRole)
     /// A change of a group's list succeeded.
     case changed(AskedChange)
-    /// A change of a group's list was refused.
-    case refused(AskedChange)
     /// The outcome of a change is known.
     case answered(AskedChange)
     /// A member has got this many messages of another from a group.

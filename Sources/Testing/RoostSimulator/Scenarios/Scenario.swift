@@ -56,10 +56,7 @@ public struct Scenario: Sendable {
         options.safetySeconds = Scenario.faultySecondsMin + random.below(Scenario.faultySecondsSpread)
         // After a loss beyond the promises a flow may end in many ways.
         options.lostMajorities = 0
-        options.leaveToScenario(people: cast.count)
-        options.lifetimeSeconds = lifetimeSeconds
-        options.mailboxMessages = mailboxMessages
-        options.laggingMessages = laggingMessages
+        takeOverPeople(in: &options)
         // With clocks that are an hour behind, a message would expire an hour later.
         if lifetimeSeconds > 0 { options.skewSeconds = min(options.skewSeconds, 5) }
         return options
@@ -70,25 +67,22 @@ public struct Scenario: Sendable {
         var options = SimulationOptions()
         options.slots = 16
         options.safetySeconds = Scenario.faultySecondsMin
-        options.leaveToScenario(people: cast.count)
+        takeOverPeople(in: &options)
+        return options
+    }
+
+    /// Removes all random actions of people, and sets the scenario's limits.
+    private func takeOverPeople(in options: inout SimulationOptions) {
+        options.people = cast.count
         options.lifetimeSeconds = lifetimeSeconds
         options.mailboxMessages = mailboxMessages
         options.laggingMessages = laggingMessages
-        return options
-    }
-}
-
-extension SimulationOptions {
-    /// Removes all random actions of people.
-    fileprivate mutating func leaveToScenario(people: Int) {
-        self.people = people
-        messages = 0
-        lifetimeSeconds = 0
-        accountOperations = 0
-        devices = 0
-        groups = 0
-        groupMessages = 0
-        memberChanges = 0
-        dropRelations()
+        options.messages = 0
+        options.accountOperations = 0
+        options.devices = 0
+        options.groups = 0
+        options.groupMessages = 0
+        options.memberChanges = 0
+        options.dropRelations()
     }
 }

@@ -42,9 +42,6 @@ extension ScenarioRun {
         case .changed(let change):
             if case .value = simulation.groupLoad.changes[change.place].answer { return true }
             return false
-        case .refused(let change):
-            if case .refused = simulation.groupLoad.changes[change.place].answer { return true }
-            return false
         case .answered(let change):
             return simulation.groupLoad.changes[change.place].isAnswered
         case .receivedInGroup(let reader, let count, let author, let group):
@@ -109,7 +106,6 @@ extension ScenarioRun {
         case .nothingKept: "no node stores any message"
         case .made: "the group exists"
         case .changed(let change): "change \(change.place) was made"
-        case .refused(let change): "change \(change.place) was refused"
         case .answered(let change): "change \(change.place) was answered"
         case .receivedInGroup(let reader, let count, let author, _):
             "\(name(reader)) has \(count) messages from \(name(author)) in the group"

@@ -54,7 +54,6 @@ public struct GossipStudy {
     private var eventQueue = EventQueue<Event>()
     private var now = Instant.zero
     private var dead: Int?
-    private var actions: [MembershipAction] = []
     private var bytesSent: [Int]
     private var falseSuspicions = 0
     private var falseDeaths = 0
@@ -201,12 +200,9 @@ public struct GossipStudy {
     private mutating func step(
         _ place: Int, _ event: (inout MembershipMachine, Instant, inout [MembershipAction]) -> Void
     ) {
-        var actions = self.actions
-        self.actions = []
+        var actions: [MembershipAction] = []
         event(&machines[place], now, &actions)
         for action in actions { carryOut(action, at: place) }
-        actions.removeAll(keepingCapacity: true)
-        self.actions = actions
         let deadline = machines[place].nextDeadline
         guard deadline < timers[place] else { return }
         timers[place] = deadline
