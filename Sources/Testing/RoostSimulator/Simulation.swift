@@ -127,28 +127,22 @@ public struct Simulation: Planner {
         agenda = Agenda(seed: seed, options: options, journal: journal)
         nodes = NodeSet(options: options, random: &agenda.random)
         damageRandom = SeededRandom(seed: seed ^ 0xBAD_B17)
-        visibility = Visibility(people: people)
+        let scene = Scene(journal: journal, options: options, people: people, nodes: nodes)
+        visibility = scene.visibility
         wire = WireCheck(journal: journal)
-        durability = DurabilityCheck(journal: journal, options: options, people: people, nodes: nodes, losses: losses)
-        expiry = ExpiryCheck(journal: journal, options: options, people: people, visibility: visibility, losses: losses)
-        delivery = DeliveryCheck(
-            journal: journal, options: options, people: people, expiry: expiry, durability: durability)
-        watermarks = WatermarkCheck(journal: journal, options: options, people: people, nodes: nodes)
-        syncCheck = SyncCheck(journal: journal, options: options, people: people, nodes: nodes)
-        groupOrder = GroupOrderCheck(journal: journal, people: people)
-        presence = PresenceCheck(
-            journal: journal, options: options, people: people, visibility: visibility, groupOrder: groupOrder)
-        receipts = ReceiptCheck(journal: journal, people: people, visibility: visibility)
-        consent = ConsentCheck(
-            journal: journal, people: people, nodes: nodes, visibility: visibility, durability: durability)
-        homeCheck = HomeCheck(journal: journal, nodes: nodes)
-        damage = DamageCheck(
-            journal: journal, options: options, people: people, nodes: nodes, visibility: visibility, losses: losses,
-            durability: durability)
+        durability = DurabilityCheck(scene: scene, losses: losses)
+        expiry = ExpiryCheck(scene: scene, losses: losses)
+        delivery = DeliveryCheck(scene: scene, expiry: expiry, durability: durability)
+        watermarks = WatermarkCheck(scene: scene)
+        syncCheck = SyncCheck(scene: scene)
+        groupOrder = GroupOrderCheck(scene: scene)
+        presence = PresenceCheck(scene: scene, groupOrder: groupOrder)
+        receipts = ReceiptCheck(scene: scene)
+        consent = ConsentCheck(scene: scene, durability: durability)
+        homeCheck = HomeCheck(scene: scene)
+        damage = DamageCheck(scene: scene, losses: losses, durability: durability)
         copies = CopiesCheck(nodes: nodes)
-        progress = ProgressCheck(
-            journal: journal, options: options, people: people, nodes: nodes, visibility: visibility,
-            durability: durability, groupOrder: groupOrder)
+        progress = ProgressCheck(scene: scene, durability: durability, groupOrder: groupOrder)
         saboteur = Saboteur(agenda: agenda, mutant: mutant, people: people, nodes: nodes)
         liar = MessageSaboteur(mutant: mutant, people: people, nodes: nodes, fence: fence, syncCheck: syncCheck)
         operators = Operators(agenda: agenda, nodes: nodes)

@@ -8,15 +8,13 @@ import Testing
 @Suite("Checks of what people get")
 struct MessageCheckTests {
     private func expiry(on stage: Stage) -> ExpiryCheck {
-        ExpiryCheck(
-            journal: stage.journal, options: stage.options, people: stage.people, visibility: stage.visibility,
-            losses: stage.losses)
+        ExpiryCheck(scene: stage.scene, losses: stage.losses)
     }
 
     @Test func `a delivery must have no gap and the body that was sent`() throws {
         let stage = try Stage()
         let check = DeliveryCheck(
-            journal: stage.journal, options: stage.options, people: stage.people, expiry: expiry(on: stage),
+            scene: stage.scene, expiry: expiry(on: stage),
             durability: stage.durability)
         #expect(check.checkDelivery(stage.message(1), to: 1))
         stage.people[1].watermarks[stage.key] = 1
@@ -46,7 +44,7 @@ struct MessageCheckTests {
 
     @Test func `a receipt must be true, and must not come again after its confirmation`() throws {
         let stage = try Stage()
-        let check = ReceiptCheck(journal: stage.journal, people: stage.people, visibility: stage.visibility)
+        let check = ReceiptCheck(scene: stage.scene)
         stage.people[1].watermarks[stage.key] = 2
         stage.people[1].seen[stage.key] = 1
         check.isTellingNothing = true
@@ -62,9 +60,7 @@ struct MessageCheckTests {
 
     @Test func `nobody may see a hidden presence or an old typing notice`() throws {
         let stage = try Stage()
-        let check = PresenceCheck(
-            journal: stage.journal, options: stage.options, people: stage.people, visibility: stage.visibility,
-            groupOrder: GroupOrderCheck(journal: stage.journal, people: stage.people))
+        let check = PresenceCheck(scene: stage.scene, groupOrder: GroupOrderCheck(scene: stage.scene))
         let typing = ServerFrame.Typing(from: stage.bob, isRecording: false, milliseconds: 1000)
         stage.people[0].watches = [1, 2]
         check.hearPresence(of: stage.bob, .online, person: 0)
@@ -81,9 +77,7 @@ struct MessageCheckTests {
 
     @Test func `an erased message must not arrive on a later connection`() throws {
         let stage = try Stage()
-        let check = ConsentCheck(
-            journal: stage.journal, people: stage.people, nodes: stage.nodes, visibility: stage.visibility,
-            durability: stage.durability)
+        let check = ConsentCheck(scene: stage.scene, durability: stage.durability)
         for node in 0..<2 { stage.sync(message: 1, on: node) }
         stage.durability.checkSent(by: 0, to: stage.bob, upTo: 1, at: 0)
         check.beginAttempt(.erase, .init(owner: 1, other: 0))
@@ -99,7 +93,7 @@ struct MessageCheckTests {
     @Test(arguments: [([0, 1], []), ([0], [.groupOrder]), ([0, 1, 2], [.groupOrder])] as [([Int], [Invariant])])
     func `the members of a group get its sequence, and nobody else`(readers: [Int], broken: [Invariant]) throws {
         let stage = try Stage()
-        let check = GroupOrderCheck(journal: stage.journal, people: stage.people)
+        let check = GroupOrderCheck(scene: stage.scene)
         let group = Address(group: GroupID(1))
         let key = StreamKey.ofGroup(group, since: 1)
         check.add(group, founders: [0, 1])
@@ -115,9 +109,8 @@ struct MessageCheckTests {
     @Test func `in the end every message is stored, and its sender knows that`() throws {
         let stage = try Stage()
         let check = ProgressCheck(
-            journal: stage.journal, options: stage.options, people: stage.people, nodes: stage.nodes,
-            visibility: stage.visibility, durability: stage.durability,
-            groupOrder: GroupOrderCheck(journal: stage.journal, people: stage.people))
+            scene: stage.scene, durability: stage.durability,
+            groupOrder: GroupOrderCheck(scene: stage.scene))
         stage.people[0].outbox[0].sentUpTo = 3
         stage.people[0].outbox[0].note(stage.receipt(delivered: 3, read: 3))
         stage.people[1].watermarks[stage.key] = 3

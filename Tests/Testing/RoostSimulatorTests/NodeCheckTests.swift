@@ -22,8 +22,7 @@ struct NodeCheckTests {
 
     @Test func `no mark of a replica may pass what the device has stored`() throws {
         let stage = try Stage()
-        let check = WatermarkCheck(
-            journal: stage.journal, options: stage.options, people: stage.people, nodes: stage.nodes)
+        let check = WatermarkCheck(scene: stage.scene)
         func log(upTo: StreamNumber) {
             for reader in [StreamReader.device(stage.tokens[1].device), .deleted] {
                 check.checkWatermark(
@@ -40,7 +39,7 @@ struct NodeCheckTests {
 
     @Test func `a node confirms only what is on its own disk`() throws {
         let stage = try Stage()
-        let check = SyncCheck(journal: stage.journal, options: stage.options, people: stage.people, nodes: stage.nodes)
+        let check = SyncCheck(scene: stage.scene)
         let ballot = Ballot(round: 1, proposer: stage.nodes[0].member.id)
         let request = ReplicaRequest(
             slot: Slot(0), version: 1, kind: .acceptRegister(token: 1, key: stage.bob, ballot: ballot, value: [1]))
@@ -67,7 +66,7 @@ struct NodeCheckTests {
 
     @Test func `a name must be created in one region only`() throws {
         let stage = try Stage("regions=2")
-        let check = HomeCheck(journal: stage.journal, nodes: stage.nodes)
+        let check = HomeCheck(scene: stage.scene)
         let account: LogRecord = ReplicaRecord.register(key: stage.bob, RegisterState(value: [1]))
             .logRecord(slot: Slot(0))
         for node in [0, 2] { check.checkHomes([account], on: node) { _, _ in Issue.record("nobody moves") } }
@@ -90,9 +89,7 @@ struct NodeCheckTests {
     @Test(arguments: [(3, nil), (2, "bystander-2 is lost, and no node has reported that")] as [(Int, String?)])
     func `an account that no owner has after damage must be reported`(kept: Int, complaint: String?) throws {
         let stage = try Stage("ruins=1")
-        let check = DamageCheck(
-            journal: stage.journal, options: stage.options, people: stage.people, nodes: stage.nodes,
-            visibility: stage.visibility, losses: stage.losses, durability: stage.durability)
+        let check = DamageCheck(scene: stage.scene, losses: stage.losses, durability: stage.durability)
         for index in 0..<kept {
             let user = Address(try #require(UserName("bystander-\(index)")))
             stage.sync(.register(key: user, RegisterState(value: [1])), on: index)

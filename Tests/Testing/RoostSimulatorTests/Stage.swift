@@ -15,7 +15,7 @@ struct Stage {
     let losses = LossCheck()
     let options: SimulationOptions
     let nodes: NodeSet
-    let visibility: Visibility
+    let scene: Scene
     let durability: DurabilityCheck
     private(set) var tokens: [AccessToken] = []
     private(set) var rings: [RingTable] = []
@@ -32,8 +32,8 @@ struct Stage {
         options = try #require(SimulationOptions("nodes=3 slots=8 " + shape))
         var random = SeededRandom(seed: 1)
         nodes = NodeSet(options: options, random: &random)
-        visibility = Visibility(people: people)
-        durability = DurabilityCheck(journal: journal, options: options, people: people, nodes: nodes, losses: losses)
+        scene = Scene(journal: journal, options: options, people: people, nodes: nodes)
+        durability = DurabilityCheck(scene: scene, losses: losses)
         for (index, name) in ["alice", "bob", "carol"].enumerated() {
             tokens.append(AccessToken(user: try #require(UserName(name)), random: &random))
             people.append(Person(index: index, token: tokens[index]))

@@ -3,7 +3,7 @@ import RoostRing
 import RoostServerCore
 
 /// Messages that must not arrive: their author is blocked or has to ask first, or their conversation was erased.
-package final class ConsentCheck: Witness {
+package final class ConsentCheck: Checker {
     /// A conversation whose erasure was confirmed, fully or on one side.
     private struct Erased: Sendable {
         /// Whether the copies for the sender's own devices are erased as well.
@@ -14,10 +14,7 @@ package final class ConsentCheck: Witness {
         let lastConnection: Int
     }
 
-    let journal: Journal
-    private let people: Population
-    private let nodes: NodeSet
-    private let visibility: Visibility
+    let scene: Scene
     private let durability: DurabilityCheck
     /// The waiver of the current attempt, by person.
     private var openWaivers: [Int: Int] = [:]
@@ -35,12 +32,7 @@ package final class ConsentCheck: Witness {
     private var sentBefore: [Int: [PersonStream: StreamNumber]] = [:]
     private var erased: [Erased] = []
 
-    package init(
-        journal: Journal, people: Population, nodes: NodeSet, visibility: Visibility, durability: DurabilityCheck
-    ) {
-        (self.journal, self.people, self.nodes) = (journal, people, nodes)
-        (self.visibility, self.durability) = (visibility, durability)
-    }
+    package init(scene: Scene, durability: DurabilityCheck) { (self.scene, self.durability) = (scene, durability) }
 
     // MARK: Changes of relations
 

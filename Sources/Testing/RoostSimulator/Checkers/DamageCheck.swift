@@ -4,22 +4,14 @@ import RoostNode
 import RoostRing
 
 /// Repairs bring back what damage has taken, and nodes report what they cannot bring back.
-package final class DamageCheck: Witness {
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
-    private let nodes: NodeSet
-    private let visibility: Visibility
+package final class DamageCheck: Checker {
+    let scene: Scene
     private let losses: LossCheck
     private let durability: DurabilityCheck
     private var repairs = RepairCheck()
 
-    package init(
-        journal: Journal, options: SimulationOptions, people: Population, nodes: NodeSet, visibility: Visibility,
-        losses: LossCheck, durability: DurabilityCheck
-    ) {
-        (self.journal, self.options, self.people, self.nodes) = (journal, options, people, nodes)
-        (self.visibility, self.losses, self.durability) = (visibility, losses, durability)
+    package init(scene: Scene, losses: LossCheck, durability: DurabilityCheck) {
+        (self.scene, self.losses, self.durability) = (scene, losses, durability)
     }
 
     func adopted(_ ring: RingTable, on index: Int) { repairs.adopted(ring, by: nodes[index].id, on: index) }

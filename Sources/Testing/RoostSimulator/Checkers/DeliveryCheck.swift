@@ -3,19 +3,13 @@ import RoostFrames
 
 /// I2 and I11: every message that a person gets was sent to that person and is unchanged, and first deliveries have no
 /// gaps. Copies of a person's own messages are equal to the originals. A removed device gets nothing.
-package struct DeliveryCheck: Witness {
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
+package struct DeliveryCheck: Checker {
+    let scene: Scene
     private let expiry: ExpiryCheck
     private let durability: DurabilityCheck
 
-    package init(
-        journal: Journal, options: SimulationOptions, people: Population, expiry: ExpiryCheck,
-        durability: DurabilityCheck
-    ) {
-        (self.journal, self.options, self.people) = (journal, options, people)
-        (self.expiry, self.durability) = (expiry, durability)
+    package init(scene: Scene, expiry: ExpiryCheck, durability: DurabilityCheck) {
+        (self.scene, self.expiry, self.durability) = (scene, expiry, durability)
     }
 
     /// Checks a message that has arrived. False if it breaks a rule.

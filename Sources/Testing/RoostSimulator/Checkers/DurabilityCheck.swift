@@ -11,13 +11,10 @@ struct WaitingMessage {
 
 /// I1: a `sent` message is on the synced disks of a majority of the owners, except for disks that are lost. No author
 /// can fill a mailbox alone.
-package final class DurabilityCheck: Witness {
+package final class DurabilityCheck: Checker {
     typealias Due = (stored: StreamNumber, reported: StreamNumber)
 
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
-    private let nodes: NodeSet
+    let scene: Scene
     private let losses: LossCheck
     /// The number up to which any gateway reported each stream as `sent`, whether or not the client heard it.
     private(set) var sent: [PersonStream: StreamNumber] = [:]
@@ -32,10 +29,7 @@ package final class DurabilityCheck: Witness {
     /// Numbers that readers were told are lost.
     private var reportedLost: [PersonStream: Set<StreamNumber>] = [:]
 
-    package init(journal: Journal, options: SimulationOptions, people: Population, nodes: NodeSet, losses: LossCheck) {
-        (self.journal, self.options, self.people) = (journal, options, people)
-        (self.nodes, self.losses) = (nodes, losses)
-    }
+    package init(scene: Scene, losses: LossCheck) { (self.scene, self.losses) = (scene, losses) }
 
     var excusedCount: Int { excused.values.reduce(0) { $0 + $1.count } }
 

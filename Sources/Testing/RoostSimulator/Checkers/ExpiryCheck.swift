@@ -3,11 +3,8 @@ import RoostFrames
 
 /// Messages with a lifetime: a device that has not stored one in time gets an expiry notice, but not too early, and the
 /// sender is told.
-package final class ExpiryCheck: Witness {
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
-    private let visibility: Visibility
+package final class ExpiryCheck: Checker {
+    let scene: Scene
     private let losses: LossCheck
     /// When each message was first written to a connection.
     private var written: [PersonStream: [StreamNumber: Instant]] = [:]
@@ -16,12 +13,7 @@ package final class ExpiryCheck: Witness {
     /// Messages that some device got with their body.
     private var storedWhole: [PersonStream: Set<StreamNumber>] = [:]
 
-    package init(
-        journal: Journal, options: SimulationOptions, people: Population, visibility: Visibility, losses: LossCheck
-    ) {
-        (self.journal, self.options, self.people) = (journal, options, people)
-        (self.visibility, self.losses) = (visibility, losses)
-    }
+    package init(scene: Scene, losses: LossCheck) { (self.scene, self.losses) = (scene, losses) }
 
     package func noteWritten(_ number: StreamNumber, of stream: PersonStream) {
         written[stream, default: [:]][number] = now

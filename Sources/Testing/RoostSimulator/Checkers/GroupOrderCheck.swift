@@ -4,7 +4,7 @@ import RoostFrames
 /// I12: a group has one sequence. Each message that was `sent` to it has one place in the sequence. Everybody who is a
 /// member at that place gets it once, and nobody else does. A rewind drops the unfinished places: their messages get
 /// new ones, unless their authors have left.
-package final class GroupOrderCheck: Witness {
+package final class GroupOrderCheck: Checker {
     /// A message as its author wrote it.
     struct Message: Hashable, Sendable {
         let author: Int
@@ -43,11 +43,10 @@ package final class GroupOrderCheck: Witness {
         var top: StreamNumber { order.keys.max() ?? 0 }
     }
 
-    let journal: Journal
-    private let people: Population
+    let scene: Scene
     private(set) var groups: [SimulatedGroup] = []
 
-    package init(journal: Journal, people: Population) { (self.journal, self.people) = (journal, people) }
+    package init(scene: Scene) { self.scene = scene }
 
     /// The only valid body of a message to a group.
     static func body(group: Int, _ message: Message) -> [UInt8] {

@@ -7,13 +7,12 @@ import RoostRing
 import RoostServerCore
 
 /// A name is created in one region, at most one region serves a user, and the others keep nothing of it in the end.
-package final class HomeCheck: Witness {
-    let journal: Journal
-    private let nodes: NodeSet
+package final class HomeCheck: Checker {
+    let scene: Scene
     /// The marks of users that each process has acted on. Its log may have refused them.
     private var marks: [Int: [Address: RegisterState]] = [:]
 
-    package init(journal: Journal, nodes: NodeSet) { (self.journal, self.nodes) = (journal, nodes) }
+    package init(scene: Scene) { self.scene = scene }
 
     func restarted(_ index: Int) { marks[index] = nil }
 

@@ -3,7 +3,7 @@ import RoostFrames
 
 /// What people are shown of each other. Forbidden states are errors at once; missing or wrong ones are errors only
 /// after all faults have healed.
-package final class PresenceCheck: Witness {
+package final class PresenceCheck: Checker {
     /// What a device has got on its connection.
     private struct View {
         var people: [Int: PresenceState] = [:]
@@ -14,22 +14,13 @@ package final class PresenceCheck: Witness {
     /// The maximum latency of a frame between a client and its node.
     private static let clientLatencyMax = TimeSpan.milliseconds(20)
 
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
-    private let visibility: Visibility
+    let scene: Scene
     private let groupOrder: GroupOrderCheck
     private var views: [Int: View] = [:]
     /// When a node last received a typing notice of one person to another.
     private var typings: [PersonStream: Instant] = [:]
 
-    package init(
-        journal: Journal, options: SimulationOptions, people: Population, visibility: Visibility,
-        groupOrder: GroupOrderCheck
-    ) {
-        (self.journal, self.options, self.people) = (journal, options, people)
-        (self.visibility, self.groupOrder) = (visibility, groupOrder)
-    }
+    package init(scene: Scene, groupOrder: GroupOrderCheck) { (self.scene, self.groupOrder) = (scene, groupOrder) }
 
     func beginWatching(_ person: Int) { views[person] = nil }
 

@@ -2,21 +2,13 @@ import RoostCore
 import RoostNode
 
 /// Liveness: after all faults have healed, every message is sent, stored and confirmed, and leaves the nodes.
-package struct ProgressCheck: Witness {
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
-    private let nodes: NodeSet
-    private let visibility: Visibility
+package struct ProgressCheck: Checker {
+    let scene: Scene
     private let durability: DurabilityCheck
     private let groupOrder: GroupOrderCheck
 
-    package init(
-        journal: Journal, options: SimulationOptions, people: Population, nodes: NodeSet, visibility: Visibility,
-        durability: DurabilityCheck, groupOrder: GroupOrderCheck
-    ) {
-        (self.journal, self.options, self.people, self.nodes) = (journal, options, people, nodes)
-        (self.visibility, self.durability, self.groupOrder) = (visibility, durability, groupOrder)
+    package init(scene: Scene, durability: DurabilityCheck, groupOrder: GroupOrderCheck) {
+        (self.scene, self.durability, self.groupOrder) = (scene, durability, groupOrder)
     }
 
     package var isDone: Bool {

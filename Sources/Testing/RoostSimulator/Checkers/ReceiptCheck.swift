@@ -1,24 +1,20 @@
 import RoostCore
 
 /// Receipts are true, reveal nothing that people hide, and do not come again once they are confirmed.
-package final class ReceiptCheck: Witness {
+package final class ReceiptCheck: Checker {
     private struct Name: Hashable {
         let device: Int
         let reader: Int
         let key: StreamKey
     }
 
-    let journal: Journal
-    private let people: Population
-    private let visibility: Visibility
+    let scene: Scene
     /// All receipts that devices have ever confirmed.
     private var known: [Name: (delivered: StreamNumber, read: StreamNumber, expired: UInt64)] = [:]
     /// No new receipts are due: from now on confirmed ones must not be repeated.
     package var isTellingNothing = false
 
-    package init(journal: Journal, people: Population, visibility: Visibility) {
-        (self.journal, self.people, self.visibility) = (journal, people, visibility)
-    }
+    package init(scene: Scene) { self.scene = scene }
 
     package func check(_ receipt: StreamReceipt, by reader: Int, shownTo person: Int) {
         let key = StreamKey(device: receipt.key.device, stream: Person.streamID)

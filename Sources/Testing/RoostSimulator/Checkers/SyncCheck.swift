@@ -3,11 +3,8 @@ import RoostCore
 import RoostMessages
 
 /// I9: a node confirms only records that are on stable storage.
-package final class SyncCheck: Witness {
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
-    private let nodes: NodeSet
+package final class SyncCheck: Checker {
+    let scene: Scene
     /// The number up to which the streams in the groups' mailboxes are finished, as a sequencer reported.
     private var finished: [StreamKey: StreamNumber] = [:]
     /// The content of each fan-out, by its token and the region of its recipients.
@@ -15,9 +12,7 @@ package final class SyncCheck: Witness {
     /// The accounts of guests. The simulation does not know what their devices have stored.
     private var guests: Set<Address> = []
 
-    package init(journal: Journal, options: SimulationOptions, people: Population, nodes: NodeSet) {
-        (self.journal, self.options, self.people, self.nodes) = (journal, options, people, nodes)
-    }
+    package init(scene: Scene) { self.scene = scene }
 
     func noteGuest(_ user: Address) { guests.insert(user) }
 

@@ -4,15 +4,10 @@ import RoostServerCore
 
 /// I3 and I13: no replica believes that a device has stored more than it has. No message is deleted while a device
 /// waits for it, even one that the owner does not know.
-package struct WatermarkCheck: Witness {
-    let journal: Journal
-    private let options: SimulationOptions
-    private let people: Population
-    private let nodes: NodeSet
+package struct WatermarkCheck: Checker {
+    let scene: Scene
 
-    package init(journal: Journal, options: SimulationOptions, people: Population, nodes: NodeSet) {
-        (self.journal, self.options, self.people, self.nodes) = (journal, options, people, nodes)
-    }
+    package init(scene: Scene) { self.scene = scene }
 
     /// Checks the records that a replica is about to log.
     func checkWatermarks(_ records: [LogRecord], on index: Int) {

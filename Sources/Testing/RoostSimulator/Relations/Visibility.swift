@@ -2,7 +2,7 @@ import RoostCore
 import RoostServerCore
 
 /// Who shows its presence to whom, by the settings, contacts and blocks of people.
-package final class Visibility {
+final class Visibility {
     /// The confirmed relation of one person to another.
     struct Standing: Equatable, Sendable {
         var isContact = false
@@ -17,7 +17,7 @@ package final class Visibility {
     /// Pairs in which the first person ever blocked, or was about to block, the second.
     private(set) var everBlocked: Set<RelationLoad.Pair> = []
 
-    package init(people: Population) { self.people = people }
+    init(people: Population) { self.people = people }
 
     func beginAttempt(_ change: RelationLoad.RelationChange, _ pair: RelationLoad.Pair) {
         if change == .list(.contacts, isOn: true) { everContacts.insert(pair) }
