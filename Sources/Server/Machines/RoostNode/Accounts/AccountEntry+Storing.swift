@@ -121,7 +121,7 @@ extension AccountEntry {
     }
 
     /// Gives up numbers of a stream. Returns the record of the run that has them, unless they were known to be lost.
-    mutating func lose(_ key: StreamKey, from sender: Address, _ numbers: LostNumbers, freed: inout FreedSpace)
+    package mutating func lose(_ key: StreamKey, from sender: Address, _ numbers: LostNumbers, freed: inout FreedSpace)
         -> ReplicaRecord?
     {
         mailbox.lose(key, from: sender, numbers, freed: &freed).map { .lost(of: address, key, from: sender, $0) }
@@ -136,7 +136,7 @@ extension AccountEntry {
     }
 
     /// Moves a reader's mark up to a number. Returns its record, also if it was there before.
-    mutating func pass(
+    package mutating func pass(
         _ key: StreamKey, from sender: Address, by reader: StreamReader, upTo: StreamNumber, freed: inout FreedSpace
     ) -> ReplicaRecord {
         _ = mailbox.acknowledge(key, from: sender, by: reader, upTo: upTo, freed: &freed)

@@ -65,7 +65,7 @@ package struct AccountEntry: Sendable {
     // MARK: Account
 
     /// Applies the account: its devices decide what the mailbox waits for, and its state whether there is one.
-    mutating func take(
+    package mutating func take(
         _ account: Account, sessions: inout SessionTable, freed: inout FreedSpace, into actions: inout [ShardAction]
     ) {
         let devices: [DeviceID] = account.devices.map(\.id)

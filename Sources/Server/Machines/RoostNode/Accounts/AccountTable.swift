@@ -7,7 +7,7 @@ import RoostServerCore
 
 /// The accounts that a replica has in memory. An account has one entry for its user, group or claim, and one for each
 /// part. Callers keep the index of an entry, because each look-up hashes the name. It is valid until a removal.
-struct AccountTable: Sendable {
+package struct AccountTable: Sendable {
     /// How much a mailbox may hold.
     var limits = MailboxLimits()
     var cache = AccountCache()
@@ -20,6 +20,8 @@ struct AccountTable: Sendable {
     /// The marks of the users who have ever moved.
     private var homeMarks: [Address: HomeMark] = [:]
 
+    package init() {}
+
     var isEmpty: Bool { entries.isEmpty }
 
     /// In the order of their indices.
@@ -30,12 +32,12 @@ struct AccountTable: Sendable {
 
     // `_read` saves a copy of the entry, but a draft crashes with it.
     #if DEBUG
-        subscript(index: Int) -> AccountEntry {
+        package subscript(index: Int) -> AccountEntry {
             @inline(__always) get { entries.values[index] }
             @inline(__always) _modify { yield &entries.values[index] }
         }
     #else
-        subscript(index: Int) -> AccountEntry {
+        package subscript(index: Int) -> AccountEntry {
             @inline(__always) _read { yield entries.values[index] }
             @inline(__always) _modify { yield &entries.values[index] }
         }
@@ -45,7 +47,7 @@ struct AccountTable: Sendable {
     subscript(address: Address) -> AccountEntry? { entries[address] }
 
     /// Adds an entry that does not exist, and returns its index.
-    mutating func add(_ address: Address, of slot: Slot) -> Int {
+    package mutating func add(_ address: Address, of slot: Slot) -> Int {
         let slot: Slot = cache.add(address, of: slot)
         if address.isGroup { groups.insert(address) }
         let row = Int(slot.index)
@@ -55,7 +57,7 @@ struct AccountTable: Sendable {
     }
 
     /// Removes an account with its parts, and returns their number. Their log records become dead.
-    mutating func remove(_ whole: Address, sessions: inout SessionTable, freed: inout FreedSpace) -> Int {
+    package mutating func remove(_ whole: Address, sessions: inout SessionTable, freed: inout FreedSpace) -> Int {
         guard let resident = cache.residents.removeValue(forKey: whole) else { return 0 }
         groups.remove(whole)
         (lists[whole], homeMarks[whole]) = (nil, nil)
@@ -85,7 +87,7 @@ struct AccountTable: Sendable {
     }
 
     /// The users of a slot with an entry, by name.
-    func users(of slot: Slot) -> [Address] {
+    package func users(of slot: Slot) -> [Address] {
         let row = Int(slot.index)
         return row < usersBySlot.count ? usersBySlot[row] : []
     }

@@ -2,7 +2,7 @@ import RoostCore
 import RoostServerCore
 
 /// What a replica had in the damaged parts of its log, until it is back or given up.
-struct MissingData: Sendable {
+package struct MissingData: Sendable {
     struct Message: Sendable {
         let user: Address
         let key: StreamKey
@@ -41,6 +41,8 @@ struct MissingData: Sendable {
     private var doubtedUntil: Instant = .zero
     /// Appends of state that only memory has whole, until the log confirms them.
     private var rewrites: [Slot: Int] = [:]
+
+    package init() {}
 
     subscript(slot: Slot) -> OfSlot {
         get { slots[slot] ?? OfSlot() }
@@ -84,10 +86,10 @@ struct MissingData: Sendable {
 
     /// A repair ends without something that this owner may have confirmed. A gateway can still count that confirmation,
     /// and say `sent` when one more owner has stored the message.
-    mutating func doubtConfirmations(now: Instant) { doubtedUntil = now + MissingData.doubtTime }
+    package mutating func doubtConfirmations(now: Instant) { doubtedUntil = now + MissingData.doubtTime }
 
     /// Whether the beginning of a stream may be lost here, although it was `sent` and waits elsewhere.
-    func mayLackSent(in slot: Slot, now: Instant) -> Bool { isQuarantined(slot) || now < doubtedUntil }
+    package func mayLackSent(in slot: Slot, now: Instant) -> Bool { isQuarantined(slot) || now < doubtedUntil }
 
     // MARK: Rewinding
 

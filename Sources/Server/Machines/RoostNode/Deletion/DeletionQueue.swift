@@ -10,17 +10,19 @@ import RoostServerCore
 /// Messages that all devices of an account have stored are deleted only after a majority of owners has confirmed the
 /// account's device list. A decided list is known to a majority, so at least one of them would know of a device that
 /// this replica has missed.
-struct DeletionQueue: Sendable {
+package struct DeletionQueue: Sendable {
     private var uncheckedUsers: OrderedDictionary<Slot, [Address]> = [:]
 
-    var isEmpty: Bool { uncheckedUsers.isEmpty }
+    package init() {}
+
+    package var isEmpty: Bool { uncheckedUsers.isEmpty }
 
     var slots: [Slot] { uncheckedUsers.keys.elements }
 
     mutating func forget(_ slot: Slot) { uncheckedUsers[slot] = nil }
 
     /// Queues a user for a deletion check.
-    mutating func noteFullyAcked(_ entry: inout AccountEntry) {
+    package mutating func noteFullyAcked(_ entry: inout AccountEntry) {
         guard entry.mailbox.hasUncheckedStreams, !entry.isUnchecked else { return }
         entry.isUnchecked = true
         uncheckedUsers[entry.slot, default: []].append(entry.address)
@@ -28,7 +30,7 @@ struct DeletionQueue: Sendable {
 
     /// Takes queued users of a slot for the next check. Returns accounts with a firm ballot here, for the question to
     /// the other owners, and users without one.
-    mutating func take(
+    package mutating func take(
         of slot: Slot, atMost count: Int, _ accounts: inout AccountTable, where isWanted: (Address) -> Bool
     ) -> (accounts: [ReplicaRequest.AccountCheck.Account], unsure: [Address]) {
         guard let users = uncheckedUsers.removeValue(forKey: slot) else { return ([], []) }

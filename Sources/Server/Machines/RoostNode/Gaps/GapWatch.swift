@@ -5,7 +5,7 @@ import RoostServerCore
 
 /// Gaps that their senders do not fill. Lost numbers merge by union and drop the messages that they cover, so no owner
 /// decides alone: first all owners say that they have none of the numbers, and promise to refuse them.
-struct GapWatch: Sendable {
+package struct GapWatch: Sendable {
     /// How many gaps are watched, and how many are promised. The others wait for their turn.
     private static let countMax = 1024
 
@@ -17,12 +17,14 @@ struct GapWatch: Sendable {
     private var overdue: [Gap] = []
     private var sweep = Sweep(portion: 1024)
 
+    package init() {}
+
     var nextDeadline: Instant { sweep.nextDeadline }
 
-    mutating func beginSweep(now: Instant) { sweep.begin(now: now) }
+    package mutating func beginSweep(now: Instant) { sweep.begin(now: now) }
 
     /// Looks for gaps in the next portion of the mailboxes, notes those that are overdue, and returns its size.
-    mutating func look(at accounts: AccountTable, isRewound: Bool, now: Instant) -> Int {
+    package mutating func look(at accounts: AccountTable, isRewound: Bool, now: Instant) -> Int {
         let isOpen: (Gap) -> Bool = { accounts.isOpen($0, isRewound: isRewound) }
         promised = promised.filter(isOpen)
         seenAt = seenAt.filter { isOpen($0.key) }
@@ -41,7 +43,7 @@ struct GapWatch: Sendable {
         return users.count
     }
 
-    mutating func takeOverdue() -> [Gap] { exchange(&overdue, with: []) }
+    package mutating func takeOverdue() -> [Gap] { exchange(&overdue, with: []) }
 
     /// Whether this owner has promised to refuse a number.
     mutating func refuses(_ number: StreamNumber, of batch: ReplicaRequest.Replicate) -> Bool {

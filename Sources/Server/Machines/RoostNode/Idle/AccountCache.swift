@@ -3,7 +3,7 @@ import RoostMessages
 import RoostServerCore
 
 /// The accounts of a shard that are in memory, and the choice of those that leave: a clock with a second chance.
-struct AccountCache: Sendable {
+package struct AccountCache: Sendable {
     struct Resident: Sendable {
         let slot: Slot
         /// Those with an entry, sorted.
@@ -30,7 +30,7 @@ struct AccountCache: Sendable {
     /// Whether any account has ever been about to leave. Until then, messages skip the cache.
     var isActive: Bool = false
     /// The time of the last event.
-    var time: Instant = .zero
+    package var time: Instant = .zero
     var nextDeadline: Instant = .distantFuture
     /// How many accounts are on their way out.
     private var leaving: Int = 0
@@ -39,13 +39,15 @@ struct AccountCache: Sendable {
     /// Runs from the last index to the first, like a ``Sweep``.
     private var hand: Int = 0
 
+    package init() {}
+
     /// How many accounts should leave.
     private func excess(sessions: Int) -> Int {
         residents.count - leaving - policy.accountsMax - (policy.accountsMax > 0 ? sessions : 0)
     }
 
     /// Notes a new entry of an account, and returns the account's slot.
-    mutating func add(_ address: Address, of slot: Slot) -> Slot {
+    package mutating func add(_ address: Address, of slot: Slot) -> Slot {
         let whole: Address = address.whole
         var resident: Resident = residents[whole] ?? Resident(slot: slot, usedAt: time)
         let place: Int = resident.addresses.firstIndex { $0 > address } ?? resident.addresses.count
@@ -56,7 +58,7 @@ struct AccountCache: Sendable {
 
     /// Notes a use, and returns whether the account is in memory.
     @discardableResult
-    mutating func use(_ whole: Address, for span: TimeSpan = TimeSpan(nanoseconds: 0)) -> Bool {
+    package mutating func use(_ whole: Address, for span: TimeSpan = TimeSpan(nanoseconds: 0)) -> Bool {
         guard let index = residents.index(forKey: whole) else { return false }
         residents.values[index].usedAt = max(residents.values[index].usedAt, time + span)
         residents.values[index].isUsed = true
@@ -68,7 +70,7 @@ struct AccountCache: Sendable {
     var looks: Int { min(2 * residents.count, AccountCache.portion) }
 
     /// Moves the hand. Returns the account there if it has not been used lately.
-    mutating func advance() -> Whole? {
+    package mutating func advance() -> Whole? {
         guard !residents.isEmpty else { return nil }
         hand = (hand == 0 ? residents.count : min(hand, residents.count)) - 1
         guard !exchange(&residents.values[hand].isUsed, with: false), residents.values[hand].eviction == nil,

@@ -5,8 +5,8 @@ import RoostMessages
 import RoostServerCore
 
 /// The current bundles of a shard, by slot and name. No table spans all slots, so none grows in one long step.
-struct BundleIndex: Sendable {
-    enum State: Sendable {
+package struct BundleIndex: Sendable {
+    package enum State: Sendable {
         /// The bundle is all that there is of the account.
         case idle
         /// The same, but the log is writing it. It is loaded only afterwards, because it supersedes earlier records.
@@ -17,7 +17,7 @@ struct BundleIndex: Sendable {
         case outdated
     }
 
-    struct Row: Sendable {
+    package struct Row: Sendable {
         let whole: Address
         let summary: BundleHead.Summary
         let hasReferences: Bool
@@ -28,7 +28,7 @@ struct BundleIndex: Sendable {
 
         var isIdle: Bool { state == .idle || state == .moving }
 
-        init(_ head: BundleHead, bodyBytes: Int, at location: LogLocation, state: State = .idle) {
+        package init(_ head: BundleHead, bodyBytes: Int, at location: LogLocation, state: State = .idle) {
             (whole, summary, hasReferences) = (head.whole, head.summary, !head.references.isEmpty)
             (self.location, self.state) = (location, state)
             bytes = ReplicaRecord.bundle(head).accountedBytes(bodyBytes: bodyBytes)
@@ -47,6 +47,8 @@ struct BundleIndex: Sendable {
     private var digests: [UInt64] = []
     private var idle = Totals()
 
+    package init() {}
+
     func rows(of slot: Slot) -> [Row] { Int(slot.index) < rowsBySlot.count ? rowsBySlot[Int(slot.index)] : [] }
 
     /// The rows from a name on.
@@ -56,7 +58,7 @@ struct BundleIndex: Sendable {
     }
 
     /// The sum of the digests of a slot's idle accounts.
-    func digest(of slot: Slot) -> UInt64 { Int(slot.index) < digests.count ? digests[Int(slot.index)] : 0 }
+    package func digest(of slot: Slot) -> UInt64 { Int(slot.index) < digests.count ? digests[Int(slot.index)] : 0 }
 
     subscript(whole: Address, in slot: Slot) -> Row? {
         get { rows(of: slot, from: whole).first.flatMap { $0.whole == whole ? $0 : nil } }
@@ -65,7 +67,7 @@ struct BundleIndex: Sendable {
 
     /// Returns the former row.
     @discardableResult
-    mutating func replace(_ whole: Address, in slot: Slot, by row: Row?) -> Row? {
+    package mutating func replace(_ whole: Address, in slot: Slot, by row: Row?) -> Row? {
         let line = Int(slot.index)
         while rowsBySlot.count <= line {
             rowsBySlot.append([])
@@ -143,7 +145,7 @@ struct BundleIndex: Sendable {
     }
 
     /// Reports a loaded bundle as dead. Parts of it still live, but its delivered messages must not stay on disk.
-    mutating func outdate(_ whole: Whole, freed: inout FreedSpace) {
+    package mutating func outdate(_ whole: Whole, freed: inout FreedSpace) {
         guard let row = self[whole.address, in: whole.slot], row.state == .loaded else { return }
         self[whole.address, in: whole.slot]?.state = .outdated
         freed.add(segment: row.location.segment, bytes: row.bytes)

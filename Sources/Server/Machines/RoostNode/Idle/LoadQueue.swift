@@ -4,17 +4,17 @@ import RoostMessages
 import RoostServerCore
 
 /// A user, group or claim, with its slot.
-struct Whole: Hashable, Sendable {
+package struct Whole: Hashable, Sendable {
     let address: Address
     let slot: Slot
 
-    init(of address: Address, in slot: Slot) {
+    package init(of address: Address, in slot: Slot) {
         (self.address, self.slot) = (address.whole, slot)
     }
 }
 
 /// An event that needs accounts in memory.
-enum HeldEvent: Sendable {
+package enum HeldEvent: Sendable {
     case message(PeerMessage, from: NodeID)
     case clean(segment: UInt32, [StoredRecord])
     case reportWaiting(Address)
@@ -27,7 +27,7 @@ enum HeldEvent: Sendable {
 ///
 /// Events about one account keep their order. An event about several may be overtaken, so that a large group's idle
 /// members do not delay its active ones.
-struct LoadQueue: Sendable {
+package struct LoadQueue: Sendable {
     private static let bytesMax: Int = 64 << 20
     /// The answers to these reads may come between two polls. Events about several accounts get only a part.
     private static let readsMax: Int = 48
@@ -61,6 +61,8 @@ struct LoadQueue: Sendable {
     /// Whether the event in progress comes from this queue.
     var isResuming: Bool = false
 
+    package init() {}
+
     var hasReady: Bool { !ready.isEmpty }
 
     func isNeeded(_ whole: Address) -> Bool { needs[whole] != nil }
@@ -68,11 +70,11 @@ struct LoadQueue: Sendable {
     func isLoading(_ whole: Whole) -> Bool { loads[whole] != nil }
 
     /// Whether a new event about an account must wait for earlier ones.
-    func hasEarlier(about whole: Address) -> Bool { !isResuming && needs[whole]?.ordered ?? 0 > 0 }
+    package func hasEarlier(about whole: Address) -> Bool { !isResuming && needs[whole]?.ordered ?? 0 > 0 }
 
     /// Holds an event until the idle ones among its accounts are loaded. A full queue drops messages like a broken
     /// link: gateways ask again, and the owners compare their copies. The other events have limits at their sources.
-    mutating func hold(_ event: HeldEvent, about wholes: [Whole], idle: [Whole]) {
+    package mutating func hold(_ event: HeldEvent, about wholes: [Whole], idle: [Whole]) {
         var size: Int = 256 + 64 * wholes.count
         if case .message(let message, _) = event {
             guard bytes < LoadQueue.bytesMax else { return }
@@ -90,7 +92,7 @@ struct LoadQueue: Sendable {
     }
 
     /// The next account that could be read now.
-    mutating func takeWanted() -> Whole? {
+    package mutating func takeWanted() -> Whole? {
         while reads < LoadQueue.readsMax,
             let whole = urgent.popFirst() ?? (reads < LoadQueue.bulkReadsMax ? bulk.popFirst() : nil)
         {
@@ -119,7 +121,7 @@ struct LoadQueue: Sendable {
     }
 
     /// Ends the wait for an account.
-    mutating func finish(_ whole: Whole) {
+    package mutating func finish(_ whole: Whole) {
         for number in loads.removeValue(forKey: whole)?.events ?? [] {
             held[number]?.missing -= 1
             if held[number]?.missing == 0 { ready.append(number) }
@@ -133,7 +135,7 @@ struct LoadQueue: Sendable {
         }
     }
 
-    mutating func takeReady() -> (event: HeldEvent, hasFailed: Bool)? {
+    package mutating func takeReady() -> (event: HeldEvent, hasFailed: Bool)? {
         guard let number = ready.popFirst(), let one = held.removeValue(forKey: number) else { return nil }
         bytes -= one.bytes
         count(one.wholes, times: -1)

@@ -5,12 +5,12 @@ import RoostRegisters
 import RoostServerCore
 
 /// A receipt with lost messages and nothing else.
-struct LossReport: Equatable, Sendable {
+package struct LossReport: Equatable, Sendable {
     /// The mailbox that keeps the receipt.
-    let mailbox: Address
+    package let mailbox: Address
     let key: StreamKey
     let reader: Address
-    var numbers: NumberRuns
+    package var numbers: NumberRuns
 }
 
 /// A group message that expires, and the members for whom it does.
@@ -33,7 +33,7 @@ struct ExpiringInGroup: Sendable {
 /// waits until the group learns a position that covers it. Two withheld receipts keep the messages of one author's
 /// stream: one has the author's numbers and names the group, its *twin* has the group's numbers and names the author.
 /// Both kinds of numbers rise together, so they pair up by their order.
-struct LossReporter: Sendable {
+package struct LossReporter: Sendable {
     /// Streams from this number on were chosen at random. A client may use a lower one for several recipients.
     private static let firstRandomStream = StreamID(1 << 32)
 
@@ -41,10 +41,12 @@ struct LossReporter: Sendable {
     private var expired: [LossReport] = []
     private var lossReports: [LossReport] = []
 
+    package init() {}
+
     var isEmpty: Bool { lossReports.isEmpty && expired.isEmpty }
 
     /// Removes and returns the reports since the last call.
-    mutating func take(_ accounts: inout AccountTable, _ presence: inout PresenceRegistry) -> [LossReport] {
+    package mutating func take(_ accounts: inout AccountTable, _ presence: inout PresenceRegistry) -> [LossReport] {
         for var loss in exchange(&expired, with: []) {
             // A message request is reported when it is accepted.
             guard let stream = accounts.stream(loss.key, of: loss.reader), !stream.isHeldBack else { continue }
@@ -61,7 +63,9 @@ struct LossReporter: Sendable {
     }
 
     /// Notes lost numbers of a stream. Its sender learns of those that no device has stored.
-    mutating func noteLoss(from: StreamNumber, upTo: StreamNumber, _ key: StreamKey, sender: Address, user: Address) {
+    package mutating func noteLoss(
+        from: StreamNumber, upTo: StreamNumber, _ key: StreamKey, sender: Address, user: Address
+    ) {
         // Copies of a device's own messages have no sender who waits to be told.
         guard !key.isCopy, let run = NumberRuns.Run(from: from, upTo: upTo) else { return }
         if expired.last?.reader == user, expired.last?.key == key, expired[expired.count - 1].numbers.hasRoom {

@@ -7,7 +7,7 @@ import RoostServerCore
 
 /// An owner's presence state: which nodes watch which users, and what they were told. In memory only. Watching nodes
 /// subscribe again when the owner restarts and when a slot gets a new version.
-struct PresenceRegistry: Sendable {
+package struct PresenceRegistry: Sendable {
     /// How long changes are collected, so that each node gets one message for many of them.
     static let gathering = TimeSpan.milliseconds(200)
     /// Minimum time between two progress reports of a group. Its messages arrive faster than anybody looks.
@@ -50,6 +50,8 @@ struct PresenceRegistry: Sendable {
     private var gone: Set<NodeID> = []
     /// The end of the grace period for each slot that this node has recently come to own.
     private var graceEnds: [Slot: Instant] = [:]
+
+    package init() {}
 
     /// Whether there are changes to send soon. Asked after every event, so it copies nothing.
     var hasNews: Bool { !changed.isEmpty || silent.count > gone.count }

@@ -3,7 +3,7 @@ import RoostCore
 
 /// Mailboxes with expiring messages, ordered by their earliest expiry. One entry per mailbox, so that a check only
 /// touches mailboxes where something may be due.
-struct ExpiryQueue: Sendable {
+package struct ExpiryQueue: Sendable {
     private struct Item: Comparable, Sendable {
         let expiry: MessageExpiry
         let user: Address
@@ -17,11 +17,13 @@ struct ExpiryQueue: Sendable {
     /// The valid entry of each mailbox: the earliest one. Later ones in the heap are obsolete.
     private var firsts: [Address: MessageExpiry] = [:]
 
+    package init() {}
+
     /// Whether no held message expires.
     var isEmpty: Bool { firsts.isEmpty }
 
     /// Notes that a message of the mailbox expires at this time.
-    mutating func note(_ expiry: MessageExpiry, in user: Address) {
+    package mutating func note(_ expiry: MessageExpiry, in user: Address) {
         guard expiry.isAhead else { return }
         if let first = firsts[user], first <= expiry { return }
         firsts[user] = expiry
@@ -35,7 +37,7 @@ struct ExpiryQueue: Sendable {
     private static let outrunMax = 1024
 
     /// Removes and returns a mailbox in which something may be due.
-    mutating func next(wallTime: WallTime) -> Address? {
+    package mutating func next(wallTime: WallTime) -> Address? {
         while let item = items.min, item.expiry.isDue(wallTime: wallTime) {
             items.removeMin()
             guard firsts[item.user] == item.expiry else { continue }

@@ -4,12 +4,12 @@ import RoostMessages
 import RoostServerCore
 
 /// A receipt for the sender of a stream.
-struct ReceiptNotice: Equatable, Sendable {
+package struct ReceiptNotice: Equatable, Sendable {
     let sender: Address
     let key: StreamKey
     let reader: Address
     let deliveredUpTo: StreamNumber
-    let readUpTo: StreamNumber
+    package let readUpTo: StreamNumber
     /// The withheld losses that the receipt covers.
     var expired = NumberRuns()
 }
@@ -17,12 +17,14 @@ struct ReceiptNotice: Equatable, Sendable {
 /// Delivery receipts for people who do not show their presence to everybody. A delivery receipt reveals that a device
 /// is online: a sender could probe it with a reaction every second. So the person's gateway sends no such receipts. The
 /// owners know the person's contacts and blocks, and send them to those who may know.
-struct HiddenReceipts: Sendable {
+package struct HiddenReceipts: Sendable {
     private var notices: [ReceiptNotice] = []
+
+    package init() {}
 
     /// Prepares a receipt after a device has stored something or the person has read it. Shared read receipts always go
     /// out. A new owner of the slot sends nothing before it has the account.
-    mutating func note(
+    package mutating func note(
         _ acknowledge: ReplicaRequest.Acknowledge, at index: Int, _ accounts: inout AccountTable,
         _ presence: inout PresenceRegistry
     ) {
@@ -42,5 +44,5 @@ struct HiddenReceipts: Sendable {
     }
 
     /// Removes and returns the receipts prepared since the last call.
-    mutating func take() -> [ReceiptNotice] { notices.isEmpty ? [] : exchange(&notices, with: []) }
+    package mutating func take() -> [ReceiptNotice] { notices.isEmpty ? [] : exchange(&notices, with: []) }
 }

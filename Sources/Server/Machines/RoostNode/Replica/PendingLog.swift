@@ -48,7 +48,7 @@ enum Mark: Hashable, Sendable {
 /// not disappear before the log has the new mark. The log may refuse it when its queue is full. Therefore all waiting
 /// marks are logged before a segment or a slot copy is dropped. A refusal is reported before any other event reaches
 /// the machine.
-struct PendingLog: Sendable {
+package struct PendingLog: Sendable {
     /// A read that the log has not answered.
     private struct Read: Sendable {
         let purpose: ReadPurpose
@@ -81,6 +81,8 @@ struct PendingLog: Sendable {
     private var firstTokenAfterDamage: UInt64 = 0
     private var suspects: Int = 0
 
+    package init() {}
+
     var appendCount: Int { appends.count }
 
     var hasUnloggedReceipts: Bool { !unloggedReceipts.isEmpty }
@@ -89,7 +91,7 @@ struct PendingLog: Sendable {
     var hasSuspects: Bool { suspects > 0 }
 
     /// Whether records wait for room in the log's queue.
-    var isStalled: Bool { !stalledRelocations.isEmpty || !stalledMarks.isEmpty }
+    package var isStalled: Bool { !stalledRelocations.isEmpty || !stalledMarks.isEmpty }
 
     /// The accounts with an append or a read that the log has not answered.
     var wholesInUse: Set<Address> {
@@ -142,7 +144,7 @@ struct PendingLog: Sendable {
     // MARK: Marks
 
     /// Logs a risen mark. It is not synced by itself, but with the next durable append.
-    mutating func logMark(
+    package mutating func logMark(
         _ record: ReplicaRecord, slot: Slot, _ accounts: inout AccountTable, into actions: inout [ShardAction]
     ) {
         guard stalledMarks.isEmpty else { return logMarks([(record, slot)], &accounts, into: &actions) }
@@ -175,12 +177,12 @@ struct PendingLog: Sendable {
     mutating func stall(_ relocation: Relocation) { stalledRelocations.append(relocation) }
 
     /// Keeps the marks of refused records, to log them after the next successful append.
-    mutating func stallMarks(of records: [ReplicaRecord]) {
+    package mutating func stallMarks(of records: [ReplicaRecord]) {
         stalledMarks.append(contentsOf: records.lazy.compactMap { Mark($0) })
     }
 
     /// Retries some of the records that had to wait, the marks with their current values.
-    mutating func logStalled(_ accounts: inout AccountTable, into actions: inout [ShardAction]) {
+    package mutating func logStalled(_ accounts: inout AccountTable, into actions: inout [ShardAction]) {
         if let relocation = stalledRelocations.popLast() { append(relocation, into: &actions) }
         guard !stalledMarks.isEmpty else { return }
         let marks = Array(stalledMarks.prefix(PendingLog.marksAtOnce))

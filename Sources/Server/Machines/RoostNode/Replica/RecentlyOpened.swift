@@ -4,7 +4,7 @@ import RoostCore
 ///
 /// A gateway withholds receipts until it has read the decided settings, and the session may end before that. So the
 /// owners go on sending these users' receipts. They stop soon, because they may miss that a user hides again.
-struct RecentlyOpened: Sendable {
+package struct RecentlyOpened: Sendable {
     private static let interval = TimeSpan.seconds(15)
 
     private var newer: Set<Address> = []
@@ -12,17 +12,19 @@ struct RecentlyOpened: Sendable {
     /// When to call ``timerFired(now:)`` next.
     private(set) var nextDeadline = Instant.distantFuture
 
-    mutating func insert(_ user: Address) { newer.insert(user) }
+    package init() {}
 
-    func contains(_ user: Address) -> Bool { newer.contains(user) || older.contains(user) }
+    package mutating func insert(_ user: Address) { newer.insert(user) }
+
+    package func contains(_ user: Address) -> Bool { newer.contains(user) || older.contains(user) }
 
     /// Sets the timer if there is work. Call it after each event.
-    mutating func schedule(now: Instant) {
+    package mutating func schedule(now: Instant) {
         guard nextDeadline == .distantFuture, !newer.isEmpty || !older.isEmpty else { return }
         nextDeadline = now + RecentlyOpened.interval
     }
 
-    mutating func timerFired(now: Instant) {
+    package mutating func timerFired(now: Instant) {
         guard now >= nextDeadline else { return }
         (newer, older, nextDeadline) = ([], newer, .distantFuture)
     }

@@ -3,11 +3,11 @@ import RoostMessages
 import RoostServerCore
 
 /// Identifies a gateway's session among all nodes.
-struct SessionName: Hashable, Comparable, Sendable {
+package struct SessionName: Hashable, Comparable, Sendable {
     let node: NodeID
-    let session: GatewayToken
+    package let session: GatewayToken
 
-    static func < (left: SessionName, right: SessionName) -> Bool {
+    package static func < (left: SessionName, right: SessionName) -> Bool {
         (left.node, left.session) < (right.node, right.session)
     }
 }
@@ -33,12 +33,12 @@ package struct SessionTable: Sendable {
 
     func users(on node: NodeID) -> [Address] { users.elements.compactMap { $0.node == node ? $1 : nil }.sorted() }
 
-    mutating func end(on node: NodeID, now: Instant) {
+    package mutating func end(on node: NodeID, now: Instant) {
         for name in users.keys where name.node == node { ended.append(name, now: now) }
     }
 
     /// The next portion of the sessions that have ended with their node.
-    mutating func takeEnded(now: Instant) -> [SessionName] { Array(ended.take(now: now)) }
+    package mutating func takeEnded(now: Instant) -> [SessionName] { Array(ended.take(now: now)) }
 
     mutating func beginAudit(now: Instant) { auditSweep.begin(now: now) }
 

@@ -5,7 +5,7 @@ import RoostRegisters
 import RoostServerCore
 
 /// Events and reports about what waits for devices without a session.
-struct WaitingWatch: Sendable {
+package struct WaitingWatch: Sendable {
     private static let inheritedAtOnce = 1024
 
     private(set) var isOn = false
@@ -17,14 +17,16 @@ struct WaitingWatch: Sendable {
     private(set) var nextDeadline = Instant.distantFuture
     private var events: [(user: Address, event: WaitingEvent)] = []
 
-    mutating func turnOn(everybody: Bool) { (isOn, coversEverybody) = (true, everybody) }
+    package init() {}
 
-    mutating func takeEvents() -> [(user: Address, event: WaitingEvent)]? {
+    package mutating func turnOn(everybody: Bool) { (isOn, coversEverybody) = (true, everybody) }
+
+    package mutating func takeEvents() -> [(user: Address, event: WaitingEvent)]? {
         events.isEmpty ? nil : exchange(&events, with: [])
     }
 
     /// Sets whether this node notifies the users of a slot. Without a majority it would not learn of sessions and acks.
-    mutating func setNotifier(of slot: Slot, _ isNotifier: Bool) {
+    package mutating func setNotifier(of slot: Slot, _ isNotifier: Bool) {
         if !isNotifier {
             slots.remove(slot)
         } else if slots.insert(slot).inserted {
@@ -34,7 +36,7 @@ struct WaitingWatch: Sendable {
 
     /// Notes the next portion of the users whom this node has begun to notify. Idle users have had their push.
     /// Returns their number.
-    mutating func noteInherited(_ accounts: inout AccountTable, now: Instant) -> Int {
+    package mutating func noteInherited(_ accounts: inout AccountTable, now: Instant) -> Int {
         var count = 0
         while count < WaitingWatch.inheritedAtOnce, let slot = inherited.popLast() {
             for user in accounts.users(of: slot) { note(.inherited, of: user, &accounts) }
@@ -56,7 +58,7 @@ struct WaitingWatch: Sendable {
 
     /// Notes a durable message. For almost all messages this tests one flag.
     @inline(__always)
-    mutating func noteArrival(at index: Int, _ accounts: inout AccountTable) {
+    package mutating func noteArrival(at index: Int, _ accounts: inout AccountTable) {
         if accounts[index].announcesArrival { note(.arrived, of: accounts[index].address, &accounts) }
     }
 

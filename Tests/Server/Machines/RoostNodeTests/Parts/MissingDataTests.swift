@@ -1,0 +1,13 @@
+import RoostCore
+import RoostNode
+import Testing
+
+@Suite("What damage has taken")
+struct MissingDataTests {
+    @Test func `an owner doubts its confirmations for a minute after a repair`() {
+        var missing = MissingData()
+        missing.doubtConfirmations(now: .zero)
+        #expect(missing.mayLackSent(in: Slot(0), now: .zero + .seconds(59)))
+        #expect(!missing.mayLackSent(in: Slot(0), now: .zero + .seconds(60)))
+    }
+}
