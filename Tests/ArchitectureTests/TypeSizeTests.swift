@@ -7,7 +7,7 @@ import Testing
 
     /// The larger types. Lower a limit when its type has shrunk. Never raise one, and add no type.
     static let exceptions: [String: Int] = [
-        "RoostClient": 4450, "ReplicaMachine": 2640, "EncryptedSession": 2450, "Simulation": 2400,
+        "RoostClient": 4450, "ReplicaMachine": 2640, "EncryptedSession": 2450, "Simulation": 2360,
         "History": 1700, "PeerMessageCodec": 1500, "World": 1300, "SessionMachine": 1250,
         "Mailbox": 1100, "ClientSession": 1050,
     ]

@@ -256,9 +256,9 @@ package struct AccountEntry: Sendable {
 
     /// Pushes the next messages for a device, in order of arrival, while its window is open. Returns those whose
     /// bodies must be read from the log first.
-    package mutating func pump(to index: Int, fresh: FreshMessages?, into actions: inout [ShardAction]) -> [Mailbox
-        .DueMessage]
-    {
+    package mutating func pump(
+        to index: Int, fresh: FreshMessages?, into actions: inout [ShardAction]
+    ) -> [Mailbox.DueMessage] {
         guard subscriptions[index].mode == .full else { return [] }
         let device = subscriptions[index].device
         let window = subscriptions[index].window
