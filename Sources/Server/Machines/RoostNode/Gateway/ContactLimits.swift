@@ -5,19 +5,21 @@ import RoostServerCore
 import RoostSession
 
 /// Limits how often an account turns to somebody new.
-struct ContactLimits: Sendable {
+package struct ContactLimits: Sendable {
     /// Limits how often an account may name users who do not exist.
     private var unknownRecipients: KeyedBuckets<Address>?
     /// Limits how often an account's lists are read and changed because it writes to somebody new.
     private var acceptances = KeyedBuckets<Address>(Limits.acceptanceRate)
 
-    mutating func limitUnknownRecipients(to rate: Rate?) { unknownRecipients = rate.map { KeyedBuckets($0) } }
+    package init() {}
+
+    package mutating func limitUnknownRecipients(to rate: Rate?) { unknownRecipients = rate.map { KeyedBuckets($0) } }
 
     mutating func mayAccept(_ user: Address, now: Instant) -> Bool { acceptances.take(user, now: now) == nil }
 
     /// The error for a question about a recipient who does not exist. To stop clients that guess names, an account that
     /// names too many of them cannot contact anybody new for a while, whether that user exists or not.
-    mutating func refusal(
+    package mutating func refusal(
         of purpose: GatewayCall.Purpose, _ facts: GatewayReply.StreamFacts, by user: Address, now: Instant
     ) -> ErrorFrame? {
         switch purpose {

@@ -4,7 +4,7 @@ import RoostMessages
 import RoostSession
 
 /// Why a gateway asks the owners of a slot.
-enum GatewayCall: Sendable {
+package enum GatewayCall: Sendable {
     case batch(Batch)
     case question(Purpose, Asker)
     /// A read of a stream's messages.
@@ -15,24 +15,24 @@ enum GatewayCall: Sendable {
     case gap(Gap)
 
     /// The session that asks.
-    struct Asker: Sendable {
+    package struct Asker: Sendable {
         let session: GatewayToken
         let user: Address
         let device: DeviceID
     }
 
     /// A batch of a session's stream, on its way into one mailbox.
-    struct Batch: Sendable {
+    package struct Batch: Sendable {
         let session: GatewayToken
         let key: OutboundKey
         /// Each attempt sets its own token.
-        var request: ReplicaRequest.Replicate
+        package var request: ReplicaRequest.Replicate
         /// A second call for the same batch keeps this deadline.
         let deadline: Instant
     }
 
     /// What to do with the owners' knowledge of a stream.
-    enum Purpose: Sendable {
+    package enum Purpose: Sendable {
         /// Open one of the session's streams.
         case open(OutboundKey)
         /// Check that the device was sent what it reports as read.

@@ -7,8 +7,8 @@ import RoostSession
 
 /// A gateway's calls to owners. `OwnerCalls` counts the answers, retries, and restarts on a new ring. This type makes
 /// the requests, and knows what each answer means for a call.
-struct GatewayCalls: Sendable {
-    typealias Calls = OwnerCalls<GatewayCall, Slot, GatewayReply.Kind>
+package struct GatewayCalls: Sendable {
+    package typealias Calls = OwnerCalls<GatewayCall, Slot, GatewayReply.Kind>
     typealias Answers = CallResult<GatewayReply.Kind>
 
     /// The limits of the sessions keep the number of calls far below this.
@@ -23,11 +23,11 @@ struct GatewayCalls: Sendable {
     /// Calls about an address that exists nowhere. Local owners answer them as they do without regions.
     private var pinned: Set<CallID> = []
 
-    init(firstToken: GatewayToken) {
+    package init(firstToken: GatewayToken) {
         calls = Calls(retryInterval: GatewayMachine.retryInterval, callsMax: Self.callsMax, firstID: firstToken.call)
     }
 
-    var count: Int { calls.count }
+    package var count: Int { calls.count }
     var awaitedSlots: [Slot] { calls.requests }
     /// The token that the next call gets.
     var nextToken: GatewayToken { GatewayToken(calls.nextID.number) }
@@ -42,7 +42,7 @@ struct GatewayCalls: Sendable {
     // MARK: Starting and ending
 
     /// Starts a call to the owners of a slot.
-    mutating func start(_ caller: GatewayCall, at slot: Slot, now: Instant, into output: inout [Calls.Action]) {
+    package mutating func start(_ caller: GatewayCall, at slot: Slot, now: Instant, into output: inout [Calls.Action]) {
         var (goal, timeout): (CallGoal, TimeSpan) = (.quorum, GatewayMachine.operationDeadline)
         switch caller {
         case .batch(let batch): timeout = batch.deadline.since(now)
@@ -84,7 +84,9 @@ struct GatewayCalls: Sendable {
     // MARK: The cluster's events
 
     /// Handles an owner's answer, unless it reports a block.
-    mutating func answered(_ reply: GatewayReply, by owner: NodeID, now: Instant, into output: inout [Calls.Action]) {
+    package mutating func answered(
+        _ reply: GatewayReply, by owner: NodeID, now: Instant, into output: inout [Calls.Action]
+    ) {
         let id: CallID = reply.token.call
         var isAccepted = true
         switch reply.kind {
@@ -110,18 +112,18 @@ struct GatewayCalls: Sendable {
         calls.reachable(owner, hasLostRequests: true, now: now, into: &output)
     }
 
-    mutating func adopt(_ ring: RingTable, now: Instant, into output: inout [Calls.Action]) {
+    package mutating func adopt(_ ring: RingTable, now: Instant, into output: inout [Calls.Action]) {
         calls.adopt(ring, now: now, into: &output)
     }
 
-    mutating func tick(now: Instant, into output: inout [Calls.Action]) {
+    package mutating func tick(now: Instant, into output: inout [Calls.Action]) {
         if !pinned.isEmpty { pinned = pinned.filter { calls.caller(of: $0) != nil } }
         calls.timerFired(now: now, into: &output)
     }
 
     /// Sends the requests in `output` from `position` on, up to the next call that has ended. Returns whether there is
     /// one: it is then at `position`.
-    mutating func send(
+    package mutating func send(
         _ output: inout [Calls.Action], from position: inout Int, _ view: inout GatewayView, now: Instant,
         into actions: inout [ShardAction]
     ) -> Bool {
@@ -156,7 +158,7 @@ struct GatewayCalls: Sendable {
     // MARK: Blocks
 
     /// An owner reports that a batch's sender is blocked. It may be out of date, so this returns the register to read.
-    mutating func checkBlock(_ id: CallID) -> Address? {
+    package mutating func checkBlock(_ id: CallID) -> Address? {
         guard case .batch(let batch) = calls.caller(of: id), let people = batch.request.recipient.people else {
             return nil
         }
@@ -165,7 +167,7 @@ struct GatewayCalls: Sendable {
 
     /// Ends the call of a blocked batch, and returns an empty one in its place: the sender gets the usual answers, but
     /// nothing is delivered. Without a block, or if the read fails, the owners that reported one are retried later.
-    mutating func blockKnown(_ id: CallID, _ answer: RegisterAnswer) -> (GatewayCall.Batch, LossReport?)? {
+    package mutating func blockKnown(_ id: CallID, _ answer: RegisterAnswer) -> (GatewayCall.Batch, LossReport?)? {
         blockChecks.remove(id)
         guard case .batch(var batch) = calls.caller(of: id), let value = answer.decided,
             case let request = batch.request,

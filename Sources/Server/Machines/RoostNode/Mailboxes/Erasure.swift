@@ -4,7 +4,7 @@ import RoostMessages
 /// The steps of erasing a conversation. Each step needs a majority of owners. The first ones ask how far the streams
 /// go, the others erase everything up to there. Repeating a step changes nothing, so unanswered steps are simply
 /// retried.
-struct Erasing: Sendable {
+package struct Erasing: Sendable {
     /// Which mailbox the step is about, and what it does.
     enum Step: Sendable {
         /// Ask for the positions of the user's streams in the other person's mailbox.

@@ -4,7 +4,7 @@ import RoostRing
 import RoostServerCore
 
 /// A step of a ``MailboxRequest``: one question that a majority of a mailbox's owners answers.
-enum MailboxQuestion: Sendable {
+package enum MailboxQuestion: Sendable {
     case unread(Address)
     /// Lists the waiting message requests. Nobody else learns that the user has looked.
     case requests(Address)

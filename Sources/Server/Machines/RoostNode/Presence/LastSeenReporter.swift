@@ -6,7 +6,7 @@ import RoostServerCore
 import RoostSession
 
 /// Tells owners when devices were last active: when a session begins, every minute, and when it ends.
-struct LastSeenReporter: Sendable {
+package struct LastSeenReporter: Sendable {
     /// New sessions, which are not reported yet.
     private var fresh: Deque<GatewayToken> = []
     /// All other sessions and when to report them again. The interval is constant, so the first entry is always the
@@ -17,17 +17,21 @@ struct LastSeenReporter: Sendable {
     /// When to call `report` next.
     private(set) var nextDeadline = Instant.distantFuture
 
+    package init() {}
+
     mutating func setClock(_ wallTime: WallTime, now: Instant) {
         wallOrigin = wallTime.milliseconds &- now.nanoseconds / 1_000_000
     }
 
-    mutating func add(_ session: GatewayToken) { fresh.append(session) }
+    package mutating func add(_ session: GatewayToken) { fresh.append(session) }
 
     /// Starts on the sessions that are due.
-    mutating func begin(now: Instant) { nextDeadline = now }
+    package mutating func begin(now: Instant) { nextDeadline = now }
 
     /// Reports the next portion of them.
-    mutating func report(_ sessions: Sessions, in ring: RingTable?, now: Instant, into actions: inout [ShardAction]) {
+    package mutating func report(
+        _ sessions: Sessions, in ring: RingTable?, now: Instant, into actions: inout [ShardAction]
+    ) {
         guard now >= nextDeadline else { return }
         var due = Array(fresh.prefix(LastSeen.portion))
         fresh.removeFirst(due.count)

@@ -7,7 +7,7 @@ import RoostServerCore
 import RoostSession
 
 /// The watching sessions of one shard: whom each watches, and what each was shown.
-struct PresenceWatchers: Sendable {
+package struct PresenceWatchers: Sendable {
     /// How long to wait before repeating a question on permissions.
     private static let retryInterval = TimeSpan.milliseconds(500)
     /// Maximum number of sessions updated at once. Many may watch the same person, and messages must not wait for all
@@ -56,13 +56,13 @@ struct PresenceWatchers: Sendable {
     /// When to call `showMore` next.
     private(set) var nextShowing = Instant.distantFuture
 
-    init(node: NodeID, shard: Int) {
+    package init(node: NodeID, shard: Int) {
         (self.node, self.shard) = (node, shard)
     }
 
     var awaitsReply: Bool { !visibilityRequests.isEmpty }
 
-    mutating func adopt(_ ring: RingTable) { self.ring = ring }
+    package mutating func adopt(_ ring: RingTable) { self.ring = ring }
 
     /// Sets how often an account may watch names that nobody has; `nil` for no limit.
     mutating func limitGuesses(to rate: Rate?) { guessLimit = rate.map { KeyedBuckets($0) } }
@@ -70,7 +70,7 @@ struct PresenceWatchers: Sendable {
     // MARK: Watching
 
     /// Sets which people a session watches. Replaces the previous list.
-    mutating func watch(
+    package mutating func watch(
         _ users: [Address], session: GatewayToken, sessions: Sessions, now: Instant, into actions: inout [ShardAction]
     ) {
         guard let ring, let watcher = sessions.user(of: session) else { return }
@@ -129,7 +129,7 @@ struct PresenceWatchers: Sendable {
     }
 
     /// Handles a presence report that another shard of this node received from an owner.
-    mutating func handed(
+    package mutating func handed(
         _ report: PresenceMessage.Report, source: NodeID, sessions: Sessions, now: Instant,
         into actions: inout [ShardAction]
     ) {
@@ -220,7 +220,7 @@ struct PresenceWatchers: Sendable {
     }
 
     /// Handles an owner's answer on who may see a user's presence.
-    mutating func visibility(
+    package mutating func visibility(
         _ user: Address, rule: UInt64, _ permissions: [PresenceMessage.Visibility], sessions: Sessions, now: Instant,
         into actions: inout [ShardAction]
     ) {

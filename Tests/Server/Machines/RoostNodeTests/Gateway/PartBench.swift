@@ -1,7 +1,10 @@
 import RoostCore
+import RoostFrames
 import RoostMessages
 import RoostNode
 import RoostRing
+import RoostServerCore
+import RoostSession
 import Testing
 
 /// What a part of a gateway needs to run alone: the first of three nodes, with its view and its actions.
@@ -31,6 +34,23 @@ struct PartBench {
         view = GatewayView(node: nodes[0], firstToken: 100)
         view.adopt(ring)
         view.setLink(to: farNode, isUp: true)
+    }
+
+    /// A session that has said `hello`.
+    func greetedMachine() -> SessionMachine {
+        var machine = SessionMachine(nodeName: "n0", bearerToken: nil, ownStream: 1, now: now)
+        var output: [SessionAction] = []
+        machine.received(.hello(.init(token: "token", window: 0)), now: now, wallTime: 1, into: &output)
+        return machine
+    }
+
+    /// One session of alice, with the token 1.
+    func sessions() -> Sessions {
+        var (machine, sessions) = (greetedMachine(), Sessions())
+        var output: [SessionAction] = []
+        machine.authenticated(user: alice, device: 1, into: &output)
+        sessions[1] = GatewaySession(machine: machine)
+        return sessions
     }
 
     /// Removes the actions, and returns the requests among them.

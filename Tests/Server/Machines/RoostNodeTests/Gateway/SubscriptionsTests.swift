@@ -3,22 +3,17 @@ import RoostFrames
 import RoostMessages
 import RoostNode
 import RoostServerCore
-import RoostSession
 import Testing
 
 @Suite("Subscriptions without a gateway")
 struct SubscriptionsTests {
     private var bench: PartBench
     private var subscriptions = Subscriptions()
-    private var sessions = Sessions()
+    private var sessions: Sessions
 
     init() throws {
         bench = try PartBench()
-        var machine = SessionMachine(nodeName: "n0", bearerToken: nil, ownStream: 1, now: bench.now)
-        var output: [SessionAction] = []
-        machine.received(.hello(.init(token: "token", window: 0)), now: bench.now, wallTime: 1, into: &output)
-        machine.authenticated(user: bench.alice, device: 1, into: &output)
-        sessions[1] = GatewaySession(machine: machine)
+        sessions = bench.sessions()
         subscriptions.begin(1, of: bench.alice, &sessions, bench.view, now: bench.now, into: &bench.actions)
         #expect(bench.takeAsked() == bench.nodes)
     }

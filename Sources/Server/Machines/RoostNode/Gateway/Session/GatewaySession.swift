@@ -119,7 +119,7 @@ extension Sessions {
     /// The session's user; `nil` before the login and after the end.
     func user(of token: GatewayToken) -> Address? { index(forKey: token).flatMap { values[$0].machine.user } }
 
-    func asker(_ token: GatewayToken) -> GatewayCall.Asker? {
+    package func asker(_ token: GatewayToken) -> GatewayCall.Asker? {
         guard let index = index(forKey: token), let user = values[index].machine.user else { return nil }
         return GatewayCall.Asker(session: token, user: user, device: values[index].machine.device)
     }

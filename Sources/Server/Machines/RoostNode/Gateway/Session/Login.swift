@@ -6,7 +6,7 @@ import RoostRing
 import RoostSession
 
 /// The check of a session's token against its account.
-struct Login {
+package struct Login {
     static let disabled = ErrorFrame(.accountDisabled, "the account is disabled: contact the operator of this service")
 
     /// Notes the device's connection. The account is changed at most once a day for this, or when another device has
@@ -20,7 +20,7 @@ struct Login {
     /// The account after the visit.
     private var account: Account?
 
-    init(
+    package init(
         of session: GatewayToken, with token: AccessToken, _ answer: RegisterAnswer, idleDays: Int, _ view: GatewayView,
         now: Instant
     ) {
@@ -38,7 +38,7 @@ struct Login {
     }
 
     /// Welcomes the session, or refuses it.
-    func admit(_ state: inout GatewaySession, _ view: GatewayView, into output: inout [SessionAction]) {
+    package func admit(_ state: inout GatewaySession, _ view: GatewayView, into output: inout [SessionAction]) {
         guard let stored, let account, account.allows(token) else {
             return state.machine.refused(refusal, into: &output)
         }

@@ -12,7 +12,7 @@ import RoostSession
 /// (``StreamKey/copy(of:to:stream:)``) with the same numbers. Copying starts with the first batch after another device
 /// has joined the account, so the copy's stream may begin in the middle. The batch then says which numbers were never
 /// part of it. To know that, the session asks the owners once how far the copy is.
-struct SessionBatches: Sendable {
+package struct SessionBatches: Sendable {
     private var hasOtherDevices: Bool = false
     /// How far each stream has been copied to the other devices, for the streams that the session has asked about.
     private var copiedUpTo: [OutboundKey: StreamNumber] = [:]
@@ -21,16 +21,18 @@ struct SessionBatches: Sendable {
     /// For each group with an open stream, the version of the member list that contained the user.
     private var listVersions: [Address: GroupVersion] = [:]
 
+    package init() {}
+
     /// Notes the number of the account's devices. The change may not have been decided. A device wrongly added only
     /// causes unused copies; a removal of the last other device is ignored until the session reconnects.
-    mutating func devicesChanged(count: Int) { if count > 1 { hasOtherDevices = true } }
+    package mutating func devicesChanged(count: Int) { if count > 1 { hasOtherDevices = true } }
 
     mutating func note(_ version: GroupVersion, of group: Address) { listVersions[group] = version }
 
     func isCopying(_ key: OutboundKey) -> Bool { mailboxesLeft[key] != nil }
 
     /// Begins the copy of a batch, if it needs one. Messages to oneself and to groups do not.
-    mutating func beginCopy(
+    package mutating func beginCopy(
         _ batch: [OutboundMessage], of key: OutboundKey, by asker: GatewayCall.Asker, now: Instant
     ) -> SessionNeed? {
         guard hasOtherDevices, !key.to.isGroup, key.to != asker.user else { return nil }
@@ -40,7 +42,7 @@ struct SessionBatches: Sendable {
     }
 
     /// Sends a batch to the user's own mailbox, which has the stream up to `copied`.
-    mutating func copy(
+    package mutating func copy(
         _ batch: [OutboundMessage], of key: OutboundKey, after copied: StreamNumber, by asker: GatewayCall.Asker,
         now: Instant
     ) -> SessionNeed? {
@@ -56,7 +58,7 @@ struct SessionBatches: Sendable {
     }
 
     /// Sends a batch to its recipient. `mutating` avoids a copy of the session.
-    mutating func send(
+    package mutating func send(
         _ batch: [OutboundMessage], of key: OutboundKey, by asker: GatewayCall.Asker, now: Instant
     ) -> SessionNeed {
         guard key.to.isGroup else { return .send(.init(batch, of: key, by: asker, now: now)) }
@@ -65,14 +67,14 @@ struct SessionBatches: Sendable {
     }
 
     /// Counts a mailbox that has stored a stream's batch. Returns whether it was the last one.
-    mutating func stored(_ key: OutboundKey) -> Bool {
+    package mutating func stored(_ key: OutboundKey) -> Bool {
         guard let left = mailboxesLeft[key] else { return true }
         mailboxesLeft[key] = left > 1 ? left - 1 : nil
         return left == 1
     }
 
     /// Gives up a stream's batch. Returns whether it was on its way to several mailboxes.
-    mutating func giveUp(_ key: OutboundKey) -> Bool {
+    package mutating func giveUp(_ key: OutboundKey) -> Bool {
         guard mailboxesLeft.removeValue(forKey: key) != nil else { return false }
         copiedUpTo[key] = nil
         return true

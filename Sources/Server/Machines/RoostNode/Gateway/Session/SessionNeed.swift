@@ -4,7 +4,7 @@ import RoostRegisters
 import RoostSession
 
 /// What a session asks of its gateway after an event, beyond the actions of its machine.
-enum SessionNeed: Sendable {
+package enum SessionNeed: Sendable {
     /// Ask a majority of the owners about a stream.
     case ask(GatewayCall.Purpose)
     /// Send a batch to the owners of a mailbox.

@@ -7,19 +7,21 @@ package struct SessionPrivacy: Sendable {
         /// Whether the person shares read receipts. If not, they do not see those of others either.
         var sharesReads = true
         /// Whether everybody may learn when a device stores a message. If not, the owners send the receipts.
-        var isOpen = true
+        package var isOpen = true
     }
 
-    private(set) var settings: Settings
+    package private(set) var settings: Settings
     /// The hints since the current read began; `nil` while nothing is read.
     private var laterHints: Set<Settings>?
 
-    init(_ settings: Settings = Settings()) {
+    package init() { self.init(Settings()) }
+
+    init(_ settings: Settings) {
         self.settings = settings
     }
 
     /// Handles a hint. Returns whether to read the settings.
-    mutating func hinted(_ hint: Settings) -> Bool {
+    package mutating func hinted(_ hint: Settings) -> Bool {
         defer { if !hint.isOpen { settings.isOpen = false } }
         guard laterHints?.insert(hint) == nil, hint != settings else { return false }
         laterHints = []
@@ -30,7 +32,7 @@ package struct SessionPrivacy: Sendable {
     mutating func accountRead(sharesReads: Bool) { settings.sharesReads = sharesReads }
 
     /// Handles the end of a read; `nil` if it has failed. Returns whether to read again.
-    mutating func read(_ decided: Settings?) -> Bool {
+    package mutating func read(_ decided: Settings?) -> Bool {
         guard let decided, laterHints?.subtracting([decided]).isEmpty != false else {
             laterHints = []
             return true

@@ -1,0 +1,26 @@
+import RoostCore
+import RoostFrames
+import RoostMessages
+import RoostNode
+import RoostRegisters
+import RoostSession
+import Testing
+
+@Suite("Logins without a gateway")
+struct LoginTests {
+    @Test func `a token is called invalid only if the register could be read`() throws {
+        let bench = try PartBench()
+        let secret = [UInt8](repeating: 1, count: AccessToken.secretBytes)
+        let token = AccessToken(user: try #require(bench.alice.user), device: 1, secret: secret)
+        func end(after answer: RegisterAnswer) -> SessionAction? {
+            var session = GatewaySession(machine: bench.greetedMachine())
+            var output: [SessionAction] = []
+            let login = Login(of: 1, with: token, answer, idleDays: 0, bench.view, now: bench.now)
+            login.admit(&session, bench.view, into: &output)
+            return output.last
+        }
+        #expect(end(after: .value([])) == .close(.unauthenticated))
+        #expect(end(after: .value([255])) == .close(.unavailable))
+        #expect(end(after: .unavailable) == .close(.unavailable))
+    }
+}
