@@ -5,12 +5,14 @@ import RoostCore
 struct EventQueue<Event> {
     /// Events are large, so the heap moves only their turns.
     private var turns = Heap<Turn>()
-    private var events: [UInt64: Event] = [:]
+    private var events: [Event?] = []
+    private var free: [Int] = []
     private var nextOrder: UInt64 = 0
 
     mutating func add(_ event: Event, at time: Instant) {
-        events[nextOrder] = event
-        turns.insert(Turn(time: time, order: nextOrder))
+        let place: Int = free.popLast() ?? events.count
+        if place < events.count { events[place] = event } else { events.append(event) }
+        turns.insert(Turn(time: time, order: nextOrder, place: place))
         nextOrder += 1
     }
 
@@ -18,13 +20,15 @@ struct EventQueue<Event> {
     mutating func next(before end: Instant) -> (time: Instant, event: Event)? {
         guard let first = turns.min, first.time < end else { return nil }
         turns.removeMin()
-        return events.removeValue(forKey: first.order).map { (first.time, $0) }
+        free.append(first.place)
+        return events[first.place].take().map { (first.time, $0) }
     }
 }
 
 private struct Turn: Comparable {
     let time: Instant
     let order: UInt64
+    let place: Int
 
     static func < (left: Turn, right: Turn) -> Bool {
         left.time != right.time ? left.time < right.time : left.order < right.order
