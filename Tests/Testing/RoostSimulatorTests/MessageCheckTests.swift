@@ -13,9 +13,7 @@ struct MessageCheckTests {
 
     @Test func `a delivery must have no gap and the body that was sent`() throws {
         let stage = try Stage()
-        let check = DeliveryCheck(
-            scene: stage.scene, expiry: expiry(on: stage),
-            durability: stage.durability)
+        let check = DeliveryCheck(scene: stage.scene, expiry: expiry(on: stage), durability: stage.durability)
         #expect(check.checkDelivery(stage.message(1), to: 1))
         stage.people[1].watermarks[stage.key] = 1
         #expect(check.checkDelivery(stage.message(2), to: 1))
@@ -109,8 +107,7 @@ struct MessageCheckTests {
     @Test func `in the end every message is stored, and its sender knows that`() throws {
         let stage = try Stage()
         let check = ProgressCheck(
-            scene: stage.scene, durability: stage.durability,
-            groupOrder: GroupOrderCheck(scene: stage.scene))
+            scene: stage.scene, durability: stage.durability, groupOrder: GroupOrderCheck(scene: stage.scene))
         stage.people[0].outbox[0].sentUpTo = 3
         stage.people[0].outbox[0].note(stage.receipt(delivered: 3, read: 3))
         stage.people[1].watermarks[stage.key] = 3
