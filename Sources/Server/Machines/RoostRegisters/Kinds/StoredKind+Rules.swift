@@ -13,15 +13,17 @@ extension StoredKind {
         public let release: Release
         /// What a user's move to another region does.
         public let move: Move
-        /// What a restore does. A backup has every kind, because it copies slots and files without reading them.
+        /// Which backups have it.
+        public let backup: Backup
+        /// What a restore does.
         public let restore: Restore
 
         init(
             _ place: Place, check: (any RegisterValue.Type)?, deletion: Deletion, release: Release, move: Move,
-            restore: Restore
+            backup: Backup, restore: Restore
         ) {
             (self.place, self.check, self.deletion) = (place, check, deletion)
-            (self.release, self.move, self.restore) = (release, move, restore)
+            (self.release, self.move, self.backup, self.restore) = (release, move, backup, restore)
         }
     }
 
@@ -84,6 +86,14 @@ extension StoredKind {
         case follow
         /// It stays in its region. Each region has such a part or record for itself.
         case stay
+    }
+
+    /// Which backups have a kind. They copy idle accounts unread, so only a restore can leave a register out.
+    public enum Backup: Sendable {
+        /// Every backup.
+        case save
+        /// Those without the option `--without-media`.
+        case asMedia
     }
 
     /// What a restore does with the saved data.

@@ -18,82 +18,112 @@ public enum StoredKind: String, CaseIterable, Sendable {
         switch self {
         case .account:
             Rules(
-                .other, check: Account.self, deletion: .markDeleted, release: .emptyLast, move: .follow,
+                .other, check: Account.self, deletion: .markDeleted, release: .emptyLast, move: .follow, backup: .save,
                 restore: .adjust(Account.renewVisits))
         // Who has an e-mail address or a mobile number.
         case .handle:
-            Rules(.other, check: HandleHolder.self, deletion: .freeHandles, release: .keep, move: .stay, restore: .copy)
+            Rules(
+                .other, check: HandleHolder.self, deletion: .freeHandles, release: .keep, move: .stay, backup: .save,
+                restore: .copy)
         // The member list. The deletion of an account finds it by `groups`.
         case .group:
-            Rules(.other, check: Group.self, deletion: .keep, release: .keep, move: .stay, restore: .resume)
+            Rules(
+                .other, check: Group.self, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .resume
+            )
         // The messages, receipts and time of last visit of a user or a group.
         case .mailbox:
-            Rules(.other, check: nil, deletion: .byOwners, release: .byOwners, move: .follow, restore: .resume)
+            Rules(
+                .other, check: nil, deletion: .byOwners, release: .byOwners, move: .follow, backup: .save,
+                restore: .resume)
         // An account's hold on an upload, or on a file of its chat backups.
         case .file:
-            Rules(.other, check: nil, deletion: .byOwners, release: .keep, move: .stay, restore: .copy)
+            Rules(
+                .other, check: nil, deletion: .byOwners, release: .keep, move: .stay, backup: .asMedia, restore: .copy)
         // The hold of a profile or a group on its picture.
         case .avatar:
-            Rules(.other, check: nil, deletion: .endPicture, release: .keep, move: .stay, restore: .copy)
+            Rules(
+                .other, check: nil, deletion: .endPicture, release: .keep, move: .stay, backup: .asMedia, restore: .copy
+            )
         // The mark of a file that was fetched from another region. That region's holds decide.
         case .fileCopy:
-            Rules(.other, check: nil, deletion: .keep, release: .keep, move: .stay, restore: .copy)
+            Rules(.other, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .asMedia, restore: .copy)
         // The name among other people's contacts, and among those whom they have accepted or declined.
         case .listedName:
-            Rules(.other, check: nil, deletion: .keep, release: .makeStranger, move: .stay, restore: .copy)
+            Rules(
+                .other, check: nil, deletion: .keep, release: .makeStranger, move: .stay, backup: .save, restore: .copy)
 
         // MARK: Parts
         case .order:
-            Rules(.ofGroup, check: GroupOrder.self, deletion: .keep, release: .keep, move: .follow, restore: .resume)
+            Rules(
+                .ofGroup, check: GroupOrder.self, deletion: .keep, release: .keep, move: .follow, backup: .save,
+                restore: .resume)
         case .groups:
             Rules(
                 .ofUser, check: JoinedGroups.self, deletion: .leaveGroups, release: .empty, move: .follow,
-                restore: .adjust(JoinedGroups.dropSignedInvitations))
+                backup: .save, restore: .adjust(JoinedGroups.dropSignedInvitations))
         case .people:
-            Rules(.ofUser, check: People.self, deletion: .empty, release: .empty, move: .follow, restore: .copy)
+            Rules(
+                .ofUser, check: People.self, deletion: .empty, release: .empty, move: .follow, backup: .save,
+                restore: .copy)
         // Without the keys, nobody could open the waiting messages of a deleted account.
         case .keys:
-            Rules(.ofUser, check: PublishedKeys.self, deletion: .keep, release: .empty, move: .follow, restore: .copy)
+            Rules(
+                .ofUser, check: PublishedKeys.self, deletion: .keep, release: .empty, move: .follow, backup: .save,
+                restore: .copy)
         // At `alice/keysaa` and so on.
         case .chainPage:
-            Rules(.other, check: ChainPage.self, deletion: .keep, release: .emptyPages, move: .follow, restore: .copy)
+            Rules(
+                .other, check: ChainPage.self, deletion: .keep, release: .emptyPages, move: .follow, backup: .save,
+                restore: .copy)
         case .quotas:
-            Rules(.ofUser, check: Quotas.self, deletion: .empty, release: .empty, move: .follow, restore: .copy)
+            Rules(
+                .ofUser, check: Quotas.self, deletion: .empty, release: .empty, move: .follow, backup: .save,
+                restore: .copy)
         // Push subscriptions, and the list of the files of chat backups.
         case .push, .backup:
-            Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, restore: .copy)
+            Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .save, restore: .copy)
         // The time of creation. It is not in the account, because older nodes refuse an account with another field.
         case .created:
-            Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, restore: .copy)
+            Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .save, restore: .copy)
         case .released:
-            Rules(.ofUser, check: nil, deletion: .keep, release: .markReleased, move: .follow, restore: .copy)
+            Rules(
+                .ofUser, check: nil, deletion: .keep, release: .markReleased, move: .follow, backup: .save,
+                restore: .copy)
         // A mailbox with the losses that senders must not learn of yet.
         case .withheld:
-            Rules(.ofUser, check: nil, deletion: .byOwners, release: .keep, move: .follow, restore: .copy)
+            Rules(
+                .ofUser, check: nil, deletion: .byOwners, release: .keep, move: .follow, backup: .save, restore: .copy)
         // Old copies of a user who has left must stay fenced, whoever has the name.
         case .home:
-            Rules(.ofUser, check: HomeMark.self, deletion: .keep, release: .keep, move: .stay, restore: .copy)
+            Rules(
+                .ofUser, check: HomeMark.self, deletion: .keep, release: .keep, move: .stay, backup: .save,
+                restore: .copy)
         // At `HomeChange.claim(of:)`.
         case .firstHome:
-            Rules(.other, check: HomeMark.self, deletion: .keep, release: .keep, move: .stay, restore: .copy)
+            Rules(
+                .other, check: HomeMark.self, deletion: .keep, release: .keep, move: .stay, backup: .save,
+                restore: .copy)
 
         // MARK: Records
         // An invitation works only while its author is active, so the next holder of the name would revive it.
         case .invitation:
-            Rules(.ofCluster, check: nil, deletion: .keep, release: .endInvitations, move: .stay, restore: .copy)
+            Rules(
+                .ofCluster, check: nil, deletion: .keep, release: .endInvitations, move: .stay, backup: .save,
+                restore: .copy)
         // They name the salt of a password, so they mean nothing for another account with the same name.
         case .reset, .signOn, .signOnUser:
-            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, restore: .copy)
+            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
         // Operators need them most when an account is gone.
         case .reports, .audit:
-            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, restore: .copy)
+            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
         // They are about no account. An entry of `invitations` goes with its invitation.
         case .invitations, .groupSettings, .signUp, .readToken, .regionNote, .lastBackup, .backupRun, .vapid,
             .vapidOthers, .apns:
-            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, restore: .copy)
+            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
         // A new cluster key would not open a former certificate, and a used join token must not return.
         case .certificate, .challenges, .joins, .filled:
-            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, restore: .leaveOut)
+            Rules(
+                .ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .leaveOut)
         }
     }
 }
