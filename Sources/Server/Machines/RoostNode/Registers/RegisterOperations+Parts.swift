@@ -5,6 +5,9 @@ import RoostRing
 /// What sequencers, moves and deletion checks ask of the registers. They fetch their answers themselves.
 extension RegisterOperations {
     /// Changes a register, or reads it if there is no change. The answer may be there at once.
+    ///
+    /// Call it only between the gateway's events, which leave no steps behind. A round that ends at once has no other
+    /// waiting behind it, so nobody else gets an answer.
     mutating func operate(
         _ change: StoredChange?, key: Address, in region: ClusterID? = nil, for caller: RegisterCaller,
         _ view: inout GatewayView, now: Instant, into actions: inout [ShardAction]
