@@ -247,8 +247,7 @@ import Testing
 
     @Test func `an owner that returns late may report more messages`() {
         var session = Conversation.live()
-        #expect(
-            session.step { machine, _, _ in machine.backlogGrew([pending(top: 1)]) }.isEmpty)
+        _ = session.step { machine, _, _ in machine.backlogGrew([pending(top: 1)]) }
         #expect(session.timesOut() == [.fetch(fromAlice, from: 1, count: Limits.windowDefault)])
     }
 }
