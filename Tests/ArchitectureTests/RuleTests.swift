@@ -13,6 +13,7 @@ import Testing
         ("force unwrap", "call()!"),
         ("force unwrap", #"let text = "\(name!)""#),
         ("socket level", "bootstrap.channelOption(.socketOption(.tcp_nodelay), value: 1)"),
+        ("borrowed read", "@inline(__always) _read { yield entries[index] }"),
         ("unlisted part", #"let address = user.part("colour")"#),
         ("task", "Task { run() }"),
         ("async", "func run() async {"),
@@ -48,6 +49,7 @@ import Testing
         "if !isDone, left != right { return }",
         "func step(now: Instant) { deadline = now + span }",
         "let number = Int.random(in: 0..<9, using: &random)",
+        "@_transparent _read { yield entries[index] }",
         "let kept = try read()",
         "let other = a ? b : c",
     ])

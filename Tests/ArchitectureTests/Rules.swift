@@ -26,6 +26,7 @@ struct Rule: Sendable, CustomStringConvertible {
         Rule("force cast", "a wrong type would end the process", #"\bas!"#),
         Rule("force unwrap", "a nil would end the process", #"[\w)\]}"]!(?!=)"#),
         Rule("socket level", "use tcpOption: this sets SO_DEBUG, which needs root", #"\.socketOption\(\.tcp_"#),
+        Rule("borrowed read", "make it @_transparent, or callers may use freed memory", #"^(?!.*@_trans).*\b_read\b"#),
         Rule("unlisted part", "add it to StoredKind, so that it is deleted and released", #"\.part\(""#),
     ]
 

@@ -25,7 +25,7 @@ package final class Population: RandomAccessCollection {
     package var endIndex: Int { people.count }
     // A person is large, so it is read and changed in place.
     package subscript(index: Int) -> Person {
-        _read { yield people[index] }
+        @_transparent _read { yield people[index] }
         _modify { yield &people[index] }
     }
 

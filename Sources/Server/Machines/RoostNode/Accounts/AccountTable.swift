@@ -30,18 +30,12 @@ package struct AccountTable: Sendable {
     @inline(__always)
     func index(of address: Address) -> Int? { entries.index(forKey: address) }
 
-    // `_read` saves a copy of the entry, but a draft crashes with it.
-    #if DEBUG
-        package subscript(index: Int) -> AccountEntry {
-            @inline(__always) get { entries.values[index] }
-            @inline(__always) _modify { yield &entries.values[index] }
-        }
-    #else
-        package subscript(index: Int) -> AccountEntry {
-            @inline(__always) _read { yield entries.values[index] }
-            @inline(__always) _modify { yield &entries.values[index] }
-        }
-    #endif
+    // `_read` saves a copy. Unless it is inlined, Swift 6.3 lets the caller use the entry after freeing it.
+    // A draft inlines only what is transparent.
+    package subscript(index: Int) -> AccountEntry {
+        @_transparent _read { yield entries.values[index] }
+        @inline(__always) _modify { yield &entries.values[index] }
+    }
 
     /// A copy of an entry.
     subscript(address: Address) -> AccountEntry? { entries[address] }
