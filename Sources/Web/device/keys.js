@@ -2,6 +2,7 @@ import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { appendAll, isRecoveryCode } from "../encryption/chain.js";
 import { withoutRemoved } from "../encryption/contact.js";
 import { readPrekey } from "../encryption/prekey.js";
+import { sha256 } from "../encryption/primitives.js";
 import { Refused } from "../encryption/refused.js";
 import { compareChains } from "../encryption/views.js";
 import { changeReaders } from "./copies.js";
@@ -16,6 +17,7 @@ import { day, hour, inParts } from "./state.js";
 /** @typedef {import("./state.js").State} State */
 
 const hashText = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
+const hashOf = async (/** @type {string} */ entry) => toBase64(await sha256(fromBase64(entry)));
 
 /**
  * Takes the answer to `fetchKeys`.
@@ -57,13 +59,15 @@ async function lackKeys(state, user, code = "") {
 }
 
 /** @param {State} state @param {string} user @param {any} answer @returns {Promise<boolean>} Whether it is final. */
-async function takeKeys(state, user, { identity, length, from = 0, entries = [], prekeys = [] }) {
+async function takeKeys(state, user, { identity: claimed, length, from = 0, entries = [], prekeys = [] }) {
     const contact = await state.contact(user);
     const known = contact.chain.entries.length;
     // A proxy may answer with something else, and the chain may have been forgotten since the request.
-    if (typeof identity !== "string" || !hashText.test(identity) || from > known) return lackKeys(state, user);
-    const failures = state.link.failed.get(user) ?? 0;
+    if (typeof claimed !== "string" || !hashText.test(claimed) || from > known) return lackKeys(state, user);
     state.link.failed.delete(user);
+    const fresh = [...entries].slice(known - from);
+    // The field `identity` is only the server's word. An entry that is not base64 is refused below.
+    const identity = known === 0 && fresh.length > 0 ? await hashOf(fresh[0]).catch(() => claimed) : claimed;
     const pinned = known > 0 ? toBase64(contact.chain.heads[1]) : undefined;
     if ((!pinned && differsFromAccepted(state, user, identity)) || goesBack(state, user, identity, pinned)
         || (pinned ?? identity) !== identity) {
@@ -73,7 +77,7 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
     let chain;
     try {
         if (length < known) throw new Refused("chain", "the server shows a shorter chain");
-        chain = await appendAll(contact.chain, [...entries].slice(known - from).map((entry) => fromBase64(entry)));
+        chain = await appendAll(contact.chain, fresh.map((entry) => fromBase64(entry)));
     } catch (error) {
         state.count(error);
         // Groups go on with the sessions that exist.
@@ -83,13 +87,8 @@ async function takeKeys(state, user, { identity, length, from = 0, entries = [],
     }
     if (chain !== contact.chain) {
         // The person may have compared the number of a new identity before its chain was here.
-        const [verified, found] = [state.people.get(user)?.verified, toBase64(chain.heads[1])];
-        if (verified && verified !== found) return takeIdentity(state, user, found);
-        // The field `identity` is only the server's word.
-        if (found !== identity) {
-            state.link.failed.set(user, failures);
-            return lackKeys(state, user);
-        }
+        const verified = state.people.get(user)?.verified;
+        if (verified && verified !== identity) return takeIdentity(state, user, identity);
         state.contacts.set(user, { ...contact, chain });
         if (chain.removed.size > contact.chain.removed.size) {
             state.people.change(user, { removedAtMs: state.people.get(user)?.removedAtMs ?? state.nowMs });

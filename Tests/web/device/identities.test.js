@@ -1,0 +1,38 @@
+// How a device takes identities from backups and from answers. These tests need no node.
+
+import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
+import { takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
+import { State } from "../../../Sources/Web/device/state.js";
+import { trustOf } from "../../../Sources/Web/device/trust.js";
+import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
+import { append, emptyChain, makeEntry } from "../../../Sources/Web/encryption/chain.js";
+import { createDevice } from "../../../Sources/Web/encryption/device.js";
+import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
+import { same, test } from "../suite.js";
+
+const newState = async () =>
+    new State(await createDevice("alice", 1n, systemRandomness), new Map(), systemRandomness, /** @type {any} */ ({}));
+
+async function newIdentity() {
+    const [own, empty] = [await createDevice("erin", 2n, systemRandomness), await emptyChain("erin")];
+    const entry = await makeEntry(empty, own, own.device, own.keys);
+    return { user: "erin", identity: (await append(empty, entry)).heads[1], entry };
+}
+
+/** @param {State} state @param {{ identity: Uint8Array, entry: Uint8Array }} shown */
+const answer = (state, { identity, entry }) =>
+    takeFetchedKeys(state, "erin", { answer: { identity: toBase64(identity), length: 1, entries: [toBase64(entry)] } });
+
+test("identities: a forged field does not hold up the keys of a contact", async () => {
+    const [state, real, other] = [await newState(), await newIdentity(), await newIdentity()];
+    same(await answer(state, { ...real, identity: other.identity }), true);
+    same((await state.chain("erin")).heads[1], real.identity);
+});
+
+test("identities: a forged field does not pass the former holder off as the lost identity", async () => {
+    const [state, former, lost] = [await newState(), await newIdentity(), await newIdentity()];
+    takeLostIdentities(state, [lost]);
+    await answer(state, { ...former, identity: lost.identity });
+    same([trustOf(state).held.get("erin"), state.readers("erin")], ["goneBack", []]);
+    same(state.people.get("erin")?.newIdentity, toBase64(former.identity));
+});
