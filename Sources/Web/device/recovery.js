@@ -27,9 +27,12 @@ export async function takeRecovery(state, { identity, contents, accepted, witnes
     for (const name of accepted) state.people.change(name, { isAccepted: true });
     for (const content of contents) {
         if (content.type === "verified") takeVerified(state, content.people);
-        if (content.type === "lost identities") takeLostIdentities(state, content.people);
         if (content.type === "group keys") await takeGroupKeys(state, state.own, state.user, { ...content, keys: [] });
     }
+    // The latest backup comes last and counts. So an identity in several backups is taken at its last place only.
+    const lost = contents.flatMap((content) => (content.type === "lost identities" ? content.people : []));
+    const latestFirst = new Map(lost.reverse().map((person) => [`${person.user} ${person.identity}`, person]));
+    takeLostIdentities(state, [...latestFirst.values()].reverse());
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
 }

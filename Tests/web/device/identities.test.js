@@ -2,6 +2,7 @@
 
 import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
+import { takeRecovery } from "../../../Sources/Web/device/recovery.js";
 import { State } from "../../../Sources/Web/device/state.js";
 import { trustOf } from "../../../Sources/Web/device/trust.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
@@ -35,4 +36,15 @@ test("identities: a forged field does not pass the former holder off as the lost
     await answer(state, { ...former, identity: lost.identity });
     same([trustOf(state).held.get("erin"), state.readers("erin")], ["goneBack", []]);
     same(state.people.get("erin")?.newIdentity, toBase64(former.identity));
+});
+
+test("identities: the lost identity of the latest backup counts", async () => {
+    const [former, lost] = [await newIdentity(), await newIdentity()];
+    for (const oldestFirst of [[former, lost], [lost, former, lost]]) {
+        const state = await newState();
+        const contents = oldestFirst.map((person) => ({ type: "lost identities", people: [person] }));
+        await takeRecovery(state, { identity: new Uint8Array(32), contents, accepted: [], witnesses: [] });
+        await answer(state, former);
+        same(trustOf(state).held.get("erin"), "goneBack", `with ${contents.length} backups`);
+    }
 });

@@ -2,7 +2,7 @@ import Foundation
 import RoostCore
 
 /// A contact with an identity: one whose safety number the person has compared, or one that the server has lost.
-public struct VerifiedPerson: Equatable, Sendable, Codable {
+public struct VerifiedPerson: Hashable, Sendable, Codable {
     /// The contact.
     public let user: UserName
     /// The identity, 32 bytes.

@@ -26,8 +26,7 @@ extension EncryptedSession {
             }
             if case .verified(let marks) = content { takeVerifiedMarks(marks, from: own) }
         }
-        // The latest backup comes first, and the identity that is taken last counts.
-        for case .lostIdentities(let lost) in trust.reversed() { takeLostIdentities(lost, from: own) }
+        takeLostIdentities(trust.lostIdentitiesOldestFirst, from: own)
         if !wasListed { showEarlyMessages() }
         announceChain(now: now)
         fetchKeys(of: user)
@@ -40,5 +39,16 @@ extension EncryptedSession {
         let sentAt: WallTime = waiting.incoming.place.sentAt
         return waiting.tries == UnreadMessage.triesMax && sentAt <= now && now.since(sentAt) < SentCopy.lifetime
             && keys.ownChain.wasRecovered(keys.own.device)
+    }
+}
+
+extension [Content] {
+    /// From backups, of which the latest is first. An identity in several of them keeps only its latest place: a device
+    /// ignores one that it has taken before another.
+    fileprivate var lostIdentitiesOldestFirst: [VerifiedPerson] {
+        var seen: Set<VerifiedPerson> = []
+        var all: [VerifiedPerson] = []
+        for case .lostIdentities(let lost) in self { all += lost.filter { seen.insert($0).inserted } }
+        return all.reversed()
     }
 }

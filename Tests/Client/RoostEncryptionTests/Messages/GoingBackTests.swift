@@ -218,6 +218,24 @@ import Testing
         #expect(lost.map(\.user) == [erin] && lost.first?.identity == second.session.keys.ownChain.identity)
     }
 
+    @Test(arguments: [2, 3])
+    func `the lost identity of the latest backup counts`(backups: Int) throws {
+        let second: Device = try beginIdentity()
+        try goBack(restoredAt: 0)
+        let latestFirst: [Content] = [second, former, second].prefix(backups).map {
+            .lostIdentities([VerifiedPerson(user: erin, identity: $0.session.keys.ownChain.identity ?? [])])
+        }
+        var random = HostileServer.Random(SeededRandom(seed: 2))
+        var chain: DeviceChain = alice.session.keys.ownChain
+        let code: RecoveryKeys = try RecoveryCode(random: &random).keys(of: alice.user, identity: chain.identity ?? [])
+        try chain.append(try chain.entry(adding: code.own.device, code.own.keys, by: alice.session.keys.own))
+        server.chains[alice.user] = chain
+        try server.pass(to: alice) { session, _, _ in session.refreshKeys(of: session.user) }
+        try server.pass(to: alice) { session, now, _ in session.recover(with: code, trust: latestFirst, now: now) }
+        try write(secret, from: alice)
+        try expectWaitUntilAgreed(on: alice)
+    }
+
     @Test func `taking a verification back sends nothing that waits`() throws {
         try write(.text("to the first"), from: alice)
         try server.pass(to: alice) { session, _, _ in session.verify(erin) }
