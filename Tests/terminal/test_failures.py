@@ -224,3 +224,23 @@ def test_a_send_that_may_have_left_is_kept_and_does_not_fail(acquainted):
     operate(node, "enable", "alice")
     alice.roost("send", "bob", "last")
     assert bob.texts(3) == ["first", "on its way", "last"]
+
+
+def give_out_again(node, name):
+    operate(node, "delete", name, "--yes")
+    operate(node, "release", name, "--yes")
+
+
+def test_unverify_says_that_it_changes_nothing_while_a_new_identity_waits(acquainted, person, tmp_path):
+    node, _, bob = acquainted()
+    alice = person("alice", node, registers=False)
+    alice.prints("connected to")
+    alice.enter("/safety bob", "/verify bob")
+    alice.prints("bob is verified")
+    give_out_again(node, "bob")
+    Device("bob", node, tmp_path / "later", bob.stack)
+    alice.enter("/safety bob", "/unverify bob")
+    alice.prints("nothing changed: a new identity of bob waits")
+    assert "no longer verified" not in alice.output.read_text()
+    alice.enter("/verify bob", "/unverify bob")
+    alice.prints("bob is no longer verified")
