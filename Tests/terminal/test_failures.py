@@ -244,3 +244,15 @@ def test_unverify_says_that_it_changes_nothing_while_a_new_identity_waits(acquai
     assert "no longer verified" not in alice.output.read_text()
     alice.enter("/verify bob", "/unverify bob")
     alice.prints("bob is no longer verified")
+
+
+def test_a_device_whose_account_is_gone_says_how_to_register_again(acquainted, tmp_path):
+    node, _, bob = acquainted()
+    give_out_again(node, "bob")
+    assert "logged out" in bob.roost("listen", code=1).stderr
+    [directory] = bob.folder.glob("roost/bob@*")
+    register = ["listen", "--count", 0, "--user", "bob", "--node", node.url, *LOGIN]
+    assert f"If the account is gone, move {directory} " in bob.roost(*register, code=1).stderr
+    assert bob.sql("SELECT 1 FROM message WHERE author = 'alice'")
+    directory.rename(tmp_path / "former")
+    bob.roost(*register)

@@ -110,6 +110,11 @@ struct ClientOptions: ParsableArguments {
             case .nameTaken where invitation != nil:
                 throw ChatFailure("\(user) is taken: choose another name, or log in without --invitation")
             case .nameTaken: throw ChatFailure("\(user) already has an account: to log in, leave out --register")
+            case .wrongCredentials where directory.wasLoggedIn:
+                throw ChatFailure(
+                    "\(error). This device was logged in as \(user) before, so it creates no account of that name. If "
+                        + "the account is gone, move \(directory.url.path) with its history to another folder, and "
+                        + "register again")
             case .wrongCredentials where !register: throw ChatFailure("\(error): to create the account, add --register")
             case .tooManyDevices: throw ChatFailure("\(error). Add --replace and its number")
             default: throw error
