@@ -256,3 +256,10 @@ def test_a_device_whose_account_is_gone_says_how_to_register_again(acquainted, t
     assert bob.sql("SELECT 1 FROM message WHERE author = 'alice'")
     directory.rename(tmp_path / "former")
     bob.roost(*register)
+
+
+def test_a_send_says_that_the_name_has_changed_hands(acquainted, tmp_path):
+    node, alice, bob = acquainted()
+    give_out_again(node, "bob")
+    Device("bob", node, tmp_path / "later", bob.stack)
+    assert "the name was given out again" in alice.roost("send", "bob", "welcome").stderr

@@ -126,7 +126,7 @@ extension ChatSession {
             }
         }
         note(text)
-        if case .newIdentity(let user, _) = notice { await warnIfGivenOutAgain(user) }
+        for line in await client.warningOfNewHolder(after: notice) { note(line) }
         if let user = notice.awaitsTrust, await client.hasGoneBack(user) {
             note("Groups leave \(user) out meanwhile. Ask the person you mean, outside this chat, and compare:")
             note("/safety \(user). If it is the same number: /verify \(user)")
@@ -136,16 +136,6 @@ extension ChatSession {
         // While messages wait for the user's decision, each start shows the reason again.
         if notice.awaitsTrust == nil, !notice.isAboutLogin { try await client.dismiss(notice) }
         try await refreshStatus()
-    }
-
-    private func warnIfGivenOutAgain(_ user: String) async {
-        do {
-            guard let date = try await client.releaseDate(ofName: user) else { return }
-            note("The account \(user) was deleted, and the name was given out again (\(date.words)).")
-            note("This may be another person.")
-        } catch {
-            note("cannot check whether the name \(user) went to another person: \(error)")
-        }
     }
 
     private func showState() async {

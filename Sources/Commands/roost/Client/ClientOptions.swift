@@ -141,6 +141,22 @@ extension RoostClient {
         throw ChatFailure(try notices().last(where: \.isAboutLogin)?.description ?? reason)
     }
 
+    /// The lines that follow the notice of a new identity, if its name was given out again.
+    func warningOfNewHolder(after notice: Notice) async -> [String] {
+        guard case .newIdentity(let user, _) = notice else { return [] }
+        do {
+            let answer: Date?? = try await withTimeout(.seconds(5)) { try await self.releaseDate(ofName: user) }
+            guard let answer else { throw ChatFailure("no node has answered") }
+            guard let date = answer else { return [] }
+            return [
+                "The account \(user) was deleted, and the name was given out again (\(date.words)).",
+                "This may be another person.",
+            ]
+        } catch {
+            return ["cannot check whether the name \(user) went to another person: \(error)"]
+        }
+    }
+
     /// Closes the client after `body`, however that ends.
     nonisolated func closing<Value>(_ body: () async throws -> Value) async throws -> Value {
         do {

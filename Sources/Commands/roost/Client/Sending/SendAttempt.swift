@@ -119,6 +119,7 @@ struct SendAttempt {
                 // Nobody else would tell of a new identity or a new device.
                 for notice in try await client.takeNewNotices() {
                     Output.warning("\(await client.explanation(of: notice)) (see roost chat)")
+                    for line in await client.warningOfNewHolder(after: notice) { Output.warning(line) }
                 }
                 try await FailureReport(client).tell()
             }
