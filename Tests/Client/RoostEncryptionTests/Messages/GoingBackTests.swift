@@ -1,3 +1,4 @@
+import Foundation
 import RoostCore
 import RoostEncryption
 import Testing
@@ -223,7 +224,7 @@ import Testing
         let second: Device = try beginIdentity()
         try goBack(restoredAt: 0)
         let latestFirst: [Content] = [second, former, second].prefix(backups).map {
-            .lostIdentities([VerifiedPerson(user: erin, identity: $0.session.keys.ownChain.identity ?? [])])
+            Self.loss(of: $0.session.keys.ownChain.identity ?? [])
         }
         var random = HostileServer.Random(SeededRandom(seed: 2))
         var chain: DeviceChain = alice.session.keys.ownChain
@@ -249,14 +250,16 @@ import Testing
 
     @Test func `nobody else can say that an identity is lost`() throws {
         try write(.text("to the first"), from: alice)
-        let json: String = #"{"type":"lost identities","people":[{"user":"erin","identity":"\#(Self.zeros)"}]}"#
-        let content = Content(Array(json.utf8))
+        let content: Content = Self.loss(of: [UInt8](repeating: 0, count: 32))
         try #require(content != .unknown)
         try server.send(content, from: former, to: Address(alice.user))
         #expect(!alice.session.isBlocked(erin))
     }
 
-    private static let zeros: String = String(repeating: "A", count: 43) + "="
+    private static func loss(of identity: [UInt8]) -> Content {
+        let person: String = #"{"user":"erin","identity":"\#(Data(identity).base64EncodedString())"}"#
+        return Content(Array(#"{"type":"lost identities","people":[\#(person)]}"#.utf8))
+    }
 
     @Test(arguments: [[], [1, 1, 7, 9, 1]] as [[UInt8]])
     func `a person's record keeps its bytes, with and without identities`(end: [UInt8]) throws {
