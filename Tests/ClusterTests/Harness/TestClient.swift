@@ -248,7 +248,7 @@ actor TestClient {
 
     // MARK: Connection
 
-    var shown: [ClientSession.ReceivedMessage] = []
+    var shown: [ServerFrame.Message] = []
 
     private var now: Instant {
         let elapsed = (ContinuousClock.now - began).components
@@ -353,7 +353,7 @@ actor TestClient {
             case .stop(let reason):
                 stopReason = reason
                 reconnectWait = nil
-            case .save, .note, .refused, .receiptElsewhere, .readElsewhere, .time, .nodes: break
+            case .save, .note, .refused, .readElsewhere, .nodes: break
             }
         }
     }

@@ -46,8 +46,8 @@ final class GroupMember: SessionClientOwner {
         case .refused(_, let code, _): load.errors["\(code)", default: 0] += 1
         case .note(let error): load.errors["\(error.code)", default: 0] += 1
         case .drained: isReady = true
-        case .stop(.closed), .save, .write, .abort, .reconnect, .tick, .receiptElsewhere, .presence, .groupReceipt,
-            .typing, .online, .time, .readElsewhere, .nodes, .request:
+        case .stop(.closed), .save, .write, .abort, .reconnect, .tick, .presence, .groupReceipt,
+            .typing, .online, .readElsewhere, .nodes, .request:
             break
         case .stop(let reason): load.errors["stopped: \(reason)", default: 0] += 1
         }
@@ -71,7 +71,7 @@ final class GroupMember: SessionClientOwner {
         load.sentLatency.record((load.now.nanoseconds - began) / 1000)
     }
 
-    private func handle(_ message: ClientSession.ReceivedMessage) {
+    private func handle(_ message: ServerFrame.Message) {
         let (header, body) = message.content.parts
         guard message.from == load.group else { return load.foreign += 1 }
         if let last = lastNumber[message.key], message.number != last.next { load.gaps += 1 }

@@ -68,7 +68,7 @@ final class RoostChatClient: ChatClient, SessionClientOwner {
         case .drained:
             user.cameOnline()
             lookAround()
-        case .stop(.closed), .save, .write, .abort, .reconnect, .receiptElsewhere, .groupReceipt, .online, .time,
+        case .stop(.closed), .save, .write, .abort, .reconnect, .groupReceipt, .online,
             .readElsewhere, .nodes, .request:
             break
         case .stop(let reason): workload.counts.refusals["stopped: \(reason)", default: 0] += 1
@@ -112,7 +112,7 @@ final class RoostChatClient: ChatClient, SessionClientOwner {
         composedAt[id] = tick == .read || !composed.isToPerson ? nil : composed
     }
 
-    private func handle(_ message: ClientSession.ReceivedMessage) {
+    private func handle(_ message: ServerFrame.Message) {
         let (header, body) = message.content.parts
         guard workload.plan.knows(message.from) else { return workload.counts.fromStrangers += 1 }
         if header.kind == .plain, user.received(body) { unread[message.key] = (message.from, message.number) }

@@ -126,8 +126,8 @@ final class SessionClient: ClientSocketDelegate {
             guard !isAway else { return }
             node += 1
             reconnect(after: wait)
-        case .save, .time, .readElsewhere, .nodes: break
-        case .show, .tick, .receiptElsewhere, .refused, .note, .presence, .groupReceipt, .typing, .request, .online,
+        case .save, .readElsewhere, .nodes: break
+        case .show, .tick, .refused, .note, .presence, .groupReceipt, .typing, .request, .online,
             .drained, .stop:
             owner?.perform(action)
         }

@@ -13,13 +13,9 @@ extension DeviceMachine {
     private mutating func perform(_ action: ClientSession.Action) {
         switch action {
         case .save: break  // Each step saves before its effects.
-        case .tick, .time, .refused, .receiptElsewhere: break  // The frame itself was reported, by draft.
+        case .tick, .refused: break  // The frame itself was reported, by draft.
         case .write(let frame): step.effects.append(.write(frame))
-        case .show(let message):
-            open(
-                ServerFrame.Message(
-                    from: message.from, key: message.key, number: message.number, content: message.content,
-                    sentAt: message.sentAt))
+        case .show(let message): open(message)
         case .readElsewhere(let from, let key, let upTo):
             step.history.append(.readElsewhere(Incoming.Delivery(from: from, key: key, number: upTo)))
         case .groupReceipt(let group, let progress): step.history.append(.groupReceipt(group, progress))

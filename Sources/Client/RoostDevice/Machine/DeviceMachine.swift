@@ -50,35 +50,29 @@ public struct DeviceMachine: Sendable {
 
     /// Makes the keys of a device that has just logged in. The first step saves them. When the device connects, it
     /// begins the account's chain and reports `listed`, or it reports `mustBeLinked`.
-    public init(
-        user: UserName, device: DeviceID, random: some Randomness & Sendable, client: String = "roost-client"
-    ) throws(Refused) {
+    public init(user: UserName, device: DeviceID, random: some Randomness & Sendable) throws(Refused) {
         var random = random
         let own = try OwnDevice(user: user, device: device, random: &random)
-        self.init(EncryptedSession(own: own), ClientSession.State(), random: random, client: client)
+        self.init(EncryptedSession(own: own), ClientSession.State(), random: random)
         changes = [.keys(.device)]
     }
 
     /// Restores a machine from all of its records.
-    public init(
-        records: [[UInt8]: [UInt8]], random: some Randomness & Sendable, client: String = "roost-client"
-    ) throws(ByteReaderError) {
+    public init(records: [[UInt8]: [UInt8]], random: some Randomness & Sendable) throws(ByteReaderError) {
         var encrypted: [SessionRecord: [UInt8]] = [:]
         for (key, value) in records where try RecordKind(of: key) == .encryption {
             encrypted[try SessionRecord(Array(key.dropFirst()))] = value
         }
-        self.init(try EncryptedSession(encrypted), try ClientSession.State(records), random: random, client: client)
+        self.init(try EncryptedSession(encrypted), try ClientSession.State(records), random: random)
     }
 
-    private init(
-        _ encryption: EncryptedSession, _ state: ClientSession.State, random: some Randomness & Sendable, client: String
-    ) {
+    private init(_ encryption: EncryptedSession, _ state: ClientSession.State, random: some Randomness & Sendable) {
         var random = random
         let seed = random.bytes(8).reduce(0) { $0 << 8 | UInt64($1) }
         self.encryption = encryption
         self.random = random
         saved = state
-        session = ClientSession(state: state, seed: seed, client: client)
+        session = ClientSession(state: state, seed: seed)
     }
 
     /// Whether the session is authenticated now.

@@ -11,8 +11,6 @@ extension ClientSession {
             raise(to: .delivered, receipt.reader, receipt.key.stream, upTo: receipt.deliveredUpTo, into: &actions)
             raise(to: .read, receipt.reader, receipt.key.stream, upTo: receipt.readUpTo, into: &actions)
             end(receipt.expired, receipt.reader, receipt.key.stream, into: &actions)
-        } else {
-            actions.append(.receiptElsewhere(receipt))
         }
         if let index = receiptsDue.firstIndex(where: { $0.key == receipt.key && $0.reader == receipt.reader }) {
             let due = receiptsDue[index]

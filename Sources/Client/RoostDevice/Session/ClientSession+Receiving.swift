@@ -58,14 +58,11 @@ extension ClientSession {
             return
         }
         state.inbound[index].watermark = message.number
-        actions.append(
-            .show(
-                ReceivedMessage(
-                    from: message.from, key: message.key, number: message.number, content: message.content,
-                    sentAt: message.sentAt)))
+        actions.append(.show(message))
     }
 
-    mutating func acknowledge(into actions: inout [Action]) {
+    /// All frames of the current read are handled: acknowledges received messages once they are stored.
+    public mutating func readCycleEnded(into actions: inout [Action]) {
         let due = state.inbound.indices.filter { state.inbound[$0].ackDue > 0 && !isHeld(state.inbound[$0]) }
         guard !due.isEmpty else { return }
         actions.append(.save)
@@ -80,7 +77,7 @@ extension ClientSession {
     mutating func hold(_ senders: Set<Address>, into actions: inout [Action]) {
         let before = exchange(&heldSenders, with: Set(senders.map(\.text)))
         guard !before.isSubset(of: heldSenders), hasDrained else { return }
-        acknowledge(into: &actions)
+        readCycleEnded(into: &actions)
         sendReads(into: &actions)
     }
 
@@ -104,6 +101,6 @@ extension ClientSession {
     }
 
     func index(from: String, _ key: StreamKey) -> Int? {
-        state.inbound.firstIndex { $0.stream == key.stream && $0.device == key.device && $0.from == from }
+        state.inbound.firstIndex { $0.key == key && $0.from == from }
     }
 }

@@ -6,20 +6,18 @@ extension ClientSession {
     ///
     /// - Parameters:
     ///   - to: the recipient.
-    ///   - kind: the kind of the message; only kinds that refer to no other message.
     ///   - body: the text.
     ///   - lifetimeSeconds: how long it can wait for its reader; 0 for no limit.
     ///   - now: the current time.
     ///   - actions: receives the resulting actions.
     /// - Returns: The id of the message in later actions; `nil` if the body exceeds `Limits.bodyBytesMax`.
     public mutating func compose(
-        to: Address, kind: MessageHeader.Kind = .plain, body: [UInt8], lifetimeSeconds: UInt32 = 0, now: Instant,
+        to: Address, body: [UInt8], lifetimeSeconds: UInt32 = 0, now: Instant,
         into actions: inout [Action]
     ) -> MessageID? {
         guard body.count <= Limits.bodyBytesMax else { return nil }
         let message = OutboundStream.Message(
-            id: 0, number: 0, body: body, kind: kind == .plain ? nil : kind.rawValue,
-            lifetimeSeconds: lifetimeSeconds == 0 ? nil : lifetimeSeconds)
+            id: 0, number: 0, body: body, lifetimeSeconds: lifetimeSeconds == 0 ? nil : lifetimeSeconds)
         return queue(message, to: to, now: now, into: &actions)
     }
 
@@ -74,16 +72,6 @@ extension ClientSession {
         guard upTo > 0, let index = index(to: to.text, stream: stream) else { return }
         state.outbound[index].raise(to: tick, upTo: upTo) { actions.append(.tick($0, tick)) }
         dropIfSpent(index)
-    }
-
-    /// Reports the official time of messages that are about to become `sent`.
-    func reportSentTimes(
-        _ to: Address, _ stream: StreamID, upTo: StreamNumber, _ sentAt: WallTime, into actions: inout [Action]
-    ) {
-        guard sentAt > 0, let index = index(to: to.text, stream: stream) else { return }
-        for message in state.outbound[index].unsent.prefix(while: { $0.number <= upTo }) {
-            actions.append(.time(message.id, sentAt: sentAt))
-        }
     }
 
     /// Messages expired before any device of the recipient had stored them.

@@ -8,7 +8,7 @@ import RoostFrames
 /// socket, the clock and the file, and calls ``wake(now:into:)`` at ``nextDeadline``.
 public struct ClientSession: Sendable {
     /// The state that must survive a restart. The shell stores it at each ``Action/save``.
-    public struct State: Codable, Equatable, Sendable {
+    public struct State: Equatable, Sendable {
         var nextMessageID: MessageID = 1
         var outbound: [OutboundStream] = []
         var inbound: [InboundStream] = []
@@ -140,8 +140,7 @@ public struct ClientSession: Sendable {
         case .welcome(let welcome): welcomed(welcome, now: now, into: &actions)
         case .accepted(_, let to, let stream, let number):
             accept(to, stream, number, into: &actions)
-        case .sent(let to, let stream, let upTo, let sentAt):
-            reportSentTimes(to, stream, upTo: upTo, sentAt, into: &actions)
+        case .sent(let to, let stream, let upTo, _):
             raise(to: .sent, to, stream, upTo: upTo, into: &actions)
             noteSuccess(to, stream)
             pump(now: now, into: &actions)
@@ -165,11 +164,6 @@ public struct ClientSession: Sendable {
         case .typing(let typing): actions.append(.typing(typing))
         case .request(let sender, let group): actions.append(.request(from: sender, group: group))
         }
-    }
-
-    /// All frames of the current read are handled: acknowledges received messages once they are stored.
-    public mutating func readCycleEnded(into actions: inout [Action]) {
-        acknowledge(into: &actions)
     }
 
     /// ``nextDeadline`` has passed.

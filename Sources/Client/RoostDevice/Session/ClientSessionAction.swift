@@ -10,15 +10,11 @@ extension ClientSession {
         /// Send this frame.
         case write(ClientFrame)
         /// Show this message to the user and keep it.
-        case show(ReceivedMessage)
+        case show(ServerFrame.Message)
         /// A message of this device has reached a tick. Ticks never go back.
         case tick(MessageID, Tick)
-        /// The time that readers see on a message of this device. An edit or a deletion refers to it.
-        case time(MessageID, sentAt: WallTime)
         /// On another device, the user has read a stream up to here.
         case readElsewhere(from: Address, StreamKey, upTo: StreamNumber)
-        /// The progress of messages that another device of this user sent.
-        case receiptElsewhere(StreamReceipt)
         /// A message of this device was refused and will never be sent.
         case refused(MessageID, ErrorCode, text: String)
         /// Show an error to the user. The session continues.
@@ -50,7 +46,7 @@ extension ClientSession {
     public typealias MessageID = UInt64
 
     /// The progress of a message.
-    public enum Tick: Int, Codable, Comparable, Sendable {
+    public enum Tick: Int, Comparable, Sendable {
         /// It waits on this device.
         case waiting = 0
         /// A node has received it.
@@ -68,34 +64,6 @@ extension ClientSession {
         public static func < (left: Tick, right: Tick) -> Bool {
             left.rawValue < right.rawValue
         }
-    }
-
-    /// A message for this user, reported once.
-    public struct ReceivedMessage: Equatable, Sendable {
-        /// The sender.
-        public let from: Address
-        /// The stream it belongs to.
-        public let key: StreamKey
-        /// Its number in the stream.
-        public let number: StreamNumber
-        /// The message itself.
-        public let content: MessageContent
-        /// When the sender's node received it.
-        public let sentAt: WallTime
-
-        /// Creates a message.
-        public init(
-            from: Address, key: StreamKey, number: StreamNumber, content: MessageContent, sentAt: WallTime
-        ) {
-            self.from = from
-            self.key = key
-            self.number = number
-            self.content = content
-            self.sentAt = sentAt
-        }
-
-        /// The text without the header.
-        public var body: [UInt8] { content.body }
     }
 
     /// Why reconnecting is useless.

@@ -2,12 +2,11 @@ import RoostCore
 
 extension ClientSession {
     /// What this device has stored of a stream from another device.
-    struct InboundStream: Codable, Equatable, Sendable {
+    struct InboundStream: Equatable, Sendable {
         let from: String
-        let device: DeviceID
-        let stream: StreamID
+        let key: StreamKey
         /// Everything up to this number is stored and never shown again.
-        var watermark: StreamNumber
+        var watermark: StreamNumber = 0
         /// The user has seen everything up to this number.
         var readUpTo: StreamNumber = 0
         /// The node has probably received `read` up to this number.
@@ -16,18 +15,5 @@ extension ClientSession {
         /// the watermark: a cluster that lost an acknowledgement delivers again from a lower number and refuses an
         /// `ack` beyond what it has delivered.
         var ackDue: StreamNumber = 0
-
-        private enum CodingKeys: String, CodingKey {
-            case from, device, stream, watermark, readUpTo, readConfirmedUpTo
-        }
-
-        init(from: String, key: StreamKey) {
-            self.from = from
-            device = key.device
-            stream = key.stream
-            watermark = 0
-        }
-
-        var key: StreamKey { StreamKey(device: device, stream: stream) }
     }
 }

@@ -3,14 +3,14 @@ import RoostFrames
 
 extension ClientSession {
     /// A stream from this device to one recipient: the messages that are not read yet, by number.
-    struct OutboundStream: Codable, Equatable, Sendable {
-        struct Message: Codable, Equatable, Sendable {
+    struct OutboundStream: Equatable, Sendable {
+        struct Message: Equatable, Sendable {
             var id: MessageID
             var number: StreamNumber
             /// Empty once it is `sent`.
             var body: [UInt8]
             var tick = Tick.waiting
-            /// The kind; `nil` for a plain message, as in the states of earlier versions.
+            /// The kind; `nil` for a plain message.
             var kind: UInt8?
             /// How long it can wait for its reader; `nil` for no limit.
             var lifetimeSeconds: UInt32?
@@ -20,10 +20,6 @@ extension ClientSession {
             var draft: DraftID?
             /// The device chains for which it was encrypted.
             var seen: SeenKeys?
-
-            private enum CodingKeys: String, CodingKey {
-                case id, number, body, tick, kind, lifetimeSeconds
-            }
 
             /// The content to send.
             var content: MessageContent {
@@ -44,15 +40,6 @@ extension ClientSession {
         /// No message is written before this time.
         var retryAt: Instant?
         var failures = 0
-
-        private enum CodingKeys: String, CodingKey {
-            case to, stream, nextNumber, sentUpTo, messages
-        }
-
-        init(to: String, stream: StreamID) {
-            self.to = to
-            self.stream = stream
-        }
 
         /// The messages that are not `sent` yet.
         var unsent: ArraySlice<Message> {

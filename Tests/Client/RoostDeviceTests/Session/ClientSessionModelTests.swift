@@ -147,8 +147,8 @@ private struct Peer {
     var pushed: [StreamID: StreamNumber] = [:]
     private var now = Instant(nanoseconds: 1)
     private var written: [ClientFrame] = []
-    private var stored: (state: ClientSession.State, shown: [ClientSession.ReceivedMessage]) = (.init(), [])
-    private var unsavedShown: [ClientSession.ReceivedMessage] = []
+    private var stored: (state: ClientSession.State, shown: [ServerFrame.Message]) = (.init(), [])
+    private var unsavedShown: [ServerFrame.Message] = []
     private var reported = 0
 
     init(seed: UInt64) {
@@ -166,8 +166,8 @@ private struct Peer {
                 unsavedShown = []
             case .write(let frame): written.append(frame)
             case .show(let message): unsavedShown.append(message)
-            case .tick, .receiptElsewhere, .groupReceipt, .refused, .note, .online, .drained, .abort, .reconnect, .stop,
-                .presence, .typing, .time, .readElsewhere, .nodes, .request:
+            case .tick, .groupReceipt, .refused, .note, .online, .drained, .abort, .reconnect, .stop,
+                .presence, .typing, .readElsewhere, .nodes, .request:
                 break
             }
         }

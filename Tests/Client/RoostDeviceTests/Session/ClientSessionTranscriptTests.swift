@@ -1,4 +1,3 @@
-import Foundation
 import RoostCore
 import RoostDevice
 import RoostFrames
@@ -57,8 +56,8 @@ import Testing
 
     @Test func `a message is shown once, stored, then acknowledged`() {
         var client = Client.online()
-        #expect(client.receive(.message(message(1, "x"))) == [.show(shown(1, "x"))])
-        #expect(client.receive(.message(message(2, "y"))) == [.show(shown(2, "y"))])
+        #expect(client.receive(.message(message(1, "x"))) == [.show(message(1, "x"))])
+        #expect(client.receive(.message(message(2, "y"))) == [.show(message(2, "y"))])
         #expect(client.endCycle() == [.save, .write(.ack(key, upTo: 2))])
         #expect(client.endCycle().isEmpty)
         #expect(client.receive(.message(message(2, "y"))).isEmpty)
@@ -75,7 +74,7 @@ import Testing
         #expect(client.receive(.message(message(2, "x"))).isEmpty)
         #expect(client.endCycle() == [.save, .write(.ack(key, upTo: 2))], "the node has not delivered 3 yet")
         #expect(client.receive(.message(message(3, "x"))).isEmpty)
-        #expect(client.receive(.message(message(4, "new"))) == [.show(shown(4, "new"))])
+        #expect(client.receive(.message(message(4, "new"))) == [.show(message(4, "new"))])
         #expect(client.endCycle() == [.save, .write(.ack(key, upTo: 4))])
     }
 
@@ -130,7 +129,7 @@ import Testing
         let elsewhere = StreamReceipt(
             reader: bob, key: StreamKey(device: 2, stream: 9), deliveredUpTo: 4, readUpTo: 3)
         _ = client.receive(receipt(client.stream, 1, 0))
-        #expect(client.receive(.receipt(elsewhere)) == [.receiptElsewhere(elsewhere)])
+        #expect(client.receive(.receipt(elsewhere)).isEmpty)
         _ = client.receive(receipt(client.stream, 2, 1))
         #expect(client.wake().isEmpty)
         #expect(client.session.nextDeadline == client.now + ClientSession.receiptsPause)
@@ -231,12 +230,11 @@ import Testing
         #expect(client.compose(String(repeating: "x", count: Limits.bodyBytesMax + 1)).isEmpty)
     }
 
-    @Test func `a restarted client continues from its stored state`() throws {
+    @Test func `a restarted client continues from its stored state`() {
         var client = Client.online(saying: ["a", "b"])
         _ = client.receive(.sent(to: bob, stream: client.stream, upTo: 1))
         _ = client.receive(.message(message(3, "x")))
-        let stored = try JSONEncoder().encode(client.session.state)
-        var second = Client(state: try JSONDecoder().decode(ClientSession.State.self, from: stored), seed: 2)
+        var second = Client(state: client.session.state, seed: 2)
         second.stream = client.stream
         _ = second.connect()
         let actions = second.receive(.welcome(welcome))
@@ -318,10 +316,6 @@ func receipt(_ stream: StreamID, _ deliveredUpTo: StreamNumber, _ readUpTo: Stre
         .init(
             reader: bob, key: StreamKey(device: welcome.device, stream: stream), deliveredUpTo: deliveredUpTo,
             readUpTo: readUpTo))
-}
-
-func shown(_ number: StreamNumber, _ text: String) -> ClientSession.ReceivedMessage {
-    .init(from: bob, key: key, number: number, content: MessageContent(body: Array(text.utf8)), sentAt: 9)
 }
 
 func isSend(_ action: ClientSession.Action) -> Bool {
