@@ -167,7 +167,7 @@ extension FileTransfers {
         case .answer, .hold: break
         }
         return try await prepare(
-            path, name: file.name, mediaType: mediaType, preview: preview, voice: voice, limits: limits())
+            path, name: file.name, mediaType: mediaType, preview: preview, voice: voice, bytesMax: fileBytesMax())
     }
 }
 

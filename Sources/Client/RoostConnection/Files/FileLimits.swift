@@ -1,53 +1,37 @@
 import Foundation
 import NIOHTTP1
 
-/// The limits of the nodes for files.
-public struct FileLimits: Equatable, Sendable {
-    /// The longest file, in encrypted bytes.
-    public let fileBytesMax: Int
-    /// The encrypted bytes that an account can upload in 24 hours.
-    public let bytesPerDayMax: Int
-    /// How many days a file is kept at most.
-    public let daysMax: Int
-
-    /// Creates limits.
-    public init(fileBytesMax: Int, bytesPerDayMax: Int, daysMax: Int) {
-        self.fileBytesMax = fileBytesMax
-        self.bytesPerDayMax = bytesPerDayMax
-        self.daysMax = daysMax
-    }
-}
-
-extension FileLimits: Decodable {
-    private enum Field: String, CodingKey {
-        case fileBytesMax, bytesPerDayMax, daysMax
-    }
-
-    /// Decodes the answer of `GET /v1/media`. Numbers of 64 bits are strings there.
-    public init(from decoder: any Decoder) throws {
-        let fields = try decoder.container(keyedBy: Field.self)
-        func number(_ field: Field) throws -> Int {
-            guard let number = Int(try fields.decode(String.self, forKey: field)), number >= 0 else {
-                throw DecodingError.dataCorruptedError(forKey: field, in: fields, debugDescription: "not a length")
-            }
-            return number
-        }
-        self.init(
-            fileBytesMax: try number(.fileBytesMax), bytesPerDayMax: try number(.bytesPerDayMax),
-            daysMax: try fields.decode(Int.self, forKey: .daysMax))
-    }
-}
-
 extension FileTransfers {
-    /// Asks the nodes for their limits, one after the other.
-    public func limits() async throws(TransferFailure) -> FileLimits {
+    /// Asks the nodes for the length of the longest file, in encrypted bytes.
+    public func fileBytesMax() async throws(TransferFailure) -> Int {
+        // Numbers of 64 bits are strings.
+        struct Answer: Decodable { let fileBytesMax: String }
         let path = "/v1/media"
-        let answer = try await firstAnswer(.GET, path)
+        let answer = try await firstAnswer(to: path)
         guard answer.isSuccess else { throw TransferAnswer(answer, of: path).failure }
+        let malformed: ClientError = .malformedAnswer(url: path, reason: "the limits for files are missing")
         do {
-            return try JSONDecoder().decode(FileLimits.self, from: Data(answer.body))
+            let text: String = try JSONDecoder().decode(Answer.self, from: Data(answer.body)).fileBytesMax
+            guard let bytes = Int(text), bytes >= 0 else { throw malformed }
+            return bytes
         } catch {
-            throw .interrupted(.malformedAnswer(url: path, reason: "the limits for files are missing"))
+            throw .interrupted(malformed)
         }
+    }
+
+    /// Asks one node after the other, until one gives an answer that the others would give too.
+    private func firstAnswer(to path: String) async throws(TransferFailure) -> HTTPAnswer {
+        var failure = TransferFailure.interrupted(.unreachable(url: path, reason: "no node"))
+        for node in nodes {
+            do throws(ClientError) {
+                let answer = try await NodeResources(node, token: token).request(.GET, path)
+                let refusal = TransferAnswer(answer, of: path)
+                guard refusal.isTemporary else { return answer }
+                failure = .interrupted(refusal.error(of: node))
+            } catch {
+                failure = .interrupted(error)
+            }
+        }
+        throw failure
     }
 }

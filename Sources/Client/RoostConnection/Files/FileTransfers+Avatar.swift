@@ -59,7 +59,7 @@ extension FileTransfers {
             "Upload-Metadata": "id \(Data("\(id)".utf8).base64EncodedString())\(lifetime)",
             "Content-Type": "application/offset+octet-stream", "Content-Length": String(bytes.count),
         ])
-        let answer = try await resources.send(head, orThrow: TransferFailure.self) { writer in
+        let answer = try await resources.send(head) { writer in
             try await writer.write(.body(.byteBuffer(ByteBuffer(bytes: bytes))))
         }
         return TransferAnswer(answer, of: head.uri)

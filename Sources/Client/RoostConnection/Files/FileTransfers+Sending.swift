@@ -99,7 +99,7 @@ extension FileTransfers {
             "Content-Type": "application/offset+octet-stream", "Content-Length": String(size - offset),
         ])
         do {
-            let answer = try await resources.send(head, orThrow: TransferFailure.self) { writer in
+            let answer = try await resources.send(head) { writer in
                 var sent = offset
                 while sent < size {
                     var bytes = ByteBuffer(bytes: try await source.bytes(from: sent))

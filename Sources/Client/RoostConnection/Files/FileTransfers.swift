@@ -29,14 +29,14 @@ public struct FileTransfers: Sendable {
     /// would refuse fails here, before it is read.
     public func prepare(
         _ path: String, name: String, mediaType: String = "", preview: [UInt8] = [],
-        voice: SharedFile.Voice? = nil, limits: FileLimits? = nil
+        voice: SharedFile.Voice? = nil, bytesMax: Int? = nil
     ) async throws(TransferFailure) -> FileUpload {
         try await FileTransfers.blocking { () throws(TransferFailure) in
             let key = FileTransfers.randomKey()
             let file = try SealedFile(path: path, key: key)
             let size = file.cipher.layout.storedSize
-            if let limits, size > limits.fileBytesMax {
-                throw .tooLarge(path: path, bytes: size, limit: limits.fileBytesMax)
+            if let bytesMax, size > bytesMax {
+                throw .tooLarge(path: path, bytes: size, limit: bytesMax)
             }
             let hasher = try file.hashed()
             let reference = SharedFile(

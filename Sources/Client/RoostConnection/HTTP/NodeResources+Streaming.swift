@@ -11,9 +11,8 @@ extension NodeResources {
     /// Sends a request with a body in pieces, which `write` passes to the writer, and returns the answer.
     ///
     /// A node may refuse before it has everything. An error of `write` ends the request.
-    func send<Failure: Error>(
-        _ head: HTTPRequestHead, orThrow: Failure.Type,
-        write: @escaping @Sendable (Writer) async throws -> Void
+    func send(
+        _ head: HTTPRequestHead, write: @escaping @Sendable (Writer) async throws -> Void
     ) async throws -> HTTPAnswer {
         let url = "\(address)\(head.uri)"
         return try await openSocket().executeThenClose { inbound, outbound in
@@ -30,7 +29,7 @@ extension NodeResources {
                     switch result {
                     case .success(let answer?): return answer
                     case .success(nil): continue
-                    case .failure(let error as Failure): throw error
+                    case .failure(let error as TransferFailure): throw error
                     // The node may have answered before it closed the connection.
                     case .failure: continue
                     }
@@ -50,42 +49,30 @@ extension NodeResources {
         return try await openSocket().executeThenClose { inbound, outbound in
             try await outbound.write(.head(request))
             try await outbound.write(.end(nil))
-            var refusal: HTTPResponseHead?
-            var body: [UInt8] = []
-            for try await part in inbound {
-                switch part {
-                case .head(let answer):
-                    if (200..<300).contains(answer.status.code) { try head(answer) } else { refusal = answer }
-                case .body(let piece):
-                    if refusal == nil {
-                        try await read(piece)
-                    } else if body.count + piece.readableBytes <= Limits.httpBodyBytesMax {
-                        body += piece.readableBytesView
-                    }
-                case .end:
-                    return refusal.map {
-                        HTTPAnswer(status: Int($0.status.code), headers: $0.headers, body: body)
-                    }
-                }
-            }
-            throw ClientError.connectionLost(url: url)
+            let answer: HTTPAnswer = try await NodeResources.answer(from: inbound, url: url, head: head, read: read)
+            return answer.isSuccess ? nil : answer
         }
     }
 
+    /// A success goes to `head` and `read`. Only a refusal keeps its body.
     private static func answer(
-        from inbound: NIOAsyncChannelInboundStream<HTTPClientResponsePart>, url: String
+        from inbound: NIOAsyncChannelInboundStream<HTTPClientResponsePart>, url: String,
+        head: (HTTPResponseHead) throws -> Void = { _ in }, read: (ByteBuffer) async throws -> Void = { _ in }
     ) async throws -> HTTPAnswer {
-        var head: HTTPResponseHead?
+        var answer: HTTPAnswer?
         var body: [UInt8] = []
         for try await part in inbound {
             switch part {
-            case .head(let answer): head = answer
+            case .head(let received):
+                answer = HTTPAnswer(status: Int(received.status.code), headers: received.headers, body: [])
+                if answer?.isSuccess == true { try head(received) }
+            case .body(let piece) where answer?.isSuccess == true: try await read(piece)
             case .body(let piece):
                 guard body.count + piece.readableBytes <= Limits.httpBodyBytesMax else { continue }
                 body += piece.readableBytesView
             case .end:
-                guard let head else { continue }
-                return HTTPAnswer(status: Int(head.status.code), headers: head.headers, body: body)
+                guard let answer else { continue }
+                return HTTPAnswer(status: answer.status, headers: answer.headers, body: body)
             }
         }
         throw ClientError.connectionLost(url: url)

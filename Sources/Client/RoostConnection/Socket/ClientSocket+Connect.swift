@@ -135,11 +135,6 @@ private struct SocketUpgrader: NIOTypedHTTPClientProtocolUpgrader {
         channel.eventLoop.makeSucceededVoidFuture()
     }
 
-    init(subprotocol: String, upgraded: @escaping @Sendable (any Channel) throws -> ClientSocket) {
-        self.subprotocol = subprotocol
-        self.upgraded = upgraded
-    }
-
     func addCustom(upgradeRequestHeaders: inout HTTPHeaders) {
         handshake.addCustom(upgradeRequestHeaders: &upgradeRequestHeaders)
     }

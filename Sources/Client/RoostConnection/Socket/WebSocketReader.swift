@@ -32,8 +32,7 @@ struct WebSocketReader {
         if pending.readableBytes == 0 {
             pending = bytes
         } else {
-            var bytes = bytes
-            pending.writeBuffer(&bytes)
+            pending.writeImmutableBuffer(bytes)
         }
     }
 
@@ -91,8 +90,7 @@ struct WebSocketReader {
             guard bytes.readableBytes + frame.payload.readableBytes <= messageBytesMax else {
                 throw Violation(rule: "a message exceeds \(messageBytesMax) bytes")
             }
-            var payload = frame.payload
-            bytes.writeBuffer(&payload)
+            bytes.writeImmutableBuffer(frame.payload)
             fragments = frame.isFinal ? nil : (bytes, isText)
             return frame.isFinal ? .message(bytes, isText: isText) : nil
         case 1, 2:

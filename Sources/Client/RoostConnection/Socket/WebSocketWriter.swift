@@ -10,7 +10,6 @@ struct WebSocketWriter {
         case text = 1
         case binary = 2
         case close = 8
-        case ping = 9
         case pong = 10
     }
 

@@ -44,17 +44,10 @@ public struct FileLayout: Equatable, Sendable {
         return padded.lowerBound + index * FileLayout.tagBytes..<padded.upperBound + (index + 1) * FileLayout.tagBytes
     }
 
-    /// The chunks that hold these bytes of the file.
-    public func chunks(ofPlain range: Range<Int>) -> Range<Int> {
-        chunks(of: range.clamped(to: 0..<size), chunkBytes: FileLayout.chunkBytes)
-    }
-
     /// The chunks that hold these encrypted bytes.
     public func chunks(ofStored range: Range<Int>) -> Range<Int> {
-        chunks(of: range.clamped(to: 0..<storedSize), chunkBytes: FileLayout.chunkBytes + FileLayout.tagBytes)
-    }
-
-    private func chunks(of range: Range<Int>, chunkBytes: Int) -> Range<Int> {
+        let range: Range<Int> = range.clamped(to: 0..<storedSize)
+        let chunkBytes: Int = FileLayout.chunkBytes + FileLayout.tagBytes
         guard !range.isEmpty else { return 0..<0 }
         return range.lowerBound / chunkBytes..<(range.upperBound - 1) / chunkBytes + 1
     }

@@ -110,20 +110,20 @@ import Testing
     @Test func `a file that is too large is refused before it is sent`() async throws {
         let transfers = try await transfers()
         store.with { $0.fileBytesMax = 2_500_000 }
-        let limits = try await transfers.limits()
-        #expect(limits == FileLimits(fileBytesMax: 2_500_000, bytesPerDayMax: 2 << 30, daysMax: 30))
+        let bytesMax = try await transfers.fileBytesMax()
+        #expect(bytesMax == 2_500_000)
         // The limit is for the encrypted bytes, which are more than those of the file.
         let size = try #require(FileLayout(size: bytes.count)).storedSize
         await #expect(throws: TransferFailure.tooLarge(path: source, bytes: size, limit: 2_500_000)) {
-            try await transfers.prepare(source, name: "photo.jpg", limits: limits)
+            try await transfers.prepare(source, name: "photo.jpg", bytesMax: bytesMax)
         }
         #expect(store.with { $0.seen } == ["GET"])
         store.with { $0.fileBytesMax = size }
-        _ = try await transfers.prepare(source, name: "photo.jpg", limits: try await transfers.limits())
+        _ = try await transfers.prepare(source, name: "photo.jpg", limits: try await transfers.fileBytesMax())
         // Every node refuses in the same way, so only the first is asked.
         store.with { $0.refusal = (401, "UNAUTHENTICATED") }
         await #expect(throws: TransferFailure.refused(code: "UNAUTHENTICATED", text: "refused")) {
-            try await transfers.limits()
+            try await transfers.fileBytesMax()
         }
     }
 
@@ -169,24 +169,6 @@ import Testing
         let path = try await transfers.load(upload.reference, to: saved)
         #expect(try content(path) == bytes)
         #expect(store.with { $0.seen }.dropFirst().allSatisfy { $0 != "GET bytes=0-\(2_556_527)" })
-    }
-
-    @Test(arguments: [0..<1, 1_000_000..<1_200_000, 2_499_999..<9_000_000, 2_500_000..<2_500_001, 7..<7])
-    func `some bytes from the middle are read alone`(range: Range<Int>) async throws {
-        let transfers = try await transfers()
-        let upload = try await transfers.prepare(source, name: "video.mp4")
-        try await transfers.send(upload)
-        let expected = Array(bytes[range.clamped(to: 0..<bytes.count)])
-        #expect(try await transfers.read(range, of: upload.reference) == expected)
-        // A node cannot pass off another part of the file as the wanted one.
-        store.with { content in
-            let path = "/v1/media/\(upload.reference.id)"
-            content.files[path] = content.files[path].map { Array($0[65_552...] + $0[..<65_552]) }
-        }
-        guard !expected.isEmpty else { return }
-        await #expect(throws: TransferFailure.damaged(.wrongKeyOrBytes)) {
-            try await transfers.read(range, of: upload.reference)
-        }
     }
 
     @Test func `a file with other bytes than its id says is never saved`() async throws {

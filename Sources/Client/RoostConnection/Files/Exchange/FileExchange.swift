@@ -25,19 +25,12 @@ public struct FileExchange: Codable, Equatable, Sendable {
     // MARK: What the user wants
 
     /// Sends a file. When the nodes have it, a message to `conversation` names it. Returns `nil` if too many wait.
-    public mutating func send(
-        _ path: String, as purpose: OutgoingFile.Purpose, to conversation: String, lifetimeSeconds: UInt32
-    ) -> OutgoingFile? {
-        guard outgoing.count < FileExchange.waitingMax else { return nil }
-        return add(path, to: conversation, purpose, days: FileExchange.days(forLifetime: lifetimeSeconds), nil)
-    }
-
-    /// The same for a file of which the shell keeps a copy.
     package mutating func send(
-        _ path: String, copy: OutgoingFile.Copy, as purpose: OutgoingFile.Purpose, to conversation: String,
+        _ path: String, copy: OutgoingFile.Copy? = nil, as purpose: OutgoingFile.Purpose, to conversation: String,
         lifetimeSeconds: UInt32
     ) -> OutgoingFile? {
-        guard send(path, as: purpose, to: conversation, lifetimeSeconds: lifetimeSeconds) != nil else { return nil }
+        guard outgoing.count < FileExchange.waitingMax else { return nil }
+        _ = add(path, to: conversation, purpose, days: FileExchange.days(forLifetime: lifetimeSeconds), nil)
         outgoing[outgoing.count - 1].copy = copy
         return outgoing.last
     }
