@@ -59,11 +59,9 @@ extension Roost_V1_ClientFrame {
         self.init()
         switch frame {
         case .hello(let hello):
-            var proto = Roost_V1_Hello()
-            proto.token = hello.token
-            proto.window = UInt32(clamping: hello.window)
-            proto.client = hello.client
-            kind = .hello(proto)
+            self.hello.token = hello.token
+            self.hello.window = UInt32(clamping: hello.window)
+            self.hello.client = hello.client
         case .send(let send):
             var proto = Roost_V1_Send()
             proto.id = send.id
@@ -93,28 +91,18 @@ extension Roost_V1_ClientFrame {
             proto.upTo = upTo.rawValue
             kind = .read(proto)
         case .query(let id, let to, let stream):
-            var proto = Roost_V1_Query()
-            proto.id = id
-            proto.to = to
-            proto.stream = stream.rawValue
-            kind = .query(proto)
+            query.id = id
+            query.to = to
+            query.stream = stream.rawValue
         case .ping(let nonce):
-            var proto = Roost_V1_Ping()
-            proto.nonce = nonce
-            kind = .ping(proto)
+            ping.nonce = nonce
         case .watch(let users):
-            var proto = Roost_V1_Watch()
-            proto.users = users
-            kind = .watch(proto)
+            watch.users = users
         case .receiptsKnown(let receipts):
-            var proto = Roost_V1_ReceiptsKnown()
-            proto.receipts = receipts.map { Roost_V1_Receipt($0) }
-            kind = .receiptsKnown(proto)
+            receiptsKnown.receipts = receipts.map { Roost_V1_Receipt($0) }
         case .typing(let to, let isRecording):
-            var proto = Roost_V1_Typing()
-            proto.to = to
-            proto.recording = isRecording
-            kind = .typing(proto)
+            typing.to = to
+            typing.recording = isRecording
         }
     }
 }

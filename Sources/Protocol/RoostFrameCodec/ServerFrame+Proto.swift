@@ -161,16 +161,12 @@ extension Roost_V1_ServerFrame {
         case .error(let error):
             kind = .error(Roost_V1_Error(error))
         case .pong(let nonce):
-            var proto = Roost_V1_Pong()
-            proto.nonce = nonce
-            kind = .pong(proto)
+            pong.nonce = nonce
         case .drained:
             kind = .drained(Roost_V1_Drained())
         case .bye(let reason, let reconnectAfterMilliseconds):
-            var proto = Roost_V1_Bye()
-            proto.reason = reason
-            proto.reconnectAfterMs = reconnectAfterMilliseconds
-            kind = .bye(proto)
+            bye.reason = reason
+            bye.reconnectAfterMs = reconnectAfterMilliseconds
         case .presence(let user, let state):
             kind = .presence(Roost_V1_Presence(state, of: user))
         case .groupReceipt(let group, let progress):
@@ -178,10 +174,8 @@ extension Roost_V1_ServerFrame {
         case .typing(let typing):
             kind = .typing(Roost_V1_TypingNotice(typing))
         case .request(let sender, let group):
-            var proto = Roost_V1_Request()
-            proto.from = sender.text
-            proto.group = group?.text ?? ""
-            kind = .request(proto)
+            request.from = sender.text
+            request.group = group?.text ?? ""
         }
     }
 }

@@ -39,13 +39,6 @@ public struct GroupSignature: Equatable, Sendable {
 
     /// The signature in base64. This module does without Foundation.
     var base64: String {
-        let digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-        let padded = bytes + [0, 0]
-        var text: [UInt8] = []
-        for start in stride(from: 0, to: padded.count, by: 3) {
-            let bits = padded[start..<start + 3].reduce(0) { $0 << 8 | Int($1) }
-            for shift in [18, 12, 6, 0] { text.append(digits[bits >> shift & 63]) }
-        }
-        return String(decoding: text.dropLast(2), as: UTF8.self) + "=="
+        String(Base64URL.encode(bytes).map { $0 == "-" ? "+" : $0 == "_" ? "/" : $0 }) + "=="
     }
 }

@@ -108,12 +108,8 @@ extension IPAddress: CustomStringConvertible {
         guard (1...4).contains(text.count) else { return nil }
         var group: UInt16 = 0
         for byte in text {
-            switch byte {
-            case UInt8(ascii: "0")...UInt8(ascii: "9"): group = group << 4 | UInt16(byte - UInt8(ascii: "0"))
-            case UInt8(ascii: "a")...UInt8(ascii: "f"): group = group << 4 | UInt16(byte - UInt8(ascii: "a") + 10)
-            case UInt8(ascii: "A")...UInt8(ascii: "F"): group = group << 4 | UInt16(byte - UInt8(ascii: "A") + 10)
-            default: return nil
-            }
+            guard let digit = hexadecimalValue(of: byte) else { return nil }
+            group = group << 4 | UInt16(digit)
         }
         return group
     }

@@ -1,4 +1,5 @@
 import RoostConnection
+import RoostCore
 
 /// What a client knows about its transfers only while it runs. The database has the rest.
 struct FileState {
@@ -18,6 +19,7 @@ struct FileState {
     private var repairWaits: [Transfer.ID: Int] = [:]
 
     static let downloadsMax = 4
+    static let failurePause: TimeSpan = .seconds(10)
     /// Each attempt loads the whole file, and some copies are never repaired.
     private static let repairWaitsMax = 3
 

@@ -89,7 +89,7 @@ extension RoostClient {
             }
             try read { try $0.endRelease(of: "\(file)") }
         } catch {
-            await pauseAfterFailure()
+            _ = await RoostClient.sleep(FileState.failurePause)
         }
     }
 }

@@ -59,21 +59,13 @@ extension RoostClient {
                 if !Task.isCancelled { show(transfer, .delayed(reason: "\(error)")) }
                 // Without a connection, the next one starts the transfers again.
                 if case .offline = connection { files.isActive = false }
-                await pauseAfterFailure()
+                _ = await RoostClient.sleep(FileState.failurePause)
             }
             files.running[transfer.id] = nil
             startTransfers()
         }
         files.running[transfer.id] = (task, 0)
         show(transfer, .running(percent: 0))
-    }
-
-    func pauseAfterFailure() async {
-        do {
-            try await Task.sleep(for: .seconds(10))
-        } catch {
-            // The transfer was stopped.
-        }
     }
 
     private func upload(_ file: OutgoingFile) async throws {

@@ -5,12 +5,14 @@ import RoostDevice
 import RoostEncryption
 
 extension RoostClient {
-    private struct GroupAnswer: Decodable {
+    struct GroupAnswer: Decodable {
         struct Member: Decodable {
             let user: String
             let admin: Bool
+            let since: String
         }
         let group: String
+        let version: String
         let name: String
         let avatar: String
         let hasLink: Bool

@@ -7,18 +7,6 @@ import RoostEncryption
 /// An admin's device repeats the removals that a restore of the server has undone. It adds nobody, because a server
 /// can claim a restore.
 extension RoostClient {
-    private struct ShownGroup: Decodable {
-        struct Member: Decodable {
-            let user: String
-            let admin: Bool
-            let since: String
-        }
-
-        let version: String
-        let hasLink: Bool
-        let members: [Member]
-    }
-
     /// Throws if it must be called again.
     func repairGroups() async throws(Failure) {
         for (group, repair) in try read({ try $0.groupRepairs() }) {
@@ -35,7 +23,7 @@ extension RoostClient {
     private func carryOut(_ repair: GroupRepair, in id: String) async throws(Failure) {
         let address = try RoostClient.groupAddress(id)
         let own = try credentials().user
-        let shown = try await request(.GET, "/v1/groups/\(address)", as: ShownGroup.self)
+        let shown = try await request(.GET, "/v1/groups/\(address)", as: GroupAnswer.self)
         guard shown.members.contains(where: { $0.user == own && $0.admin }) else { return }
         // In a later version the link may be a new one.
         let version = "\(repair.version)"

@@ -25,7 +25,7 @@ public struct FileTransfers: Sendable {
         self.token = token
     }
 
-    /// Reads a file, chooses its key and calculates its id. It is not sent yet. With `limits`, a file that the nodes
+    /// Reads a file, chooses its key and calculates its id. It is not sent yet. With `bytesMax`, a file that the nodes
     /// would refuse fails here, before it is read.
     public func prepare(
         _ path: String, name: String, mediaType: String = "", preview: [UInt8] = [],

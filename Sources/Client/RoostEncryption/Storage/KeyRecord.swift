@@ -42,20 +42,6 @@ extension KeyRecord: StoredValue {
             writer.write(device)
         }
     }
-
-    /// The record's key in a database.
-    public var bytes: [UInt8] {
-        var writer = ByteWriter()
-        writer.write(self)
-        return writer.bytes
-    }
-
-    /// Reads a key of a database.
-    public init(_ bytes: [UInt8]) throws(ByteReaderError) {
-        var reader = ByteReader(bytes)
-        self = try reader.read()
-        try reader.finish()
-    }
 }
 
 extension KeyStore {

@@ -41,7 +41,7 @@ struct MediaCommand: AsyncParsableCommand {
 
         func run() async throws {
             let transfers = try access.transfers()
-            let upload = try await transfers.prepare(file, name: "", limits: try await transfers.limits())
+            let upload = try await transfers.prepare(file, name: "", bytesMax: try await transfers.fileBytesMax())
             try await transfers.send(upload, days: days)
             print(FileName(upload.reference).text)
         }

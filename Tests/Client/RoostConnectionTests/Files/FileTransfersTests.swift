@@ -119,7 +119,7 @@ import Testing
         }
         #expect(store.with { $0.seen } == ["GET"])
         store.with { $0.fileBytesMax = size }
-        _ = try await transfers.prepare(source, name: "photo.jpg", limits: try await transfers.fileBytesMax())
+        _ = try await transfers.prepare(source, name: "photo.jpg", bytesMax: try await transfers.fileBytesMax())
         // Every node refuses in the same way, so only the first is asked.
         store.with { $0.refusal = (401, "UNAUTHENTICATED") }
         await #expect(throws: TransferFailure.refused(code: "UNAUTHENTICATED", text: "refused")) {

@@ -8,7 +8,7 @@ import Testing
 @Suite struct ParserTests {
     private static let parsers: [@Sendable ([UInt8]) throws -> Void] = [
         { _ = try PersonBody($0) }, { _ = try GroupBody($0) }, { _ = try RatchetHeader($0) }, { _ = Content($0) },
-        { _ = try KeyRecord($0) }, { _ = try SessionRecord($0) }, { _ = MessageID($0) },
+        { _ = try SessionRecord([0] + $0) }, { _ = try SessionRecord($0) }, { _ = MessageID($0) },
         {
             var chain = DeviceChain(user: .test("alice"))
             try chain.append($0)
