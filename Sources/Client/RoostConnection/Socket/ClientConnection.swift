@@ -73,6 +73,11 @@ public final class ClientConnection: Sendable {
     public func abort() {
         eventLoop.execute { [socket] in socket.value.abort() }
     }
+
+    /// Stops or restarts reading from the socket, to simulate a client that does not read.
+    public func setReading(_ isOn: Bool) {
+        eventLoop.execute { [socket] in socket.value.setReading(isOn) }
+    }
 }
 
 /// Forwards the delegate's calls to a stream.
