@@ -68,6 +68,22 @@ import Testing
         }
     }
 
+    @Test func `the rules of accounts, groups and files do not know HTTP`() throws {
+        let rule = Rule(
+            "HTTP", "take values and throw a Denial; only resources read requests",
+            #"\b(Hummingbird\w*|\w*HTTP\w*|Request|RequestBody|ResourceContext|Response)\b"#)
+        #expect(try rule.offences(SourceCode("import HTTPTypes\nlet r: RegisterRequest\nResponse(denial)")) == [1, 3])
+        let edge: [String] = ["/HTTP/", "/Web/", "/Tus", "Resources", "Answer.swift"]
+        let rules: [Repository.SwiftFile] = Repository.sources.filter { file in
+            file.path.hasPrefix("Sources/Server/Shells/RoostAPI/") && !edge.contains { file.path.contains($0) }
+                && !file.code.text.contains("ClientFeature")
+        }
+        for name in ["Denial", "AccountAccess", "AccountDeletion", "NameRelease", "Admission", "PasswordCheck"] {
+            #expect(rules.contains { $0.path.hasSuffix("/\(name).swift") })
+        }
+        for file in rules { try expect(rule, in: file) }
+    }
+
     private func expect(_ rule: Rule, in file: Repository.SwiftFile) throws {
         for line in try rule.offences(file.code) {
             Issue.record("\(file.path):\(line): \(rule.name): \(rule.reason)")

@@ -67,7 +67,7 @@ struct AccountResources: ClientFeature {
 
     /// `POST /v1/users`
     func createUser(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        guard admission.takesPasswords else { throw ResourceError.passwordsOff }
+        guard admission.takesPasswords else { throw Denial.passwordsOff }
         return try await create(request, context, isByOperator: false)
     }
 
@@ -79,16 +79,16 @@ struct AccountResources: ClientFeature {
     private func create(_ request: Request, _ context: ResourceContext, isByOperator: Bool) async throws -> Response {
         let body = try await RequestBody.decode(NewUser.self, request, context)
         guard body.password != nil || isByOperator && body.withoutPassword == true else {
-            throw ResourceError.badRequest("password is missing")
+            throw Denial.badRequest("password is missing")
         }
-        guard let name = UserName(body.name) else { throw ResourceError.badUserName }
+        guard let name = UserName(body.name) else { throw Denial.badUserName }
         let password: Password? = try body.password.map { try Password(new: $0) }
         let deviceName = try AccountResources.deviceName(body.deviceName)
         guard let shown = DisplayName(isByOperator ? body.displayName ?? "" : "") else {
-            throw ResourceError.badDisplayName
+            throw Denial.badDisplayName
         }
         let session = body.session == true ? newToken(for: name, device: nil, called: deviceName) : nil
-        func make() async throws(ResourceError) -> Account {
+        func make() async throws(Denial) -> Account {
             let record: PasswordRecord
             if let password {
                 record = try await passwords.record(of: password, client: .address(context.clientAddress.limitKey))
@@ -118,19 +118,19 @@ struct AccountResources: ClientFeature {
         let known = try AccountResources.device(body.device, field: "device")
         let replaced = try AccountResources.device(body.replace, field: "replace")
         guard known == nil || replaced == nil else {
-            throw ResourceError.badRequest("device and replace exclude each other: give only one")
+            throw Denial.badRequest("device and replace exclude each other: give only one")
         }
         let deviceName = try AccountResources.deviceName(body.deviceName)
         // No account can have such a name, and that is no secret.
-        guard let name = Typed.name(body.name) else { throw ResourceError.wrongCredentials }
+        guard let name = Typed.name(body.name) else { throw Denial.wrongCredentials }
 
         let found = try await access.account(named: name)
         let tries = AccountResources.tries(of: request, for: name, found, known, from: context.clientAddress.limitKey)
         try await passwords.logIn(body.password, to: found, counting: tries.key, client: tries.client)
-        guard let account = found else { throw ResourceError.wrongCredentials }
-        guard account.state == .active else { throw ResourceError.accountDisabled }
+        guard let account = found else { throw Denial.wrongCredentials }
+        guard account.state == .active else { throw Denial.accountDisabled }
         if let known {
-            guard let old = account.devices.first(where: { $0.id == known }) else { throw ResourceError.unknownDevice }
+            guard let old = account.devices.first(where: { $0.id == known }) else { throw Denial.unknownDevice }
             try await linked.allowRenewing(
                 old, of: account, token: AccountAccess.token(of: request), signature: Array(body.signature ?? Data()))
         }
@@ -141,15 +141,13 @@ struct AccountResources: ClientFeature {
     }
 
     /// Adds a device, or renews the token of an existing one. If there are too many, the error lists them.
-    func add(
-        _ device: Account.Device, to account: Account, inPlaceOf replaced: DeviceID?
-    ) async throws(ResourceError) {
+    func add(_ device: Account.Device, to account: Account, inPlaceOf replaced: DeviceID?) async throws(Denial) {
         var change = AccountChange.putDevice(device)
         if let replaced { change = .replaceDevice(replaced, with: device) }
-        do throws(ResourceError) {
+        do throws(Denial) {
             try await access.change(account.name, change)
         } catch {
-            guard error.answer.error.code == .tooManyDevices else { throw error }
+            guard error.code == .tooManyDevices else { throw error }
             throw .tooManyDevices(listing: account.devices)
         }
     }
@@ -177,7 +175,7 @@ struct AccountResources: ClientFeature {
         let caller = try await access.caller(of: request)
         do {
             try await access.change(caller.name, .removeDevice(caller.device))
-        } catch ResourceError.unknownDevice {
+        } catch Denial.unknownDevice {
             // Another request has just removed the device: the result is the same.
         }
         return Response(status: .noContent)
@@ -185,13 +183,13 @@ struct AccountResources: ClientFeature {
 
     // MARK: Devices and secrets
 
-    static func device(_ text: String?, field: String) throws(ResourceError) -> DeviceID? {
+    static func device(_ text: String?, field: String) throws(Denial) -> DeviceID? {
         guard let text else { return nil }
         guard let device = DeviceID(text) else { throw .badRequest("\(field) must be a decimal number") }
         return device
     }
 
-    static func deviceName(_ text: String?) throws(ResourceError) -> DeviceName {
+    static func deviceName(_ text: String?) throws(Denial) -> DeviceName {
         guard let name = DeviceName(text ?? "") else { throw .badDeviceName }
         return name
     }

@@ -19,7 +19,7 @@ package struct HealthResources: ClientFeature {
     func check(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let query: Substring = Substring(request.uri.query ?? "")
         guard let answer = HealthAnswer(path: request.uri.path, query: query, health: health) else {
-            throw ResourceError(.notFound, .notFound, "no such path")
+            throw Denial(.missing, .notFound, "no such path")
         }
         return Response(
             status: answer.isGood ? .ok : .serviceUnavailable,

@@ -9,9 +9,7 @@ struct PasswordCheck: Sendable {
     var signOn: SignOnAccess?
 
     /// Throws unless the password or ticket lets a device log in to the account.
-    func logIn(
-        _ text: String, to account: Account?, counting key: LimitKey, client: LimitKey
-    ) async throws(ResourceError) {
+    func logIn(_ text: String, to account: Account?, counting key: LimitKey, client: LimitKey) async throws(Denial) {
         let person: Account? = account?.isPerson == true ? account : nil
         if let signOn, let ticket = SignOnTicket(text) {
             try limits.take(.login, key)
@@ -30,9 +28,9 @@ struct PasswordCheck: Sendable {
     /// - Throws: the error for the client.
     func check(
         _ text: String, _ record: PasswordRecord?, counting key: LimitKey, client: LimitKey
-    ) async throws(ResourceError) {
+    ) async throws(Denial) {
         guard let password = Password(text) else { throw .wrongCredentials }
-        let matches = try await limits.counting(.login, key) { () async throws(ResourceError) in
+        let matches = try await limits.counting(.login, key) { () async throws(Denial) in
             try await PasswordCheck.hashing { () async throws(PasswordServiceError) in
                 try await passwords.matches(password, record?.isUnset == true ? nil : record, for: client)
             }
@@ -42,7 +40,7 @@ struct PasswordCheck: Sendable {
 
     /// Throws unless a logged-in device has sent its account's password. Each device has its own attempts: guesses
     /// elsewhere cannot block the owner.
-    func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(ResourceError) {
+    func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(Denial) {
         guard let password else { throw .passwordNeeded }
         if let signOn, let ticket = SignOnTicket(password) {
             return try await signOn.check(ticket, for: caller.account, mustBeFresh: true)
@@ -52,7 +50,7 @@ struct PasswordCheck: Sendable {
     }
 
     /// The record of a new password.
-    func record(of password: Password, client: LimitKey) async throws(ResourceError) -> PasswordRecord {
+    func record(of password: Password, client: LimitKey) async throws(Denial) -> PasswordRecord {
         try await PasswordCheck.hashing { () async throws(PasswordServiceError) in
             try await passwords.record(of: password, for: client)
         }
@@ -60,7 +58,7 @@ struct PasswordCheck: Sendable {
 
     private static func hashing<Value>(
         _ body: () async throws(PasswordServiceError) -> Value
-    ) async throws(ResourceError) -> Value {
+    ) async throws(Denial) -> Value {
         do {
             return try await body()
         } catch {

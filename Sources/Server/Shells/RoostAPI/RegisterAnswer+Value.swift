@@ -2,9 +2,7 @@ import RoostRegisters
 
 extension RegisterAnswer {
     /// The value, or the error for the client. `refusal` maps a refused change to that error.
-    func value(
-        refusal: (UInt8) -> ResourceError = { _ in .internalError }
-    ) throws(ResourceError) -> [UInt8] {
+    func value(refusal: (UInt8) -> Denial = { _ in .internalError }) throws(Denial) -> [UInt8] {
         switch self {
         case .value(let value): return value
         case .refused(let reason): throw refusal(reason)

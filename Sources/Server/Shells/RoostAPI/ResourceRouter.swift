@@ -52,7 +52,7 @@ public enum ResourceRouter {
         router.add(middleware: HeadMiddleware())
         router.add(middleware: OriginMiddleware(allowed: allowedOrigins))
         router.add(middleware: TusMiddleware())
-        router.add(middleware: ErrorAnswerMiddleware())
+        router.add(middleware: ErrorAnswerMiddleware(isForOperators: false))
         router.add(middleware: ClientAddressMiddleware())
         Route.add((features + others).flatMap(\.routes), to: router)
         return router

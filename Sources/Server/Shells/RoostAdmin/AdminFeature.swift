@@ -1,13 +1,11 @@
 import Foundation
-import HTTPTypes
 import Hummingbird
-import NIOCore
 import RoostAPI
 import ServiceLifecycle
 
 /// A part of the admin port. One with work in the background is also a `Service`.
 package protocol AdminFeature: Sendable {
-    /// Adds its routes, which may throw an ``AdminRefusal``, and begins to answer other nodes.
+    /// Adds its routes, which may throw a `Denial`, and begins to answer other nodes.
     func add(to router: Router<ResourceContext>)
 }
 
@@ -40,11 +38,11 @@ extension Router<ResourceContext> {
 
 extension ResourceContext {
     /// Decodes the JSON body of an operator's request.
-    func body<Value: Decodable>(of request: Request) async throws(AdminRefusal) -> Value {
+    func body<Value: Decodable>(of request: Request) async throws(Denial) -> Value {
         do {
             return try await requestDecoder.decode(Value.self, from: request, context: self)
         } catch {
-            throw .badRequest("the body is not the expected JSON: see the manual's page about the admin API")
+            throw .badAdminRequest("the body is not the expected JSON: see the manual's page about the admin API")
         }
     }
 }
@@ -55,18 +53,5 @@ extension Response {
         -> Response
     {
         try await Task.detached { json(try await make()) }.value
-    }
-
-    package static func json(_ value: some Encodable) -> Response {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys]
-        do {
-            let body = ByteBuffer(bytes: try encoder.encode(value))
-            return Response(
-                status: .ok, headers: [.contentType: "application/json; charset=utf-8"],
-                body: ResponseBody(byteBuffer: body))
-        } catch {
-            preconditionFailure("an answer could not be encoded as JSON: \(error)")
-        }
     }
 }

@@ -36,7 +36,6 @@ package struct Administration {
         let (control, admission): (any NodeControl, Admission) = (losses.control, accounts.admission)
         let registers: any RegisterService = control.registers
         router = ResourceRouter.operators(registers: registers, passwords: accounts.passwords, admission: admission)
-        router.add(middleware: RefusalMiddleware())
         let restoration = RestorationResources(control: control, accounts: accounts.directory)
         let regions = RegionResources(desk: RegionDesk(restoration: restoration))
         let lostAccounts = LostAccounts(admission: admission, mailboxes: accounts.mailboxes, control: control)

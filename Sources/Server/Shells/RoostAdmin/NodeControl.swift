@@ -32,7 +32,7 @@ package protocol NodeControl: Sendable {
     /// What the node at a peer address of any cluster offers; `nil` if it answers no hello.
     func offer(at address: String) async throws -> VersionOffer?
     /// This node's copy of a mailbox; `nil` if it has none.
-    func queue(of user: Address) async throws(AdminRefusal) -> QueueFacts?
+    func queue(of user: Address) async throws(Denial) -> QueueFacts?
 }
 
 extension NodeControl {
@@ -41,7 +41,7 @@ extension NodeControl {
     /// The current ring.
     package func record() async -> EpochRecord? { await read { $0.record } }
 
-    package func ring() async throws(AdminRefusal) -> EpochRecord {
+    package func ring() async throws(Denial) -> EpochRecord {
         guard let record = await record() else { throw .noRing }
         return record
     }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostMessages
 import RoostRegisters
@@ -52,10 +51,10 @@ public struct AccountDirectory: Sendable {
     /// One page; the first has the cursor 0. Throws if a slot has no majority, because the list would be incomplete.
     public func page(at cursor: Int) async throws -> Page {
         guard let count = await slotCount()?.value else {
-            throw ResourceError(.serviceUnavailable, .unavailable, "this node has no ring yet: run roost init")
+            throw Denial(.unavailable, .unavailable, "this node has no ring yet: run roost init")
         }
         guard (0..<count).contains(cursor) else {
-            throw ResourceError.badRequest("cursor must be the field next of the page before")
+            throw Denial.badRequest("cursor must be the field next of the page before")
         }
         // The slots of a small ring are large.
         let width: Int = min(Self.slotsAtOnce, max(1, count / 64))
@@ -77,8 +76,8 @@ public struct AccountDirectory: Sendable {
         var after: Address?
         repeat {
             guard case .accounts(let page) = await mailboxes.ask(.accounts(slot, after: after)) else {
-                throw ResourceError(
-                    .serviceUnavailable, .unavailable,
+                throw Denial(
+                    .unavailable, .unavailable,
                     "the list of accounts would be incomplete, because too few owners of slot \(slot.index) answer:"
                         + " check the nodes with roost status")
             }

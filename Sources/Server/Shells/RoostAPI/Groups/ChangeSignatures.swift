@@ -15,12 +15,12 @@ struct ChangeSignatures: Sendable {
     private(set) var invitations: [UserName: GroupSignature] = [:]
 
     /// `nil` if the request is unsigned.
-    init?(_ fields: Fields, adding users: [UserName], by device: DeviceID) throws(ResourceError) {
+    init?(_ fields: Fields, adding users: [UserName], by device: DeviceID) throws(Denial) {
         guard fields.version != nil || fields.signature != nil || fields.invitations != nil else { return nil }
         guard let version = fields.version.flatMap({ UInt32($0) }) else {
             throw .badRequest("a signed change needs the next version of the member list, as a decimal string")
         }
-        func signature(_ bytes: Data?, isInvitation: Bool) throws(ResourceError) -> GroupSignature {
+        func signature(_ bytes: Data?, isInvitation: Bool) throws(Denial) -> GroupSignature {
             let read = GroupSignature(
                 Array(bytes ?? Data()), device: device, version: version, isInvitation: isInvitation)
             guard let read else { throw .badRequest("a signature has \(GroupSignature.byteCount) bytes") }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostRegisters
 import RoostServerCore
@@ -25,13 +24,13 @@ extension GroupAccess {
     /// change leaves nothing behind. A signature fits only if everybody is added, so a signed change adds all or none.
     func admitting(
         _ users: [UserName], into group: Address, by author: UserName, signed: ChangeSignatures? = nil,
-        _ change: ([UserName]) async throws(ResourceError) -> Standing
-    ) async throws(ResourceError) -> Standing {
+        _ change: ([UserName]) async throws(Denial) -> Standing
+    ) async throws(Denial) -> Standing {
         let entrances: [UserName: Entrance]
         let members: [UserName]
         var standing: Standing
-        do throws(ResourceError) {
-            entrances = try await forEach(users) { user async throws(ResourceError) in
+        do throws(Denial) {
+            entrances = try await forEach(users) { user async throws(Denial) in
                 try await entrance(of: user, into: group, by: author)
             }
             members = users.filter { entrances[$0] == .member }
@@ -44,7 +43,7 @@ extension GroupAccess {
         // The entries were written before the group's list. A concurrent leave may have removed them.
         await reconcile(members, in: group)
         standing.invited = users.filter { entrances[$0] != .member }
-        _ = try await forEach(standing.invited) { user async throws(ResourceError) in
+        _ = try await forEach(standing.invited) { user async throws(Denial) in
             try await invite(
                 user, into: group, by: author, isIgnored: entrances[user] == .ignored,
                 signature: signed?.invitations[user])
@@ -54,7 +53,7 @@ extension GroupAccess {
 
     /// The account of somebody who can be invited; `nil` when there is none, which counts as a lookup. An author with
     /// too many lookups of unknown users does not learn whether this one exists.
-    private func account(of user: UserName, for author: UserName) async throws(ResourceError) -> Account? {
+    private func account(of user: UserName, for author: UserName) async throws(Denial) -> Account? {
         try await accounts.person(named: user, for: author, counting: .misses).flatMap {
             $0.state == .active ? $0 : nil
         }
@@ -63,12 +62,12 @@ extension GroupAccess {
     /// Checks whether the user lets the author add it to groups, and records the group in its list.
     private func entrance(
         of user: UserName, into group: Address, by author: UserName
-    ) async throws(ResourceError) -> Entrance {
+    ) async throws(Denial) -> Entrance {
         guard let account = try await account(of: user, for: author) else { throw .nobodyToTakeIn(user) }
         let people = try await accounts.people(of: user)
         guard !people.has(author, on: .blocked) else { return .ignored }
         guard people.belongs(author, to: account.profile.privacy.groups) else { return .invited }
-        do throws(ResourceError) {
+        do throws(Denial) {
             try await note(group, for: user, isByOthers: true)
             return .member
         } catch {
@@ -82,7 +81,7 @@ extension GroupAccess {
     /// reveal a block.
     private func invite(
         _ user: UserName, into group: Address, by author: UserName, isIgnored: Bool, signature: GroupSignature?
-    ) async throws(ResourceError) {
+    ) async throws(Denial) {
         guard let id = group.group else { throw .unknownGroup }
         let invitation = JoinedGroups.Invitation(
             group: id, author: author, sentAt: now, signature: signature)
@@ -91,27 +90,27 @@ extension GroupAccess {
 
     /// An admin withdraws a user's invitation to a group. The list is written even without an invitation, for the same
     /// reason.
-    func withdraw(_ user: UserName, from group: Address, by author: UserName) async throws(ResourceError) {
+    func withdraw(_ user: UserName, from group: Address, by author: UserName) async throws(Denial) {
         guard let id = group.group, let list = try await self.group(group), list.contains(Address(author)) else {
             throw .unknownGroup
         }
-        guard list.member(Address(author))?.isAdmin == true else { throw ResourceError(Group.Refusal.notAnAdmin) }
+        guard list.member(Address(author))?.isAdmin == true else { throw Denial(Group.Refusal.notAnAdmin) }
         guard try await account(of: user, for: author) != nil else { throw .nobodyToTakeIn(user) }
         try await change(user, .removeInvitation(id))
     }
 
     /// Runs `body` for each person, a few at a time.
     private func forEach<Value: Sendable>(
-        _ users: [UserName], _ work: @escaping @Sendable (UserName) async throws(ResourceError) -> Value
-    ) async throws(ResourceError) -> [UserName: Value] {
-        let (results, failure) = await withTaskGroup(of: (UserName, Result<Value, ResourceError>).self) { tasks in
+        _ users: [UserName], _ work: @escaping @Sendable (UserName) async throws(Denial) -> Value
+    ) async throws(Denial) -> [UserName: Value] {
+        let (results, failure) = await withTaskGroup(of: (UserName, Result<Value, Denial>).self) { tasks in
             var results: [UserName: Value] = [:]
-            var failure: ResourceError?
+            var failure: Denial?
             var rest = users[...]
             func next() {
                 guard failure == nil, let user = rest.popFirst() else { return }
                 tasks.addTask {
-                    do throws(ResourceError) {
+                    do throws(Denial) {
                         return (user, .success(try await work(user)))
                     } catch {
                         return (user, .failure(error))
@@ -135,7 +134,7 @@ extension GroupAccess {
     // MARK: Answering invitations
 
     /// The user accepts an invitation and joins the group, as if its author had added the user.
-    func accept(_ group: Address, by user: UserName) async throws(ResourceError) -> Standing {
+    func accept(_ group: Address, by user: UserName) async throws(Denial) -> Standing {
         guard let id = group.group, let invitation = try await accounts.joined(by: user).invitation(into: id) else {
             throw .unknownRequest
         }
@@ -147,14 +146,14 @@ extension GroupAccess {
             throw .unknownRequest
         }
         try await note(group, for: user)
-        do throws(ResourceError) {
+        do throws(Denial) {
             let standing = try await edit(
                 group, .add([Address(user)]), by: invitation.author, signature: invitation.signature)
             try await change(user, .removeInvitation(id))
             return standing
         } catch {
             await refused(error, [user], in: group)
-            switch error.answer.error.code {
+            switch error.code {
             case .alreadyInGroup:
                 try await change(user, .removeInvitation(id))
                 return try await standing(group, seenBy: user)
@@ -168,7 +167,7 @@ extension GroupAccess {
     }
 
     /// The user declines an invitation. Its author cannot invite the user again for a while.
-    func decline(_ group: Address, by user: UserName) async throws(ResourceError) {
+    func decline(_ group: Address, by user: UserName) async throws(Denial) {
         guard let id = group.group, let invitation = try await accounts.joined(by: user).invitation(into: id) else {
             throw .unknownRequest
         }
@@ -178,7 +177,7 @@ extension GroupAccess {
     // MARK: A user's list of groups
 
     /// Records in the user's list that it may be in a group.
-    func note(_ group: Address, for user: UserName, isByOthers: Bool = false) async throws(ResourceError) {
+    func note(_ group: Address, for user: UserName, isByOthers: Bool = false) async throws(Denial) {
         guard let id = group.group else { throw .unknownGroup }
         try await change(user, .add(.init(group: id, notedAt: now, isByOthers: isByOthers)))
     }
@@ -189,8 +188,8 @@ extension GroupAccess {
     /// group has the person by then, and an admin who adds people checks their lists afterwards. If an owner is
     /// unreachable, a stale entry stays until the user lists its groups.
     func reconcile(_ users: [UserName], in group: Address) async {
-        do throws(ResourceError) {
-            _ = try await forEach(users) { user async throws(ResourceError) in try await reconcile(user, in: group) }
+        do throws(Denial) {
+            _ = try await forEach(users) { user async throws(Denial) in try await reconcile(user, in: group) }
         } catch {
             return
         }
@@ -198,11 +197,11 @@ extension GroupAccess {
 
     /// Undoes the entries of these people after a refused change. If the outcome is unknown, the change may still have
     /// been made.
-    func refused(_ error: ResourceError, _ users: [UserName], in group: Address) async {
-        if error.status.code < 500 { await reconcile(users, in: group) }
+    func refused(_ error: Denial, _ users: [UserName], in group: Address) async {
+        if error.isDueToRequest { await reconcile(users, in: group) }
     }
 
-    private func reconcile(_ user: UserName, in address: Address) async throws(ResourceError) {
+    private func reconcile(_ user: UserName, in address: Address) async throws(Denial) {
         guard let id = address.group else { return }
         let entry = try await accounts.joined(by: user).entry(of: id)
         let isMember = try await group(address)?.contains(Address(user)) ?? false
@@ -218,12 +217,12 @@ extension GroupAccess {
     }
 
     @discardableResult
-    func change(_ user: UserName, _ change: JoinedGroupsChange) async throws(ResourceError) -> JoinedGroups {
+    func change(_ user: UserName, _ change: JoinedGroupsChange) async throws(Denial) -> JoinedGroups {
         try GroupAccess.joined(
             in: await registers.perform(.change(Address(user).part(JoinedGroups.part), .joined(change))), by: user)
     }
 
-    static func joined(in answer: RegisterAnswer, by user: UserName) throws(ResourceError) -> JoinedGroups {
+    static func joined(in answer: RegisterAnswer, by user: UserName) throws(Denial) -> JoinedGroups {
         let value = try answer.value { reason in
             switch JoinedGroupsChange.Refusal(rawValue: reason) {
             case .full: .tooManyGroups

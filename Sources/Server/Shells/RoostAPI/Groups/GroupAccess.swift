@@ -29,20 +29,20 @@ struct GroupAccess: Sendable {
     // MARK: Reading
 
     /// The group, if the user is in it.
-    func group(_ address: Address, seenBy user: UserName) async throws(ResourceError) -> Group {
+    func group(_ address: Address, seenBy user: UserName) async throws(Denial) -> Group {
         guard let group = try await group(address), group.contains(Address(user)) else { throw .unknownGroup }
         return group
     }
 
     /// The group and whether it is in effect, if the user is in it.
-    func standing(_ address: Address, seenBy user: UserName) async throws(ResourceError) -> Standing {
+    func standing(_ address: Address, seenBy user: UserName) async throws(Denial) -> Standing {
         try await place(address, seenBy: user).standing
     }
 
     /// The group, whether it is in effect, and the next number in the group's message order.
     func place(
         _ address: Address, seenBy user: UserName
-    ) async throws(ResourceError) -> (standing: Standing, next: StreamNumber) {
+    ) async throws(Denial) -> (standing: Standing, next: StreamNumber) {
         let group = try await group(address, seenBy: user)
         guard let order = await registers.order(of: address) else { throw .unavailable }
         return (
@@ -51,12 +51,12 @@ struct GroupAccess: Sendable {
     }
 
     /// The group; `nil` when there is none.
-    func group(_ address: Address) async throws(ResourceError) -> Group? {
+    func group(_ address: Address) async throws(Denial) -> Group? {
         try GroupAccess.group(in: await registers.perform(.read(address)))
     }
 
-    private static func group(in answer: RegisterAnswer) throws(ResourceError) -> Group? {
-        let value = try answer.value { ResourceError(Group.Refusal(rawValue: $0) ?? .unreadable) }
+    private static func group(in answer: RegisterAnswer) throws(Denial) -> Group? {
+        let value = try answer.value { Denial(Group.Refusal(rawValue: $0) ?? .unreadable) }
         guard !value.isEmpty else { return nil }
         guard let group = Group(stored: value) else { throw .internalError }
         return group
@@ -65,18 +65,18 @@ struct GroupAccess: Sendable {
     // MARK: Changing
 
     /// Creates a group.
-    func create(named name: GroupName, by author: UserName, with others: [UserName]) async throws(ResourceError)
+    func create(named name: GroupName, by author: UserName, with others: [UserName]) async throws(Denial)
         -> Standing
     {
-        guard others.count < membersMax else { throw ResourceError(Group.Refusal.full) }
+        guard others.count < membersMax else { throw Denial(Group.Refusal.full) }
         let id = passwords.randomNumber()
         // A sequencer tells by this time that the group is newer than a rewind.
         let now: WallTime = max(now, await registers.restoredAt ?? 0)
-        func group(with members: [UserName]) throws(ResourceError) -> Group {
+        func group(with members: [UserName]) throws(Denial) -> Group {
             let made = Group.create(
                 by: Address(author), name: name, with: members.map { Address($0) }, id: id, at: now)
             switch made {
-            case .failure(let refusal): throw ResourceError(refusal)
+            case .failure(let refusal): throw Denial(refusal)
             case .success(let group): return group
             }
         }
@@ -84,7 +84,7 @@ struct GroupAccess: Sendable {
         _ = try group(with: others)
         let address = Address(group: GroupID(max(1, passwords.randomNumber())))
         try await note(address, for: author)
-        return try await admitting(others, into: address, by: author) { members async throws(ResourceError) in
+        return try await admitting(others, into: address, by: author) { members async throws(Denial) in
             let group = try group(with: members)
             return try await change(address, .create(group)) { _ in group.version }
         }
@@ -93,27 +93,27 @@ struct GroupAccess: Sendable {
     /// Adds people to a group, or invites those who want to be asked.
     func add(
         _ users: [UserName], to address: Address, by author: UserName, signed: ChangeSignatures?
-    ) async throws(ResourceError) -> Standing {
-        try await admitting(users, into: address, by: author, signed: signed) { members async throws(ResourceError) in
+    ) async throws(Denial) -> Standing {
+        try await admitting(users, into: address, by: author, signed: signed) { members async throws(Denial) in
             guard !members.isEmpty else { return try await standing(address, seenBy: author) }
             return try await edit(address, .add(members.map { Address($0) }), by: author, signature: signed?.list)
         }
     }
 
     /// The group, if this is its link.
-    func group(_ address: Address, linkHash hash: [UInt8]) async throws(ResourceError) -> Group {
+    func group(_ address: Address, linkHash hash: [UInt8]) async throws(Denial) -> Group {
         guard let group = try await group(address), group.isOpen(to: hash) else {
             // Without a valid link, the caller does not learn which groups exist either.
-            throw ResourceError(Group.Refusal.badLink)
+            throw Denial(Group.Refusal.badLink)
         }
         return group
     }
 
     /// Joins a group by its link.
-    func join(_ address: Address, linkHash hash: [UInt8], as user: UserName) async throws(ResourceError) -> Standing {
+    func join(_ address: Address, linkHash hash: [UInt8], as user: UserName) async throws(Denial) -> Standing {
         try check(.join(hash: hash), of: try await group(address, linkHash: hash), by: user)
         try await note(address, for: user)
-        do throws(ResourceError) {
+        do throws(Denial) {
             return try await edit(address, .join(hash: hash), by: user)
         } catch {
             await refused(error, [user], in: address)
@@ -124,21 +124,21 @@ struct GroupAccess: Sendable {
     /// Throws if the group's current state does not allow a change. Called before anything is written elsewhere for it.
     func check(
         _ edit: Group.Edit, of group: Group, by author: UserName, signature: GroupSignature? = nil
-    ) throws(ResourceError) {
+    ) throws(Denial) {
         var changed = group
         do throws(Group.Refusal) {
             try changed.make(
                 edit, by: Address(author), id: passwords.randomNumber(), at: now, membersMax: membersMax,
                 signature: signature)
         } catch {
-            throw ResourceError(error)
+            throw Denial(error)
         }
     }
 
     /// Changes a group.
     func edit(
         _ address: Address, _ edit: Group.Edit, by author: UserName, signature: GroupSignature? = nil
-    ) async throws(ResourceError) -> Standing {
+    ) async throws(Denial) -> Standing {
         let id = passwords.randomNumber()
         return try await change(
             address,
@@ -152,7 +152,7 @@ struct GroupAccess: Sendable {
     /// change.
     private func change(
         _ address: Address, _ change: GroupChange, version: (Group) -> GroupVersion
-    ) async throws(ResourceError) -> Standing {
+    ) async throws(Denial) -> Standing {
         var answer: RegisterAnswer = await registers.carryOut(.change(address, .group(change)))
         // After a rewind, the first change of an idle group wakes it up.
         for pause in [100, 200, 400] where answer == .refused(reason: Group.Refusal.busy.rawValue) {

@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostRegisters
 import RoostServerCore
@@ -22,7 +21,7 @@ public struct GroupDeparture: AccountDeparture {
 
     /// Removes the user from all its groups, and keeps others from adding it again.
     public func leave(_ user: UserName) async -> Bool {
-        do throws(ResourceError) {
+        do throws(Denial) {
             for entry in try await access.change(user, .close).entries {
                 try await leave(Address(group: entry.group), user)
                 try await access.change(user, .remove(entry))
@@ -34,14 +33,14 @@ public struct GroupDeparture: AccountDeparture {
     }
 
     /// Removes the user from one group.
-    func leave(_ address: Address, _ user: UserName) async throws(ResourceError) {
+    func leave(_ address: Address, _ user: UserName) async throws(Denial) {
         for _ in 0..<GroupDeparture.triesMax {
             guard let group = try await access.group(address), group.contains(Address(user)) else { return }
-            do throws(ResourceError) {
+            do throws(Denial) {
                 _ = try await access.edit(address, GroupDeparture.next(for: Address(user), in: group), by: user)
             } catch {
                 // The list was changed concurrently, or waits for the group's messages: read it again.
-                guard error.status.code < 500 || error.answer.error.code == .overloaded else { throw error }
+                guard error.isDueToRequest || error.code == .overloaded else { throw error }
             }
         }
         throw .outcomeUnknown

@@ -52,7 +52,7 @@ struct GroupMemberResources: ClientFeature {
 
     private func signatures(
         _ fields: ChangeSignatures.Fields, adding users: [UserName], by device: DeviceID
-    ) async throws(ResourceError) -> ChangeSignatures? {
+    ) async throws(Denial) -> ChangeSignatures? {
         guard let signed = try ChangeSignatures(fields, adding: users, by: device) else { return nil }
         guard await access.registers.storesGroupSignatures else { throw .signaturesNeedUpgrade }
         return signed

@@ -105,7 +105,7 @@ struct GroupResources: ClientFeature {
         if let description = body.description { try GroupSettings.check(description: description) }
         let changesSettings = body.description != nil || body.adminsOnly != nil
         guard name != nil || avatar != nil || changesSettings else {
-            throw ResourceError.badRequest("name, avatar, description or adminsOnly is missing")
+            throw Denial.badRequest("name, avatar, description or adminsOnly is missing")
         }
         if let avatar {
             // The file is kept only for somebody who may show it.
@@ -117,13 +117,13 @@ struct GroupResources: ClientFeature {
         if changesSettings {
             standing = try await access.standing(address, seenBy: caller.name)
             guard standing?.group.member(Address(caller.name))?.isAdmin == true else {
-                throw ResourceError(Group.Refusal.notAnAdmin)
+                throw Denial(Group.Refusal.notAnAdmin)
             }
             try await access.set(description: body.description, adminsOnly: body.adminsOnly, of: address)
         }
         if let name { standing = try await access.edit(address, .rename(name), by: caller.name) }
         if let avatar { standing = try await access.edit(address, .setAvatar(avatar), by: caller.name) }
-        guard let standing else { throw ResourceError.internalError }
+        guard let standing else { throw Denial.internalError }
         return try GroupAnswer(standing, settings: try await access.settings(of: address))
             .response(from: request, context: context)
     }
@@ -144,7 +144,7 @@ struct GroupResources: ClientFeature {
     func handOver(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
         let body = try await RequestBody.decode(Successor.self, request, context)
-        guard let successor = UserName(body.to) else { throw ResourceError.badUserName }
+        guard let successor = UserName(body.to) else { throw Denial.badUserName }
         let standing = try await access.edit(
             try GroupRequest.group(in: context), .handOver(to: Address(successor)), by: caller.name)
         return try GroupAnswer(standing).response(from: request, context: context)
@@ -153,7 +153,7 @@ struct GroupResources: ClientFeature {
 
 /// Reads the parameters of requests about groups.
 enum GroupRequest {
-    static func group(in context: ResourceContext) throws(ResourceError) -> Address {
+    static func group(in context: ResourceContext) throws(Denial) -> Address {
         guard let address = Address(context.pathPart("group")), address.isGroup else {
             throw .unknownGroup
         }
@@ -161,29 +161,29 @@ enum GroupRequest {
     }
 
     /// The user in the path.
-    static func user(in context: ResourceContext) throws(ResourceError) -> UserName {
+    static func user(in context: ResourceContext) throws(Denial) -> UserName {
         guard let name = UserName(context.pathPart("name")) else { throw .badUserName }
         return name
     }
 
-    static func name(_ text: String) throws(ResourceError) -> GroupName {
+    static func name(_ text: String) throws(Denial) -> GroupName {
         guard let name = GroupName(text) else { throw .badGroupName }
         return name
     }
 
-    static func avatar(_ text: String) throws(ResourceError) -> AvatarID {
+    static func avatar(_ text: String) throws(Denial) -> AvatarID {
         guard let avatar = AvatarID(text) else { throw .badAvatar }
         return avatar
     }
 
-    static func users(_ names: [String]) throws(ResourceError) -> [UserName] {
+    static func users(_ names: [String]) throws(Denial) -> [UserName] {
         var users: [UserName] = []
         for name in names {
             guard let user = UserName(name) else { throw .badUserName }
             users.append(user)
         }
-        guard users.count < Limits.groupMembersMax else { throw ResourceError(Group.Refusal.full) }
-        guard Set(users).count == users.count else { throw ResourceError(Group.Refusal.badRequest) }
+        guard users.count < Limits.groupMembersMax else { throw Denial(Group.Refusal.full) }
+        guard Set(users).count == users.count else { throw Denial(Group.Refusal.badRequest) }
         return users
     }
 }

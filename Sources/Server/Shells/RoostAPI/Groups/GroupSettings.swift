@@ -11,7 +11,7 @@ struct GroupSettings: ClusterRecord {
     /// Since when only admins write, in milliseconds since 1970.
     var adminsOnlySinceMs: UInt64?
 
-    static func check(description: String) throws(ResourceError) {
+    static func check(description: String) throws(Denial) {
         guard description.utf8.count <= descriptionBytesMax else {
             throw .badRequest("the description has more than \(descriptionBytesMax) bytes: shorten it")
         }
@@ -30,7 +30,7 @@ struct GroupSettings: ClusterRecord {
 }
 
 extension GroupAccess {
-    func settings(of address: Address) async throws(ResourceError) -> GroupSettings {
+    func settings(of address: Address) async throws(Denial) -> GroupSettings {
         try await registers.home(of: address).record(GroupSettings.self, key: address.text) ?? GroupSettings()
     }
 

@@ -6,22 +6,24 @@ import RoostTransport
 
 /// Converts every error that a resource throws to the standard error response.
 struct ErrorAnswerMiddleware: RouterMiddleware {
+    /// Whether it serves the admin port.
+    let isForOperators: Bool
+
     func handle(
         _ request: Request, context: ResourceContext, next: (Request, ResourceContext) async throws -> Response
     ) async throws -> Response {
         do {
             return try await next(request, context)
-        } catch let error as ResourceError {
-            return error.response
+        } catch let error as Denial where isForOperators || !error.isForOperators {
+            return Response(error)
         } catch let error as HTTPError where error.status == .notFound {
-            return ResourceError(.notFound, .notFound, "no such path").response
+            return Response(Denial(.missing, .notFound, "no such path"))
         } catch let error as HTTPError where error.status == .contentTooLarge {
-            return ResourceError(
-                .contentTooLarge, .bodyTooLarge, "a request body holds at most \(Limits.httpBodyBytesMax) bytes"
-            ).response
+            return Response(
+                Denial(.tooLarge, .bodyTooLarge, "a request body holds at most \(Limits.httpBodyBytesMax) bytes"))
         } catch {
             context.logger.error("a resource failed", metadata: ["error": "\(error)"])
-            return ResourceError.internalError.response
+            return Response(.internalError)
         }
     }
 }

@@ -3,6 +3,10 @@ import Hummingbird
 
 /// Decodes JSON request bodies, or explains what is wrong with them.
 public enum RequestBody {
+    private struct Confirmation: Decodable {
+        var password: String?
+    }
+
     /// `empty` stands for a request without a body, where that is allowed.
     public static func decode<Value: Decodable>(
         _ type: Value.Type, _ request: Request, _ context: ResourceContext, empty: Value? = nil
@@ -10,13 +14,18 @@ public enum RequestBody {
         let body = try await request.body.collect(upTo: context.maxUploadSize)
         if let empty, body.readableBytes == 0 { return empty }
         guard hasPlainNames(body.readableBytesView) else {
-            throw ResourceError.badRequest("field names must be plain ASCII")
+            throw Denial.badRequest("field names must be plain ASCII")
         }
         do {
             return try JSONDecoder().decode(type, from: Data(body.readableBytesView))
         } catch let error as DecodingError {
-            throw ResourceError.badRequest(text(of: error))
+            throw Denial.badRequest(text(of: error))
         }
+    }
+
+    /// The password in a body that has nothing else, and may be missing.
+    static func password(_ request: Request, _ context: ResourceContext) async throws -> String? {
+        try await decode(Confirmation.self, request, context, empty: Confirmation()).password
     }
 
     /// Whether all field names are ASCII without escapes.

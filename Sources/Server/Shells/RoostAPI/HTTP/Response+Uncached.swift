@@ -1,6 +1,7 @@
 import Foundation
 import HTTPTypes
 import Hummingbird
+import NIOCore
 
 extension Response {
     /// A JSON answer that no cache may keep.
@@ -11,5 +12,18 @@ extension Response {
         response.status = status
         response.headers[.cacheControl] = "no-store"
         return response
+    }
+
+    package static func json(_ value: some Encodable) -> Response {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys]
+        do {
+            let body = ByteBuffer(bytes: try encoder.encode(value))
+            return Response(
+                status: .ok, headers: [.contentType: "application/json; charset=utf-8"],
+                body: ResponseBody(byteBuffer: body))
+        } catch {
+            preconditionFailure("an answer could not be encoded as JSON: \(error)")
+        }
     }
 }

@@ -42,7 +42,7 @@ package struct Route {
         // The router answers HEAD by itself wherever there is a GET.
         if allowed.contains(.get) { allowed.append(.head) }
         for (method, handler) in handlers { router.on(RouterPath(path), method: method, use: handler) }
-        let refusal: ResourceError = refusal(allowing: allowed)
+        let refusal: Denial = refusal(allowing: allowed)
         for method in Route.methods where !allowed.contains(method) {
             router.on(RouterPath(path), method: method) { _, _ -> Response in throw refusal }
         }
@@ -50,7 +50,7 @@ package struct Route {
 
     private func addOverridable(to router: Router<ResourceContext>) {
         let all: [(HTTPRequest.Method, Handler)] = handlers + handlers.filter { $0.0 == .get }.map { (.head, $0.1) }
-        let refusal: ResourceError = refusal(allowing: all.map(\.0))
+        let refusal: Denial = refusal(allowing: all.map(\.0))
         for method in Route.methods {
             router.on(RouterPath(path), method: method) { request, context -> Response in
                 let name: String = request.headers[.methodOverride] ?? method.rawValue
@@ -63,9 +63,8 @@ package struct Route {
         }
     }
 
-    private func refusal(allowing methods: [HTTPRequest.Method]) -> ResourceError {
+    private func refusal(allowing methods: [HTTPRequest.Method]) -> Denial {
         let allow: String = methods.map(\.rawValue).joined(separator: ", ")
-        return ResourceError(
-            .methodNotAllowed, .methodNotAllowed, "\(RouterPath(path)) takes \(allow) only", headers: [.allow: allow])
+        return Denial(.wrongMethod(allowed: allow), .methodNotAllowed, "\(RouterPath(path)) takes \(allow) only")
     }
 }

@@ -1,14 +1,13 @@
-import HTTPTypes
 import RoostCore
 import RoostTransport
 
 /// The errors of the resources for public keys.
-extension ResourceError {
-    static let noKeys = ResourceError(.notFound, .noKeys, "this user or device has published no keys yet")
-    static let noLink = ResourceError(.notFound, .noLink, "no device is waiting to be added: show a new code there")
+extension Denial {
+    static let noKeys = Denial(.missing, .noKeys, "this user or device has published no keys yet")
+    static let noLink = Denial(.missing, .noLink, "no device is waiting to be added: show a new code there")
 
-    static func badKeys(_ text: String) -> ResourceError {
-        ResourceError(.badRequest, .badKeys, text)
+    static func badKeys(_ text: String) -> Denial {
+        Denial(.invalid, .badKeys, text)
     }
 
     /// Explains why keys were not changed.

@@ -6,13 +6,13 @@ struct KeyAccess: Sendable {
     let registers: any RegisterService
 
     /// The keys of a user; `nil` if there are none.
-    func keys(of name: UserName) async throws(ResourceError) -> PublishedKeys? {
+    func keys(of name: UserName) async throws(Denial) -> PublishedKeys? {
         try keys(in: await registers.perform(.read(Address(name).part(PublishedKeys.part))))
     }
 
     /// The keys of a user who is about to change them. If there are many recent entries, the oldest are moved to a page
     /// first, so the register always has room.
-    func keysToChange(of name: UserName) async throws(ResourceError) -> PublishedKeys? {
+    func keysToChange(of name: UserName) async throws(Denial) -> PublishedKeys? {
         var move = PageMove(of: name)
         var request = move.first
         while true {
@@ -25,7 +25,7 @@ struct KeyAccess: Sendable {
         }
     }
 
-    private static func step(_ move: inout PageMove, _ answer: RegisterAnswer) throws(ResourceError) -> PageMove.Step {
+    private static func step(_ move: inout PageMove, _ answer: RegisterAnswer) throws(Denial) -> PageMove.Step {
         do throws(ByteReaderError) {
             return try move.answered(answer)
         } catch {
@@ -35,13 +35,13 @@ struct KeyAccess: Sendable {
 
     /// Changes the keys of a user and returns the new ones.
     @discardableResult
-    func change(_ name: UserName, _ edit: KeysChange.Edit) async throws(ResourceError) -> PublishedKeys? {
+    func change(_ name: UserName, _ edit: KeysChange.Edit) async throws(Denial) -> PublishedKeys? {
         let address = Address(name).part(PublishedKeys.part)
         return try keys(in: await registers.carryOut(.change(address, .keys(KeysChange(of: name, edit)))))
     }
 
     /// Tells all gateways of a chain that is stored already. `carryOut` would skip this, because it changes nothing.
-    func announceIdentity(of name: UserName, first: ChainEntry) async throws(ResourceError) {
+    func announceIdentity(of name: UserName, first: ChainEntry) async throws(Denial) {
         let change = KeysChange(of: name, .restart(first))
         _ = try keys(in: await registers.perform(.change(Address(name).part(PublishedKeys.part), .keys(change))))
     }
@@ -49,7 +49,7 @@ struct KeyAccess: Sendable {
     /// Up to 64 entries of a chain, from this number on.
     func entries(
         of name: UserName, _ keys: PublishedKeys, from index: Int
-    ) async throws(ResourceError) -> ArraySlice<ChainEntry> {
+    ) async throws(Denial) -> ArraySlice<ChainEntry> {
         let (number, offset) = index.quotientAndRemainder(dividingBy: ChainPage.entryCount)
         guard number < keys.pages else {
             return keys.recent.dropFirst(index - keys.pages * ChainPage.entryCount).prefix(ChainPage.entryCount)
@@ -59,7 +59,7 @@ struct KeyAccess: Sendable {
         return page.entries[offset...]
     }
 
-    private static func page(in answer: RegisterAnswer) throws(ResourceError) -> ChainPage {
+    private static func page(in answer: RegisterAnswer) throws(Denial) -> ChainPage {
         let value = try answer.value()
         do throws(ByteReaderError) {
             return try ChainPage(decoding: value)
@@ -68,8 +68,8 @@ struct KeyAccess: Sendable {
         }
     }
 
-    private func keys(in answer: RegisterAnswer) throws(ResourceError) -> PublishedKeys? {
-        let value = try answer.value { KeyRefusal(rawValue: $0).map { ResourceError($0) } ?? .internalError }
+    private func keys(in answer: RegisterAnswer) throws(Denial) -> PublishedKeys? {
+        let value = try answer.value { KeyRefusal(rawValue: $0).map { Denial($0) } ?? .internalError }
         do throws(ByteReaderError) {
             return try PublishedKeys(stored: value)
         } catch {

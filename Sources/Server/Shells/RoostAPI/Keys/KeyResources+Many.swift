@@ -56,7 +56,7 @@ extension KeyResources {
             do {
                 try await context.channel.triggerUserOutboundEvent(work).get()
             } catch {
-                throw ResourceError.unavailable  // The client has gone.
+                throw Denial.unavailable  // The client has gone.
             }
             for outcome in await readTogether(next, for: caller) {
                 outcomes.append(outcome)
@@ -66,7 +66,7 @@ extension KeyResources {
         return try Answer(keys: outcomes).response(from: request, context: context)
     }
 
-    private static func wanted(_ question: Question) throws(ResourceError) -> [(name: UserName, from: Int)] {
+    private static func wanted(_ question: Question) throws(Denial) -> [(name: UserName, from: Int)] {
         guard (1...usersMax).contains(question.users.count) else { throw .badRequest("name 1 to \(usersMax) users") }
         let starts = question.from ?? question.users.map { _ in 0 }
         guard starts.count == question.users.count else { throw .badRequest("from needs one number for each user") }
@@ -92,10 +92,10 @@ extension KeyResources {
     }
 
     private func outcome(of name: UserName, from: Int, for caller: AccountAccess.Caller) async -> Outcome {
-        do throws(ResourceError) {
+        do throws(Denial) {
             return .found(try await shownKeys(of: name, from: from, for: caller))
         } catch {
-            return .refused(Refusal(user: name.text, error: error.answer.error))
+            return .refused(Refusal(user: name.text, error: error.fault))
         }
     }
 }

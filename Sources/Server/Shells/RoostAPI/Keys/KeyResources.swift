@@ -69,7 +69,7 @@ struct KeyResources: ClientFeature {
     /// `GET /v1/users/{name}/keys`
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
+        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
         let from = try KeyResources.entryNumber(request.uri.queryParameters["from"].map { String($0) } ?? "0")
         var answer = try await shownKeys(of: name, from: from, for: caller)
         if request.uri.queryParameters["prekeys"] == "false" { answer.prekeys = nil }
@@ -77,13 +77,13 @@ struct KeyResources: ClientFeature {
     }
 
     /// What the caller may see of a user's keys.
-    func shownKeys(of name: UserName, from: Int, for caller: AccountAccess.Caller) async throws(ResourceError) -> Keys {
+    func shownKeys(of name: UserName, from: Int, for caller: AccountAccess.Caller) async throws(Denial) -> Keys {
         let account =
             name == caller.name
             ? caller.account : try await access.person(named: name, for: caller.name, counting: .misses)
         // Messages of a deleted account may still wait. Their readers get its chain; who has it learns of the deletion.
         guard let published = try await keys.keys(of: name), account != nil || from < published.length else {
-            throw account == nil ? ResourceError.unknownUser : ResourceError.noKeys
+            throw account == nil ? Denial.unknownUser : Denial.noKeys
         }
         let entries = try await keys.entries(of: name, published, from: from)
         let isComplete = from + entries.count >= published.length
@@ -118,11 +118,11 @@ struct KeyResources: ClientFeature {
         let body = try await RequestBody.decode(NewEntries.self, request, context)
         let entries = try body.entries.map(KeyResources.entry)
         guard (1...ChainPage.entryCount).contains(entries.count) else {
-            throw ResourceError.badRequest("send 1 to \(ChainPage.entryCount) entries")
+            throw Denial.badRequest("send 1 to \(ChainPage.entryCount) entries")
         }
         let cost = (entries.count + KeyResources.entriesPerChange - 1) / KeyResources.entriesPerChange
         try await limits.counting(.chain, KeyResources.limitKey(caller), count: cost) {
-            () async throws(ResourceError) in
+            () async throws(Denial) in
             try await append(entries, at: index, cost: cost, caller, password: body.password)
         }
         return Response(status: .noContent)
@@ -130,7 +130,7 @@ struct KeyResources: ClientFeature {
 
     private func append(
         _ entries: [ChainEntry], at index: Int, cost: Int, _ caller: AccountAccess.Caller, password: String?
-    ) async throws(ResourceError) {
+    ) async throws(Denial) {
         let stored = try await keys.keysToChange(of: caller.name)
         let next = try KeyResources.check(entries, at: index, stored, of: caller.name)
         if stored == nil, next.device(caller.device) == nil {
@@ -168,7 +168,7 @@ struct KeyResources: ClientFeature {
         if endsCode, next.recoveryCode == nil { try await access.registers.empty(.backup, of: caller.name) }
         // Last: if this fails, the client repeats the request, and the entries are found in the chain.
         for device in removed {
-            do throws(ResourceError) {
+            do throws(Denial) {
                 try await access.change(caller.name, .removeDevice(device))
             } catch {
                 guard error == .unknownDevice else { throw error }
@@ -179,7 +179,7 @@ struct KeyResources: ClientFeature {
     /// The keys with these entries. Each must be signed with a key that the chain listed before it.
     private static func check(
         _ entries: [ChainEntry], at index: Int, _ stored: PublishedKeys?, of user: UserName
-    ) throws(ResourceError) -> PublishedKeys {
+    ) throws(Denial) -> PublishedKeys {
         if let stored, stored.contains(entries, at: index) { return stored }
         var keys = stored
         for (offset, entry) in entries.enumerated() {
@@ -187,7 +187,7 @@ struct KeyResources: ClientFeature {
             do throws(KeyRefusal) {
                 next = try KeysChange.append([entry], at: index + offset, to: keys, of: user)
             } catch {
-                throw ResourceError(error)
+                throw Denial(error)
             }
             guard let signer = (keys ?? next).device(entry.signer), entry.isSigned(by: signer.signingKey) else {
                 throw .badKeys("the signature of an entry is wrong")
@@ -204,20 +204,20 @@ struct KeyResources: ClientFeature {
         let body = try await RequestBody.decode(NewIdentity.self, request, context)
         let entry = try KeyResources.entry(body.entry)
         guard entry.device == caller.device, case .add(let key) = entry.change, entry.isSigned(by: key) else {
-            throw ResourceError.badKeys("the entry must add the device that sends it, with its own signature")
+            throw Denial.badKeys("the entry must add the device that sends it, with its own signature")
         }
         // Checked before anything changes: an entry that cannot begin a chain must not cost the other devices.
         do throws(KeyRefusal) {
             _ = try PublishedKeys(of: caller.name, first: entry)
         } catch {
-            throw ResourceError(error)
+            throw Denial(error)
         }
         try await passwords.confirm(body.password, of: caller)
         try await access.registers.allowEndingRecoveryCode(of: caller.name)
         let password = caller.account.password
         let change = AccountChange.setPassword(from: password, to: password, keepingOnly: caller.device)
         try await limits.counting(.chain, KeyResources.limitKey(caller), count: KeyResources.identityCost) {
-            () async throws(ResourceError) in
+            () async throws(Denial) in
             if let stored = try await keys.keys(of: caller.name), stored.identity != entry.hash {
                 try await access.countChange(entry, of: stored, cost: KeyResources.identityCost, by: caller)
             }
@@ -241,16 +241,16 @@ struct KeyResources: ClientFeature {
         let caller = try await access.caller(of: request)
         let body = try await RequestBody.decode(NewPrekey.self, request, context)
         guard let prekey = Prekey(Array(body.prekey)) else {
-            throw ResourceError.badKeys("a prekey has \(Prekey.byteCount) bytes, and an id above 0")
+            throw Denial.badKeys("a prekey has \(Prekey.byteCount) bytes, and an id above 0")
         }
         let code: DeviceID? = try AccountResources.device(body.code, field: "code")
         guard code?.isRecoveryCode != false,
             let device = try await keys.keysToChange(of: caller.name)?.device(code ?? caller.device)
         else {
-            throw ResourceError.noKeys
+            throw Denial.noKeys
         }
         guard prekey.isSigned(by: device.signingKey, of: device.id, caller.name) else {
-            throw ResourceError.badKeys("the signature of the prekey is wrong")
+            throw Denial.badKeys("the signature of the prekey is wrong")
         }
         // A code has one prekey. Apple's systems sign it differently each time.
         if code != nil, device.prekey != nil { return Response(status: .noContent) }
@@ -260,14 +260,14 @@ struct KeyResources: ClientFeature {
 
     // MARK: Fields
 
-    static func entryNumber(_ text: String) throws(ResourceError) -> Int {
+    static func entryNumber(_ text: String) throws(Denial) -> Int {
         guard let number = Int(text), (0...Limits.chainEntriesMax).contains(number) else {
             throw .badRequest("the number of an entry is 0 to \(Limits.chainEntriesMax)")
         }
         return number
     }
 
-    private static func entry(_ data: Data) throws(ResourceError) -> ChainEntry {
+    private static func entry(_ data: Data) throws(Denial) -> ChainEntry {
         guard let entry = ChainEntry(Array(data)) else {
             throw .badKeys("an entry has \(ChainEntry.byteCount) bytes, and adds or removes a device")
         }

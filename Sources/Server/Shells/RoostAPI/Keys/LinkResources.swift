@@ -35,7 +35,7 @@ struct LinkResources: ClientFeature {
         // The new device asks every two seconds.
         try limits.take(.mailbox, .account(caller.name))
         guard let link = try await keys.keys(of: caller.name)?.link, WallClock.now < link.endsAt
-        else { throw ResourceError.noLink }
+        else { throw Denial.noLink }
         let answer = Link(
             device: String(link.device), keys: Data(link.keys), request: Data(link.request),
             answer: link.answer.map { Data($0) })
@@ -52,12 +52,12 @@ struct LinkResources: ClientFeature {
         case (nil, nil, let device?, let tag?):
             try await answer(device, Array(tag), caller)
         default:
-            throw ResourceError.badRequest("send either keys and request, or device and answer")
+            throw Denial.badRequest("send either keys and request, or device and answer")
         }
         return Response(status: .noContent)
     }
 
-    private func ask(_ keys: [UInt8], _ tag: [UInt8], _ caller: AccountAccess.Caller) async throws(ResourceError) {
+    private func ask(_ keys: [UInt8], _ tag: [UInt8], _ caller: AccountAccess.Caller) async throws(Denial) {
         let end = WallClock.now + Limits.linkDuration
         guard let link = DeviceLink(device: caller.device, keys: keys, request: tag, endsAt: end) else {
             throw .badKeys("keys has \(DeviceLink.keysByteCount) bytes, and request \(DeviceLink.tagByteCount)")
@@ -66,9 +66,7 @@ struct LinkResources: ClientFeature {
         try await self.keys.change(caller.name, .ask(link))
     }
 
-    private func answer(
-        _ device: DeviceID, _ tag: [UInt8], _ caller: AccountAccess.Caller
-    ) async throws(ResourceError) {
+    private func answer(_ device: DeviceID, _ tag: [UInt8], _ caller: AccountAccess.Caller) async throws(Denial) {
         guard tag.count == DeviceLink.tagByteCount else {
             throw .badKeys("answer has \(DeviceLink.tagByteCount) bytes")
         }

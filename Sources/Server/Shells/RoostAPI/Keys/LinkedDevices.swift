@@ -1,4 +1,3 @@
-import Hummingbird
 import RoostCore
 
 /// Protects the devices in an account's chain from somebody who has only another device, or only the password.
@@ -6,31 +5,26 @@ struct LinkedDevices: Sendable {
     let keys: KeyAccess
     let passwords: PasswordCheck
 
-    private struct Confirmation: Decodable {
-        var password: String?
-    }
-
     /// The devices that the account's chain lists.
-    func all(of name: UserName) async throws(ResourceError) -> [DeviceID] {
+    func all(of name: UserName) async throws(Denial) -> [DeviceID] {
         try await keys.keys(of: name)?.devices.map(\.id) ?? []
     }
 
-    /// Throws unless the caller may remove or silence a device. For another linked one, the body needs the password.
+    /// Throws unless the caller may remove or silence a device. For another linked one, it needs the password.
     func allowEnding(
-        _ device: DeviceID, by caller: AccountAccess.Caller, _ request: Request, _ context: ResourceContext
+        _ device: DeviceID, by caller: AccountAccess.Caller, password: () async throws -> String?
     ) async throws {
         guard device != caller.device, caller.account.devices.contains(where: { $0.id == device }),
             try await all(of: caller.name).contains(device)
         else { return }
-        let body = try await RequestBody.decode(Confirmation.self, request, context, empty: Confirmation())
-        try await passwords.confirm(body.password, of: caller)
+        try await passwords.confirm(try await password(), of: caller)
     }
 
     /// Throws unless a device may get a new token. One that is linked, or has asked to be, must send its present token
     /// or sign a challenge.
     func allowRenewing(
         _ device: Account.Device, of account: Account, token: AccessToken?, signature: [UInt8]
-    ) async throws(ResourceError) {
+    ) async throws(Denial) {
         if let token, token.device == device.id, account.isToken(token) { return }
         guard let key = try await signingKey(of: device.id, account.name) else { return }
         // It changes with the token, so a signature works once and no node has to remember anything.
@@ -42,7 +36,7 @@ struct LinkedDevices: Sendable {
         }
     }
 
-    private func signingKey(of device: DeviceID, _ name: UserName) async throws(ResourceError) -> [UInt8]? {
+    private func signingKey(of device: DeviceID, _ name: UserName) async throws(Denial) -> [UInt8]? {
         let published = try await keys.keys(of: name)
         if let listed = published?.device(device) { return listed.signingKey }
         guard let link = published?.link, link.device == device else { return nil }

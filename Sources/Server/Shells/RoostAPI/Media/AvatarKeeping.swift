@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostFiles
 import RoostMedia
@@ -17,13 +16,13 @@ struct AvatarKeeping: Sendable {
 
     /// Keeps a picture that is about to be shown. Throws if the account has not uploaded such a file, or if it is too
     /// long. Other references, which only clients understand, need no file.
-    func keep(_ avatar: AvatarID, for owner: Address, by account: UserName) async throws(ResourceError) {
+    func keep(_ avatar: AvatarID, for owner: Address, by account: UserName) async throws(Denial) {
         guard let media, let file = FileID(avatar.text) else { return }
         let found = await media.ask(.find(file), goal: .one)
         guard case .file(var record) = found.accepted.first?.answer.answer else { throw found.fileError }
         guard record.length <= StoredFile.avatarBytesMax else {
-            throw ResourceError(
-                .contentTooLarge, .mediaTooLarge, "a picture has at most \(StoredFile.avatarBytesMax) bytes: shrink it")
+            throw Denial(
+                .tooLarge, .mediaTooLarge, "a picture has at most \(StoredFile.avatarBytesMax) bytes: shrink it")
         }
         let now = WallClock.now
         if !record.mayBeAvatar(of: owner, setBy: account, at: now) {
@@ -32,7 +31,7 @@ struct AvatarKeeping: Sendable {
             if let known = others.record { record.merge(known) }
             guard record.mayBeAvatar(of: owner, setBy: account, at: now) else {
                 guard others.end == .reached else { throw others.fileError }
-                throw ResourceError(.notFound, .mediaGone, "you have not uploaded this picture: upload it first")
+                throw Denial(.missing, .mediaGone, "you have not uploaded this picture: upload it first")
             }
         }
         record.keep(asAvatarOf: owner, until: now + AvatarKeeping.firstHold, at: now)

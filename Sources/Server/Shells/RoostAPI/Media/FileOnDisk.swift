@@ -53,7 +53,7 @@ public final class FileOnDisk: Sendable {
         while offset < range.upperBound {
             try Task.checkCancellation()
             let end = min(offset + FileOnDisk.pieceBytes, range.upperBound)
-            guard await load(offset..<end) else { throw ResourceError.mediaUnavailable }
+            guard await load(offset..<end) else { throw Denial.mediaUnavailable }
             let sent = channel.eventLoop.makePromise(of: Void.self)
             channel.triggerUserOutboundEvent(
                 FileRegion(fileHandle: handle, readerIndex: offset, endIndex: end), promise: sent)

@@ -18,7 +18,7 @@ struct FilePieces: Sendable {
     private var range: Range<Int>
     private var hasMoved = false
     /// The error if the object store does not have the file, either. Owners that are away may still have it.
-    private var absence = ResourceError.mediaGone
+    private var absence = Denial.mediaGone
     private var movedBytes = bytesMin
     /// When the last piece from the object store arrived, and how long that took.
     private var last: (arrivedAt: ContinuousClock.Instant, wait: Duration)?
@@ -30,7 +30,7 @@ struct FilePieces: Sendable {
     }
 
     /// The next bytes, and the pieces after them; `nil` at the end of the range.
-    func next() async throws(ResourceError) -> (bytes: ByteBuffer, rest: FilePieces)? {
+    func next() async throws(Denial) -> (bytes: ByteBuffer, rest: FilePieces)? {
         guard !range.isEmpty else { return nil }
         var rest = self
         let bytes = if hasMoved { try await rest.readMoved() } else { try await rest.readFromOwners() }
@@ -38,7 +38,7 @@ struct FilePieces: Sendable {
         return (bytes, rest)
     }
 
-    private mutating func readFromOwners() async throws(ResourceError) -> ByteBuffer {
+    private mutating func readFromOwners() async throws(Denial) -> ByteBuffer {
         let count = min(FilePieces.bytesMin, range.count)
         let result = await media.ask(.read(file, offset: range.lowerBound, count: count), goal: .one)
         if let bytes = result.accepted.first?.answer.body, (1...count).contains(bytes.readableBytes) { return bytes }
@@ -48,7 +48,7 @@ struct FilePieces: Sendable {
         return try await readMoved()
     }
 
-    private mutating func readMoved() async throws(ResourceError) -> ByteBuffer {
+    private mutating func readMoved() async throws(Denial) -> ByteBuffer {
         let start = ContinuousClock.now
         if let last {
             let isFast = start - last.arrivedAt < last.wait

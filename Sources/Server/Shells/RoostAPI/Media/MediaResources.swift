@@ -56,9 +56,7 @@ struct MediaResources: ClientFeature {
             let body = try await body(file, range, for: reader, request, context)
             return Response(status: .partialContent, headers: fields, body: body)
         case .outside:
-            throw ResourceError(
-                .rangeNotSatisfiable, .badRange, "the file has only \(record.length) bytes",
-                headers: [.contentRange: "bytes */\(record.length)"])
+            throw Denial(.beyondEnd(length: record.length), .badRange, "the file has only \(record.length) bytes")
         }
     }
 
@@ -78,20 +76,20 @@ struct MediaResources: ClientFeature {
         let hasBody = request.headers[.contentType] != nil
         let type = hasBody ? try await RequestBody.decode(LinkRequest.self, request, context).type ?? "" : ""
         guard type.isEmpty || FileLink.types.contains(type) else {
-            throw ResourceError.badRequest("type must be one of \(FileLink.types.joined(separator: ", "))")
+            throw Denial.badRequest("type must be one of \(FileLink.types.joined(separator: ", "))")
         }
         let link = FileLink(
             file: try file(in: context), account: caller.name, device: caller.device,
             untilSeconds: WallClock.now.seconds + FileLink.lifetimeSeconds, type: type)
         guard let secretHash = caller.account.secretHash(of: caller.device) else {
-            throw ResourceError.unauthenticated
+            throw Denial.unauthenticated
         }
         return try LinkAnswer(path: link.path(secretHash: secretHash)).response(from: request, context: context)
     }
 
     // MARK: Access
 
-    private func file(in context: ResourceContext) throws(ResourceError) -> FileID {
+    private func file(in context: ResourceContext) throws(Denial) -> FileID {
         guard let file = FileID(context.pathPart("id")) else { throw .mediaGone }
         return file
     }
@@ -100,7 +98,7 @@ struct MediaResources: ClientFeature {
     /// allows. Links have a share of their own: a holder of one must not be able to stop the account's transfers.
     private func permission(
         for request: Request, _ file: FileID
-    ) async throws(ResourceError) -> (reader: LimitKey, type: String) {
+    ) async throws(Denial) -> (reader: LimitKey, type: String) {
         let query = request.uri.queryParameters
         guard let signature = query["signature"] else {
             return (.account(try await access.caller(of: request).name), "")
@@ -124,7 +122,7 @@ struct MediaResources: ClientFeature {
     /// the status of the response: so a file that cannot be read is an error and not a broken connection.
     private func body(
         _ file: FileID, _ range: Range<Int>, for reader: LimitKey, _ request: Request, _ context: ResourceContext
-    ) async throws(ResourceError) -> ResponseBody {
+    ) async throws(Denial) -> ResponseBody {
         let channel = context.channel
         let isForHead = request.method == .head
         // The system cannot encrypt what it copies into a socket.

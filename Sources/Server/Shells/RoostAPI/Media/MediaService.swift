@@ -110,7 +110,7 @@ extension CallResult where Answer == MediaReply {
 
     /// The error for a request about a stored file. Clients give up a file that is gone, so a file counts as gone only
     /// if no quorum can have it. A busy owner, or one with a failing disk, may have it.
-    var fileError: ResourceError {
+    var fileError: Denial {
         guard let owners else { return error }
         var lacking: UInt8 = 0
         for vote in refused where vote.answer.answer == .refused(.gone) {
@@ -123,7 +123,7 @@ extension CallResult where Answer == MediaReply {
     public var isGone: Bool { fileError == .mediaGone }
 
     /// The error for a client whose request did not reach its goal.
-    var error: ResourceError {
+    var error: Denial {
         for reason in refusals {
             switch reason {
             case .ended: return .uploadGone

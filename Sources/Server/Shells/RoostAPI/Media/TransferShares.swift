@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostTransport
 import Synchronization
 
@@ -24,12 +23,12 @@ final class TransferShares: Sendable {
     private let counts = Mutex<[LimitKey: Int]>([:])
 
     /// Throws if the client has used up its share.
-    func begin(for client: LimitKey) throws(ResourceError) -> Transfer {
-        try counts.withLock { counts throws(ResourceError) in
+    func begin(for client: LimitKey) throws(Denial) -> Transfer {
+        try counts.withLock { counts throws(Denial) in
             guard counts[client, default: 0] < TransferShares.countMax else {
-                throw ResourceError(
-                    .tooManyRequests, .rateLimited, "too many uploads and downloads at once: wait until one has ended",
-                    headers: [.retryAfter: "2"])
+                throw Denial(
+                    .tooMany, .rateLimited, "too many uploads and downloads at once: wait until one has ended",
+                    retryS: 2)
             }
             counts[client, default: 0] += 1
         }

@@ -23,10 +23,9 @@ enum Tus {
     static let contentType = "application/offset+octet-stream"
 
     /// Throws unless the request speaks this version.
-    static func check(_ fields: HTTPFields) throws(ResourceError) {
+    static func check(_ fields: HTTPFields) throws(Denial) {
         guard fields[.tusResumable] == version else {
-            throw ResourceError(
-                .preconditionFailed, .badUpload, "Tus-Resumable must be \(version)", headers: [.tusVersion: version])
+            throw Denial(.wrongVersion, .badUpload, "Tus-Resumable must be \(version)")
         }
     }
 
@@ -37,7 +36,7 @@ enum Tus {
     }
 
     /// A length or an offset: at most 18 digits, so that it is far below 2^63.
-    static func number(_ name: HTTPField.Name, _ fields: HTTPFields) throws(ResourceError) -> Int {
+    static func number(_ name: HTTPField.Name, _ fields: HTTPFields) throws(Denial) -> Int {
         guard let text = fields[name], (1...18).contains(text.utf8.count),
             text.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }), let number = Int(text)
         else { throw .badUpload("\(name) must be a whole number of at most 18 digits") }
@@ -45,7 +44,7 @@ enum Tus {
     }
 
     /// The values of `Upload-Metadata`: names with values in base64, separated by commas.
-    static func metadata(_ fields: HTTPFields) throws(ResourceError) -> [String: String] {
+    static func metadata(_ fields: HTTPFields) throws(Denial) -> [String: String] {
         var values: [String: String] = [:]
         for pair in (fields[.uploadMetadata] ?? "").split(separator: ",") {
             let words = pair.split(separator: " ")

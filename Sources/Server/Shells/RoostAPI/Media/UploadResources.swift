@@ -43,18 +43,18 @@ struct UploadResources: ClientFeature {
         try Tus.check(request.headers)
         let caller = try await access.caller(of: request)
         let length = try Tus.number(.uploadLength, request.headers)
-        guard length > 0 else { throw ResourceError.badUpload("a file has at least 1 byte") }
+        guard length > 0 else { throw Denial.badUpload("a file has at least 1 byte") }
         guard length <= media.limits.fileBytes else {
-            throw ResourceError.mediaTooLarge(limit: media.limits.fileBytes)
+            throw Denial.mediaTooLarge(limit: media.limits.fileBytes)
         }
         let metadata = try Tus.metadata(request.headers)
         guard let file = metadata["id"].flatMap({ FileID($0) }) else {
-            throw ResourceError.badUpload("Upload-Metadata must have an id: 43 characters of base64url, in base64")
+            throw Denial.badUpload("Upload-Metadata must have an id: 43 characters of base64url, in base64")
         }
         let days = media.limits.days
         let kept = metadata["days"].map { Int($0) ?? 0 } ?? days
         guard kept > 0 else {
-            throw ResourceError.badUpload("days in Upload-Metadata must be a whole number, 1 to \(days)")
+            throw Denial.badUpload("days in Upload-Metadata must be a whole number, 1 to \(days)")
         }
         try await access.checkUpload(of: length, by: caller.name, limit: media.limits.bytesPerDay)
         var random = SystemRandomNumberGenerator()
@@ -97,11 +97,11 @@ struct UploadResources: ClientFeature {
     func append(_ request: Request, _ context: ResourceContext) async throws -> Response {
         try Tus.check(request.headers)
         guard Tus.hasPart(request.headers) else {
-            throw ResourceError.badUpload("Content-Type must be \(Tus.contentType)", .unsupportedMediaType)
+            throw Denial.badUpload("Content-Type must be \(Tus.contentType)", .wrongType)
         }
         let offset = try Tus.number(.uploadOffset, request.headers)
         var session = try await session(for: request, context)
-        guard offset == session.offset else { throw ResourceError.wrongOffset(session.offset) }
+        guard offset == session.offset else { throw Denial.wrongOffset(session.offset) }
         if !session.isStored { try await receive(request.body, into: &session) }
         var fields = UploadResources.fields(of: session.terms)
         fields[.uploadOffset] = String(session.offset)
@@ -114,7 +114,7 @@ struct UploadResources: ClientFeature {
         let caller = try await access.caller(of: request)
         let result = await media.ask(.abandon(try token(in: context), by: caller.name), goal: .quorum)
         guard result.end == .reached || !result.accepted.isEmpty else {
-            throw result.end == .refused ? ResourceError.uploadGone : result.error
+            throw result.end == .refused ? Denial.uploadGone : result.error
         }
         return Response(status: .noContent, headers: UploadResources.fields)
     }
@@ -131,7 +131,7 @@ struct UploadResources: ClientFeature {
         do {
             for try await part in body {
                 guard part.readableBytes <= session.terms.length - session.offset - pending.readableBytes else {
-                    throw ResourceError.uploadTooLong
+                    throw Denial.uploadTooLong
                 }
                 pending.writeImmutableBuffer(part)
                 while let full = pending.readSlice(length: MediaRequest.bodyBytesMax) {
@@ -145,7 +145,7 @@ struct UploadResources: ClientFeature {
                 }
                 pending.discardReadBytes()
             }
-        } catch let error as ResourceError {
+        } catch let error as Denial {
             throw error
         } catch {
             // The client is gone. It continues after the bytes that have arrived.
@@ -157,7 +157,7 @@ struct UploadResources: ClientFeature {
     }
 
     /// The quota counts a file before its last bytes: none is stored uncounted, and a cancelled upload costs nothing.
-    private func pass(_ bytes: ByteBuffer, to session: inout UploadSession) async throws(ResourceError) {
+    private func pass(_ bytes: ByteBuffer, to session: inout UploadSession) async throws(Denial) {
         if session.offset + bytes.readableBytes == session.terms.length {
             try await access.countUpload(session.token, session.terms, limit: media.limits.bytesPerDay)
         }
@@ -169,7 +169,7 @@ struct UploadResources: ClientFeature {
         return try await UploadSession.open(try token(in: context), by: caller.name, media: media)
     }
 
-    private func token(in context: ResourceContext) throws(ResourceError) -> UploadToken {
+    private func token(in context: ResourceContext) throws(Denial) -> UploadToken {
         guard let token = UploadToken(context.pathPart("upload")) else { throw .uploadGone }
         return token
     }

@@ -28,7 +28,7 @@ struct UploadSession {
     /// Takes over an upload from any earlier request.
     static func open(
         _ token: UploadToken, by account: UserName, media: any MediaService
-    ) async throws(ResourceError) -> UploadSession {
+    ) async throws(Denial) -> UploadSession {
         var number = WallClock.now.milliseconds
         var random = SystemRandomNumberGenerator()
         for _ in 0..<claimAttemptsMax {
@@ -71,7 +71,7 @@ struct UploadSession {
     }
 
     /// Brings a quorum up to the highest offset of any owner: that offset may have been confirmed to the client.
-    private mutating func level(_ result: CallResult<MediaReply>, upTo top: Int) async throws(ResourceError) {
+    private mutating func level(_ result: CallResult<MediaReply>, upTo top: Int) async throws(Denial) {
         func has(_ reply: MediaReply) -> Bool {
             if case .upload(let status) = reply.answer { status.offset >= top } else { false }
         }
@@ -100,7 +100,7 @@ struct UploadSession {
     }
 
     /// Reads bytes that an owner had stored as a file and has moved to the object store since.
-    private func readMoved(_ range: Range<Int>) async throws(ResourceError) -> ByteBuffer {
+    private func readMoved(_ range: Range<Int>) async throws(Denial) -> ByteBuffer {
         guard media.filesMove else { throw .mediaUnavailable }
         do {
             if let bytes = try await media.readMoved(token.file, range), bytes.readableBytes > 0 { return bytes }
@@ -111,7 +111,7 @@ struct UploadSession {
     }
 
     /// Writes the next bytes on a quorum of the owners. They may not be synced yet.
-    mutating func append(_ bytes: ByteBuffer) async throws(ResourceError) {
+    mutating func append(_ bytes: ByteBuffer) async throws(Denial) {
         guard bytes.readableBytes <= terms.length - offset else { throw .uploadTooLong }
         let result = await media.askWhenFree(
             .append(token, claim, offset: offset), body: bytes, goal: .all(grace: UploadSession.grace),
@@ -122,7 +122,7 @@ struct UploadSession {
     }
 
     /// Syncs everything on a quorum of the owners. If the upload is complete, they verify and store the file.
-    mutating func finish() async throws(ResourceError) {
+    mutating func finish() async throws(Denial) {
         let result = await media.askWhenFree(
             .sync(token, claim), goal: .quorum, without: lagging, timeout: UploadSession.timeout)
         guard result.end == .reached else { throw result.error }

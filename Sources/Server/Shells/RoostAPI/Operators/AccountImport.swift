@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostRegisters
@@ -48,7 +47,7 @@ public struct AccountImport: Sendable {
             return try texts.compactMap { kind, text in
                 guard let text else { return nil }
                 guard let handle = Handle(kind, text) else {
-                    throw kind == .email ? ResourceError.badEmail : ResourceError.badMobile
+                    throw kind == .email ? Denial.badEmail : Denial.badMobile
                 }
                 return handle
             }
@@ -83,10 +82,10 @@ public struct AccountImport: Sendable {
     public func respond(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let batch: Batch = try await RequestBody.decode(Batch.self, request, context)
         guard batch.users.count <= Self.rowsMax else {
-            throw ResourceError.badRequest("a request has at most \(Self.rowsMax) users")
+            throw Denial.badRequest("a request has at most \(Self.rowsMax) users")
         }
         guard admission.takesPasswords else {
-            throw ResourceError.badRequest("with oidc-only, people get their accounts at their first login")
+            throw Denial.badRequest("with oidc-only, people get their accounts at their first login")
         }
         let end: UInt64 = try LinkSecret.end(after: batch.lifetimeS, daysDefault: 7, daysMax: 30)
         let client = LimitKey.address(context.clientAddress.limitKey)
@@ -107,10 +106,10 @@ public struct AccountImport: Sendable {
             do {
                 let account: Account = try await establish(row, client: client, isNew: &isNew)
                 return try await outcome(of: account, isNew: isNew, until: end, renews: renews)
-            } catch let error as ResourceError {
+            } catch let error as Denial {
                 triesLeft -= 1
-                guard error.status == .serviceUnavailable, triesLeft > 0 else {
-                    return Outcome(result: .failed, error: error.answer.error)
+                guard error.isTemporary, triesLeft > 0 else {
+                    return Outcome(result: .failed, error: error.fault)
                 }
                 try await Task.sleep(for: .milliseconds(Int.random(in: 500...2000)))
             }
@@ -119,8 +118,8 @@ public struct AccountImport: Sendable {
 
     /// The password comes after the handles, so an account that has one is complete.
     private func establish(_ row: Row, client: LimitKey, isNew: inout Bool) async throws -> Account {
-        guard let name = UserName(row.name) else { throw ResourceError.badUserName }
-        guard let shown = DisplayName(row.displayName ?? "") else { throw ResourceError.badDisplayName }
+        guard let name = UserName(row.name) else { throw Denial.badUserName }
+        guard let shown = DisplayName(row.displayName ?? "") else { throw Denial.badDisplayName }
         let password: Password? = try row.password.map { try Password(new: $0) }
         let (handles, random) = (try row.handles(), admission.random)
         let existing: Account? = try await access.account(named: name)
@@ -131,11 +130,11 @@ public struct AccountImport: Sendable {
         var account = existing ?? Account(name: name, password: .unset(salt: Self.saltMark + random.randomBytes(16)))
         if existing == nil {
             for handle in handles {
-                guard try await access.account(with: handle) == nil else { throw ResourceError.taken(handle) }
+                guard try await access.account(with: handle) == nil else { throw Denial.taken(handle) }
             }
             account.profile.displayName = shown
             isNew = true
-            try await admission.create(name) { () async throws(ResourceError) -> Account in account }
+            try await admission.create(name) { () async throws(Denial) -> Account in account }
         }
         let unset: PasswordRecord = account.password
         for handle in handles where account.handle(handle.kind) == nil {
@@ -152,7 +151,7 @@ public struct AccountImport: Sendable {
 
     /// Throws if the operator must look at an account that exists.
     private static func check(_ account: Account, against row: Row) throws {
-        func conflict(_ text: String) -> ResourceError { ResourceError(.conflict, .nameTaken, text) }
+        func conflict(_ text: String) -> Denial { Denial(.conflict, .nameTaken, text) }
         guard account.isPerson else {
             throw conflict("a deleted account has this name: roost user release \(account.name) frees it")
         }

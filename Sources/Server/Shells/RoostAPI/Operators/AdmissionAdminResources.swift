@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import RoostCore
 import RoostTransport
@@ -50,7 +49,7 @@ public struct AdmissionAdminResources: Sendable {
         let body = try await RequestBody.decode(Change.self, request, context)
         let mode = SignUpMode.allCases.first { $0.rawValue.utf8.elementsEqual((body.mode ?? "").utf8) }
         guard mode != nil || body.mode == nil && body.usersInvite != nil else {
-            throw ResourceError.badRequest("mode must be open, invitation or closed")
+            throw Denial.badRequest("mode must be open, invitation or closed")
         }
         // A member that is down does not stand in the way: closing may be urgent.
         if let mode, mode.isStricter(than: try await admission.policy().mode) {
@@ -64,11 +63,11 @@ public struct AdmissionAdminResources: Sendable {
     }
 
     private func release(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
+        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
         let release = NameRelease(name: name, access: admission.access)
         try await release.check()
         guard await !admission.hasOpenLoss(), await !admission.isLost(name) else {
-            throw ResourceError(
+            throw Denial(
                 .conflict, .nameTaken,
                 "a loss may have put \(name) back into groups, which the next holder would inherit: first see roost losses"
             )

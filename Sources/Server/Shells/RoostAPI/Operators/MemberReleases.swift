@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostTransport
 
@@ -16,23 +15,23 @@ extension MemberReleases {
     private static var clockSpreadSecondsMax: UInt64 { 5 }
 
     /// Throws unless every member would keep old messages from the next holder of a name.
-    func allowRelease(of name: UserName) async throws(ResourceError) {
+    func allowRelease(of name: UserName) async throws(Denial) {
         let (silent, spread) = await rollCall()
         guard spread <= Self.clockSpreadSecondsMax else {
-            throw ResourceError(
+            throw Denial(
                 .conflict, .clocksDiffer, "the nodes' clocks differ by \(spread) s: set them right, then retry")
         }
         if let silent = silent.first {
-            throw ResourceError(
-                .serviceUnavailable, .unavailable,
+            throw Denial(
+                .unavailable, .unavailable,
                 "\(silent) does not answer, and may still have messages for \(name): start it or forget it first")
         }
         try await refuseOlderMembers(which: "could give old messages to the next holder of the name")
     }
 
-    func refuseOlderMembers(which harm: String) async throws(ResourceError) {
+    func refuseOlderMembers(which harm: String) async throws(Denial) {
         let older: String = await withoutAdmission().older.joined(separator: ", ")
         guard !older.isEmpty else { return }
-        throw ResourceError(.conflict, .olderRelease, "the older release on \(older) \(harm): upgrade first")
+        throw Denial(.conflict, .olderRelease, "the older release on \(older) \(harm): upgrade first")
     }
 }

@@ -13,7 +13,7 @@ extension ResourceRouter {
         registers: any RegisterService, passwords: any PasswordService, admission: Admission
     ) -> Router<ResourceContext> {
         let router = Router(context: ResourceContext.self, options: .autoGenerateHeadEndpoints)
-        router.add(middleware: ErrorAnswerMiddleware())
+        router.add(middleware: ErrorAnswerMiddleware(isForOperators: true))
         let check = PasswordCheck(passwords: passwords, limits: .none)
         let accounts = AccountResources(
             access: AccountAccess(registers: registers), passwords: check,

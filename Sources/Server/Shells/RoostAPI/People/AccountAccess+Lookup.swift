@@ -16,7 +16,7 @@ extension AccountAccess {
     /// unless the caller knows the person already.
     func person(
         named name: UserName, for caller: UserName, counting counted: CountedLookups
-    ) async throws(ResourceError) -> Account? {
+    ) async throws(Denial) -> Account? {
         let person = try await account(named: name).flatMap { $0.isPerson ? $0 : nil }
         // The limit is checked after the read, because any number of parallel guesses would pass a check before it.
         if limits.wait(.lookup, .account(caller)) == nil {
@@ -30,7 +30,7 @@ extension AccountAccess {
 
     /// Whether somebody is a contact of the caller, has written to it or accepted it, or shares a group with it. The
     /// caller's own list of accepted people proves nothing: it takes any name.
-    private func isKnown(_ name: UserName, to caller: UserName) async throws(ResourceError) -> Bool {
+    private func isKnown(_ name: UserName, to caller: UserName) async throws(Denial) -> Bool {
         if name == caller { return true }
         if try await people(of: caller).has(name, on: .contacts) { return true }
         if try await people(of: name).accepted.time(of: caller) != nil { return true }
@@ -39,7 +39,7 @@ extension AccountAccess {
     }
 
     /// The groups that a user may be in, and its invitations.
-    func joined(by user: UserName) async throws(ResourceError) -> JoinedGroups {
+    func joined(by user: UserName) async throws(Denial) -> JoinedGroups {
         try GroupAccess.joined(in: await registers.perform(.read(Address(user).part(JoinedGroups.part))), by: user)
     }
 }

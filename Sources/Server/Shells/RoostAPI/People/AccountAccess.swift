@@ -1,11 +1,8 @@
-import HTTPTypes
-import Hummingbird
 import RoostCore
 import RoostRegisters
 import RoostServerCore
-import RoostTransport
 
-/// Reads and changes accounts for the resources. Register results become values, or errors for the client.
+/// Reads and changes accounts for the resources. Register results become values, or denials.
 public struct AccountAccess: Sendable {
     let registers: any RegisterService
     /// Limits the requests that can change something.
@@ -28,58 +25,22 @@ public struct AccountAccess: Sendable {
         public var name: UserName { account.name }
     }
 
-    /// Whose limit a change counts against.
-    public enum Share {
-        /// The usual share.
-        case account
-        /// For the requests that lock a thief out: a stolen device can use up the share of the account.
-        case device
-    }
-
-    // MARK: Authentication
-
-    /// The caller by the request's token, if the account is active.
-    public func caller(of request: Request, share: Share = .account) async throws(ResourceError) -> Caller {
-        let caller = try await bearer(of: request, share: share)
-        switch caller.account.state {
-        case .active: return caller
-        case .disabled: throw .accountDisabled
-        case .closing, .deleted: throw .unauthenticated
-        }
-    }
-
-    /// The caller by the request's token, whatever the account's state.
-    func bearer(of request: Request, share: Share = .account) async throws(ResourceError) -> Caller {
-        guard let token = AccountAccess.token(of: request), let account = try await account(named: token.user),
-            account.isToken(token)
-        else { throw .unauthenticated }
-        if request.method != .get, request.method != .head {
-            try limits.take(.change, share == .account ? .account(account.name) : .device(account.name, token.device))
-        }
-        return Caller(account: account, device: token.device)
-    }
-
-    /// The request's token, not checked yet.
-    static func token(of request: Request) -> AccessToken? {
-        UpgradeRequest.bearerToken(in: request.headers[.authorization]).flatMap { AccessToken($0) }
-    }
-
     // MARK: Accounts
 
     /// The account with this name, in any state; `nil` when the name was never taken.
-    public func account(named name: UserName) async throws(ResourceError) -> Account? {
+    public func account(named name: UserName) async throws(Denial) -> Account? {
         try account(in: AccountAnswer(await registers.perform(.read(Address(name)))))
     }
 
     /// Changes an account and returns the new state.
     @discardableResult
-    public func change(_ name: UserName, _ change: AccountChange) async throws(ResourceError) -> Account {
+    public func change(_ name: UserName, _ change: AccountChange) async throws(Denial) -> Account {
         let answer = AccountAnswer(await registers.carryOut(.change(Address(name), .account(change))))
         guard let account = try account(in: answer) else { throw .internalError }
         return account
     }
 
-    private func account(in answer: AccountAnswer) throws(ResourceError) -> Account? {
+    private func account(in answer: AccountAnswer) throws(Denial) -> Account? {
         switch answer {
         case .account(let account): return account
         case .refused(.exists): throw .nameTaken
@@ -97,20 +58,20 @@ public struct AccountAccess: Sendable {
     // MARK: Lists
 
     /// The contacts and the block list of a user.
-    func people(of name: UserName) async throws(ResourceError) -> People {
+    func people(of name: UserName) async throws(Denial) -> People {
         try people(in: await registers.perform(.read(Address(name).part(People.part))), tooMany: .internalError)
     }
 
     /// Changes a user's contacts or block list and returns the new state. Throws `tooMany` when the list is full.
     @discardableResult
     func change(
-        _ name: UserName, _ change: PeopleChange, tooMany: ResourceError = .internalError
-    ) async throws(ResourceError) -> People {
+        _ name: UserName, _ change: PeopleChange, tooMany: Denial = .internalError
+    ) async throws(Denial) -> People {
         let address = Address(name).part(People.part)
         return try people(in: await registers.carryOut(.change(address, .people(change))), tooMany: tooMany)
     }
 
-    private func people(in answer: RegisterAnswer, tooMany: ResourceError) throws(ResourceError) -> People {
+    private func people(in answer: RegisterAnswer, tooMany: Denial) throws(Denial) -> People {
         let value = try answer.value { $0 == PeopleChange.Refusal.full.rawValue ? tooMany : .internalError }
         do throws(ByteReaderError) {
             return try People(decoding: value)
@@ -122,7 +83,7 @@ public struct AccountAccess: Sendable {
     // MARK: Handles
 
     /// The account with a handle; `nil` for none. Both the handle's register and the account must agree.
-    func account(with handle: Handle) async throws(ResourceError) -> Account? {
+    func account(with handle: Handle) async throws(Denial) -> Account? {
         let value = try await registers.perform(.read(handle.address)).value()
         guard !value.isEmpty else { return nil }
         let holder: HandleHolder
@@ -136,7 +97,7 @@ public struct AccountAccess: Sendable {
     }
 
     /// Claims a handle for an account.
-    func reserve(_ handle: Handle, for name: UserName, id: UniqueID) async throws(ResourceError) -> Account {
+    func reserve(_ handle: Handle, for name: UserName, id: UniqueID) async throws(Denial) -> Account {
         // Checked first, because even the start of a claim is a write.
         guard try await account(with: handle).map({ $0.name == name }) ?? true else { throw .taken(handle) }
         var reservation = HandleReservation(user: name, claim: HandleClaim(handle: handle, id: id))
@@ -157,7 +118,7 @@ public struct AccountAccess: Sendable {
 
     /// Releases a handle. Its register may still name the account for a while: that claim is stale, and others may take
     /// it over.
-    func drop(_ claim: HandleClaim, of name: UserName) async throws(ResourceError) {
+    func drop(_ claim: HandleClaim, of name: UserName) async throws(Denial) {
         try await change(name, .dropClaim(claim))
         _ = await registers.carryOut(HandleReservation.release(claim, of: name))
     }

@@ -44,7 +44,7 @@ public struct AccountDeletion: Sendable {
 
     /// Deletes an account.
     public func delete(_ name: UserName) async -> Outcome {
-        do throws(ResourceError) {
+        do throws(Denial) {
             try await end(name)
             return .deleted
         } catch {
@@ -52,7 +52,7 @@ public struct AccountDeletion: Sendable {
         }
     }
 
-    func end(_ name: UserName) async throws(ResourceError) {
+    func end(_ name: UserName) async throws(Denial) {
         let account = try await access.change(name, .close)
         guard account.state != .deleted else { return }
         for kind in StoredKind.allCases.sorted(by: { $0.rules.deletion < $1.rules.deletion }) {
@@ -60,7 +60,7 @@ public struct AccountDeletion: Sendable {
         }
     }
 
-    private func delete(_ kind: StoredKind, of account: Account) async throws(ResourceError) {
+    private func delete(_ kind: StoredKind, of account: Account) async throws(Denial) {
         let name: UserName = account.name
         switch kind.rules.deletion {
         case .keep, .byOwners:
@@ -86,7 +86,7 @@ public struct AccountDeletion: Sendable {
 
 extension RegisterService {
     /// Empties a part of a user.
-    func empty(_ kind: StoredKind, of user: UserName) async throws(ResourceError) {
+    func empty(_ kind: StoredKind, of user: UserName) async throws(Denial) {
         do {
             _ = try await update(Address(user).part(kind)) { _ in [] }
         } catch {

@@ -40,7 +40,7 @@ struct DeviceResources: ClientFeature {
         let caller = try await access.caller(of: request)
         let device = try DeviceResources.device(of: context)
         let body = try await RequestBody.decode(NewName.self, request, context)
-        guard let name = DeviceName(body.name) else { throw ResourceError.badDeviceName }
+        guard let name = DeviceName(body.name) else { throw Denial.badDeviceName }
         try await access.change(caller.name, .renameDevice(device, name))
         return Response(status: .noContent)
     }
@@ -49,12 +49,12 @@ struct DeviceResources: ClientFeature {
     func remove(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request, share: .device)
         let device = try DeviceResources.device(of: context)
-        try await linked.allowEnding(device, by: caller, request, context)
+        try await linked.allowEnding(device, by: caller) { try await RequestBody.password(request, context) }
         try await access.change(caller.name, .removeDevice(device))
         return Response(status: .noContent)
     }
 
-    static func device(of context: ResourceContext) throws(ResourceError) -> DeviceID {
+    static func device(of context: ResourceContext) throws(Denial) -> DeviceID {
         guard let device = DeviceID(context.pathPart("device")) else {
             throw .badRequest("device must be a decimal number")
         }

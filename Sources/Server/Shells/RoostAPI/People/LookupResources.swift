@@ -35,9 +35,9 @@ struct LookupResources: ClientFeature {
     func byName(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         let typed: [UInt8] = context.parameters.get("name").flatMap { RequestTarget.decoded($0.utf8) } ?? []
-        guard let name = Typed.name(String(decoding: typed, as: UTF8.self)) else { throw ResourceError.badUserName }
+        guard let name = Typed.name(String(decoding: typed, as: UTF8.self)) else { throw Denial.badUserName }
         guard let account = try await access.person(named: name, for: caller.name, counting: .all) else {
-            throw ResourceError.unknownUser
+            throw Denial.unknownUser
         }
         var person = Person(account)
         person.releasedAtMs = try await access.releaseTime(of: name)?.milliseconds
@@ -51,24 +51,24 @@ struct LookupResources: ClientFeature {
         let handle: Handle
         switch (request.uri.queryParameters["email"], request.uri.queryParameters["mobile"]) {
         case (let text?, nil):
-            guard let email = Typed.email(String(text)) else { throw ResourceError.badEmail }
+            guard let email = Typed.email(String(text)) else { throw Denial.badEmail }
             handle = email
         case (nil, let text?):
-            guard let mobile = Typed.mobile(String(text)) else { throw ResourceError.badMobile }
+            guard let mobile = Typed.mobile(String(text)) else { throw Denial.badMobile }
             handle = mobile
         default:
-            throw ResourceError.badRequest("give exactly one email or one mobile")
+            throw Denial.badRequest("give exactly one email or one mobile")
         }
         // The response is the same for no account, a user who does not want to be found, and one who has blocked the
         // caller.
         guard let account = try await access.account(with: handle), account.isPerson else {
-            throw ResourceError.unknownUser
+            throw Denial.unknownUser
         }
         if account.name != caller.name {
             let people = try await access.people(of: account.name)
             guard people.belongs(caller.name, to: account.profile.privacy.audience(of: handle.kind)),
                 !people.has(caller.name, on: .blocked)
-            else { throw ResourceError.unknownUser }
+            else { throw Denial.unknownUser }
         }
         return try Person(account).response(from: request, context: context)
     }

@@ -61,7 +61,7 @@ struct MailboxResources: ClientFeature {
         let caller = try await access.caller(of: request)
         try limits.take(.mailbox, .account(caller.name))
         guard case .unread(let conversations) = await mailboxes.ask(.unread(Address(caller.name))) else {
-            throw ResourceError.unavailable
+            throw Denial.unavailable
         }
         let unread = Unread(
             total: conversations.reduce(0) { $0 + $1.unread },
@@ -74,10 +74,10 @@ struct MailboxResources: ClientFeature {
         let caller = try await access.caller(of: request)
         try limits.take(.mailbox, .account(caller.name))
         let id = context.pathPart("id")
-        guard let name = MessageName(id: id, sender: Address(caller.name)) else { throw ResourceError.badMessageID }
+        guard let name = MessageName(id: id, sender: Address(caller.name)) else { throw Denial.badMessageID }
         if name.to.isGroup { return try await message(name, id: id, inGroupOf: caller, request, context) }
         guard caller.account.devices.contains(where: { $0.id == name.key.device }) else {
-            throw ResourceError.unknownMessage
+            throw Denial.unknownMessage
         }
         switch await mailboxes.ask(.status(name)) {
         case .status(let status?):
@@ -85,9 +85,9 @@ struct MailboxResources: ClientFeature {
             let message = Message(
                 id: id, to: name.to.text, readers: status.readers.map { Reader($0, sharesReads: isShared) })
             return try message.response(from: request, context: context)
-        case .status(nil): throw ResourceError.unknownMessage
+        case .status(nil): throw Denial.unknownMessage
         case .unread, .requests, .request, .readers, .erased, .accounts, .relayed, .unavailable:
-            throw ResourceError.unavailable
+            throw Denial.unavailable
         }
     }
 
@@ -95,10 +95,10 @@ struct MailboxResources: ClientFeature {
     func erase(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         try limits.take(.mailbox, .account(caller.name))
-        guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
+        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
         // The response does not tell whether the person exists: either way nothing is left of the conversation.
         guard case .erased = await mailboxes.ask(.erase(user: Address(caller.name), other: Address(name))) else {
-            throw ResourceError.unavailable
+            throw Denial.unavailable
         }
         return Response(status: .noContent)
     }
@@ -109,9 +109,9 @@ struct MailboxResources: ClientFeature {
         _ context: ResourceContext
     ) async throws -> Response {
         let (standing, next) = try await groups.place(name.to, seenBy: caller.name)
-        guard name.key.device == name.to.group?.asDevice, name.number < next else { throw ResourceError.unknownMessage }
+        guard name.key.device == name.to.group?.asDevice, name.number < next else { throw Denial.unknownMessage }
         guard case .readers(let reported) = await mailboxes.ask(.readers(name.to)) else {
-            throw ResourceError.unavailable
+            throw Denial.unavailable
         }
         let isShared = caller.account.profile.privacy.readReceipts
         let readers = standing.group.presentMembers.filter { member in

@@ -48,7 +48,7 @@ struct PeopleResources: ClientFeature {
         let (caller, name) = try await pair(request, context)
         // The response tells whether the user exists, so it counts as a lookup.
         try limits.take(.lookup, .account(caller.name))
-        guard try await access.account(named: name)?.isPerson == true else { throw ResourceError.unknownUser }
+        guard try await access.account(named: name)?.isPerson == true else { throw Denial.unknownUser }
         try await access.change(caller.name, .add(name, .contacts), tooMany: .tooManyContacts)
         return Response(status: .noContent)
     }
@@ -66,7 +66,7 @@ struct PeopleResources: ClientFeature {
         try await access.change(caller.name, .add(name, .blocked), tooMany: .tooManyBlocked)
         // Waiting messages from the blocked person are deleted as well.
         guard case .erased = await mailboxes.ask(.drop(user: Address(caller.name), from: Address(name))) else {
-            throw ResourceError.outcomeUnknown
+            throw Denial.outcomeUnknown
         }
         return Response(status: .noContent)
     }
@@ -80,7 +80,7 @@ struct PeopleResources: ClientFeature {
 
     private func pair(
         _ request: Request, _ context: ResourceContext
-    ) async throws(ResourceError) -> (AccountAccess.Caller, UserName) {
+    ) async throws(Denial) -> (AccountAccess.Caller, UserName) {
         let caller = try await access.caller(of: request)
         guard let name = UserName(context.pathPart("name")) else { throw .badUserName }
         guard name != caller.name else { throw .badRequest("you cannot add or block yourself") }

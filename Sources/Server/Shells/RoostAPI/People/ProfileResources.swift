@@ -95,7 +95,7 @@ struct ProfileResources: ClientFeature {
         return try Me(.init(account: account, device: caller.device)).response(from: request, context: context)
     }
 
-    private static func edit(of body: Edit) throws(ResourceError) -> ProfileEdit {
+    private static func edit(of body: Edit) throws(Denial) -> ProfileEdit {
         var edit = ProfileEdit()
         if let name = body.displayName {
             guard let name = DisplayName(name) else { throw .badDisplayName }
@@ -105,7 +105,7 @@ struct ProfileResources: ClientFeature {
             guard let avatar = AvatarID(avatar) else { throw .badAvatar }
             edit.avatar = avatar
         }
-        func audience(_ text: String?, _ field: String) throws(ResourceError) -> Audience? {
+        func audience(_ text: String?, _ field: String) throws(Denial) -> Audience? {
             guard let text else { return nil }
             guard let audience = Audience(text) else {
                 throw .badRequest("\(field) must be everyone, contacts or nobody")
@@ -127,8 +127,8 @@ struct ProfileResources: ClientFeature {
     func putEmail(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         let body = try await RequestBody.decode(NewHandle.self, request, context)
-        guard let text = body.email else { throw ResourceError.badRequest("email is missing") }
-        guard let handle = Typed.email(text) else { throw ResourceError.badEmail }
+        guard let text = body.email else { throw Denial.badRequest("email is missing") }
+        guard let handle = Typed.email(text) else { throw Denial.badEmail }
         return try await put(handle, caller, request, context)
     }
 
@@ -136,8 +136,8 @@ struct ProfileResources: ClientFeature {
     func putMobile(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         let body = try await RequestBody.decode(NewHandle.self, request, context)
-        guard let text = body.mobile else { throw ResourceError.badRequest("mobile is missing") }
-        guard let handle = Typed.mobile(text) else { throw ResourceError.badMobile }
+        guard let text = body.mobile else { throw Denial.badRequest("mobile is missing") }
+        guard let handle = Typed.mobile(text) else { throw Denial.badMobile }
         return try await put(handle, caller, request, context)
     }
 
@@ -194,7 +194,7 @@ struct ProfileResources: ClientFeature {
     func delete(_ request: Request, _ context: ResourceContext) async throws -> Response {
         // Devices that were logged in when a deletion began may ask for it again.
         let caller = try await access.bearer(of: request, share: .device)
-        guard caller.account.state != .disabled else { throw ResourceError.accountDisabled }
+        guard caller.account.state != .disabled else { throw Denial.accountDisabled }
         let body = try await RequestBody.decode(Confirmation.self, request, context)
         try await passwords.confirm(body.password, of: caller)
         try await access.registers.allowEndingRecoveryCode(of: caller.name)

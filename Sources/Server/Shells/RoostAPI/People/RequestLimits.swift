@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostServerCore
 import RoostTransport
@@ -88,7 +87,7 @@ public final class RequestLimits: Sendable {
     }
 
     /// Counts one or more requests under `key`. Throws when there were too many.
-    public func take(_ kind: Kind, _ key: LimitKey, count: Int = 1) throws(ResourceError) {
+    public func take(_ kind: Kind, _ key: LimitKey, count: Int = 1) throws(Denial) {
         guard count > 0, let counter = counters[kind] else { return }
         let now = Instant.now
         let tableKey = key.tableKey
@@ -100,7 +99,7 @@ public final class RequestLimits: Sendable {
     func rate(of kind: Kind) -> Rate? { counters[kind]?.table.withLock { $0.rate } }
 
     /// Reports a refused request, and returns its error.
-    func refusal(_ kind: Kind, for wait: TimeSpan) -> ResourceError {
+    func refusal(_ kind: Kind, for wait: TimeSpan) -> Denial {
         onLimited(kind)
         return .rateLimited(wait)
     }
@@ -114,13 +113,13 @@ public final class RequestLimits: Sendable {
 
     /// Counts a request, and uncounts it when the node or the cluster could not carry it out.
     func counting<Value>(
-        _ kind: Kind, _ key: LimitKey, count: Int = 1, _ body: () async throws(ResourceError) -> Value
-    ) async throws(ResourceError) -> Value {
+        _ kind: Kind, _ key: LimitKey, count: Int = 1, _ body: () async throws(Denial) -> Value
+    ) async throws(Denial) -> Value {
         try take(kind, key, count: count)
-        do throws(ResourceError) {
+        do throws(Denial) {
             return try await body()
         } catch {
-            if error.status == .serviceUnavailable {
+            if error.isTemporary {
                 let tableKey = key.tableKey
                 counters[kind]?.table.withLock { table in
                     for _ in 0..<count { table.giveBack(tableKey) }

@@ -52,7 +52,7 @@ struct RequestResources: ClientFeature {
         let caller = try await access.caller(of: request)
         try limits.take(.mailbox, .account(caller.name))
         guard case .requests(let waiting) = await mailboxes.ask(.requests(Address(caller.name))) else {
-            throw ResourceError.unavailable
+            throw Denial.unavailable
         }
         let consent = try await consent(of: caller)
         // An owner that missed the caller's decision may still list the sender as waiting.
@@ -65,7 +65,7 @@ struct RequestResources: ClientFeature {
     }
 
     /// The user's invitations to groups that still exist.
-    private func invitations(of user: UserName) async throws(ResourceError) -> [Invitation] {
+    private func invitations(of user: UserName) async throws(Denial) -> [Invitation] {
         var invitations: [Invitation] = []
         for invitation in try await access.joined(by: user).invitations {
             let address = Address(group: invitation.group)
@@ -81,7 +81,7 @@ struct RequestResources: ClientFeature {
     }
 
     /// One invitation from a region that is cut off must not hide the other requests.
-    private func reachableGroup(_ address: Address) async throws(ResourceError) -> Group? {
+    private func reachableGroup(_ address: Address) async throws(Denial) -> Group? {
         do {
             return try await groups.group(address)
         } catch {
@@ -96,14 +96,14 @@ struct RequestResources: ClientFeature {
         try limits.take(.mailbox, .account(caller.name))
         let sender = try RequestResources.from(in: context)
         guard sender.kind == .user, try await consent(of: caller).standing(of: sender) == .asking else {
-            throw ResourceError.unknownRequest
+            throw Denial.unknownRequest
         }
         switch await mailboxes.ask(.request(user: Address(caller.name), from: sender)) {
         case .request(let found?, let messages):
             return RequestResources.answer(found, messages)
-        case .request(nil, _): throw ResourceError.unknownRequest
+        case .request(nil, _): throw Denial.unknownRequest
         case .unread, .requests, .status, .readers, .erased, .accounts, .relayed, .unavailable:
-            throw ResourceError.unavailable
+            throw Denial.unavailable
         }
     }
 
@@ -132,7 +132,7 @@ struct RequestResources: ClientFeature {
         case .asking: try await access.change(caller.name, PeopleChange.accept(name, at: groups.now))
         // The client may have retried the request.
         case .accepted: break
-        case .contact, .stranger, .blocked: throw ResourceError.unknownRequest
+        case .contact, .stranger, .blocked: throw Denial.unknownRequest
         }
         return Response(status: .noContent)
     }
@@ -146,17 +146,17 @@ struct RequestResources: ClientFeature {
             return Response(status: .noContent)
         }
         // Declining must not revoke an accepted sender by accident: use a block for that.
-        guard try await consent(of: caller).standing(of: sender) == .asking else { throw ResourceError.unknownRequest }
+        guard try await consent(of: caller).standing(of: sender) == .asking else { throw Denial.unknownRequest }
         let end = groups.now + Limits.declineDuration
         try await access.change(caller.name, PeopleChange.decline(name, until: end))
         guard case .erased = await mailboxes.ask(.drop(user: Address(caller.name), from: sender)) else {
-            throw ResourceError.outcomeUnknown
+            throw Denial.outcomeUnknown
         }
         return Response(status: .noContent)
     }
 
     /// The caller's decided list of people who may write to it.
-    private func consent(of caller: AccountAccess.Caller) async throws(ResourceError) -> Consent {
+    private func consent(of caller: AccountAccess.Caller) async throws(Denial) -> Consent {
         var consent = Consent()
         consent.owner = caller.name
         consent.people = try await access.people(of: caller.name)
@@ -165,7 +165,7 @@ struct RequestResources: ClientFeature {
     }
 
     /// The user or group in the path.
-    private static func from(in context: ResourceContext) throws(ResourceError) -> Address {
+    private static func from(in context: ResourceContext) throws(Denial) -> Address {
         guard let address = Address(context.pathPart("from")),
             address.kind == .user || address.kind == .group
         else { throw .badUserName }

@@ -60,7 +60,7 @@ struct PushResources: ClientFeature {
         let address = SubscriptionList.address(of: Address(caller.name))
         let list = SubscriptionList(stored: try await access.registers.perform(.read(address)).value())
         guard let subscription = list.subscription(of: device, tokenMark: tokenMark) else {
-            throw ResourceError(.notFound, .noSubscription, "the device has no push subscription: subscribe again")
+            throw Denial(.missing, .noSubscription, "the device has no push subscription: subscribe again")
         }
         var answer = Subscribed(service: subscription.service.rawValue)
         switch subscription {
@@ -99,7 +99,7 @@ struct PushResources: ClientFeature {
     /// `DELETE /v1/devices/{device}/push`
     func remove(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let (caller, device, _) = try await device(of: request, context)
-        try await linked.allowEnding(device, by: caller, request, context)
+        try await linked.allowEnding(device, by: caller) { try await RequestBody.password(request, context) }
         try await access.registers.updateSubscriptions(of: caller.name) { list in
             list.entries.removeAll { $0.device == device }
         }
@@ -108,14 +108,14 @@ struct PushResources: ClientFeature {
 
     private func device(
         of request: Request, _ context: ResourceContext
-    ) async throws(ResourceError) -> (AccountAccess.Caller, DeviceID, tokenMark: UInt64) {
+    ) async throws(Denial) -> (AccountAccess.Caller, DeviceID, tokenMark: UInt64) {
         let caller = try await access.caller(of: request)
         let device = try DeviceResources.device(of: context)
         guard let tokenMark = caller.account.tokenMark(of: device) else { throw .unknownDevice }
         return (caller, device, tokenMark)
     }
 
-    private func parse(_ body: NewSubscription) throws(ResourceError) -> PushSubscription {
+    private func parse(_ body: NewSubscription) throws(Denial) -> PushSubscription {
         switch (body.webPush, body.apns, body.fcm) {
         case (let web?, nil, nil):
             guard let endpoint = Endpoint(web.endpoint) else {
@@ -130,5 +130,5 @@ struct PushResources: ClientFeature {
         }
     }
 
-    private func bad(_ text: String) -> ResourceError { ResourceError(.badRequest, .badSubscription, text) }
+    private func bad(_ text: String) -> Denial { Denial(.invalid, .badSubscription, text) }
 }

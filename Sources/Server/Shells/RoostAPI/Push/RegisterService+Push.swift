@@ -14,7 +14,7 @@ extension RegisterService {
             if case .refused = answer { continue }
             return try answer.value()
         }
-        throw ResourceError.changedMeanwhile
+        throw Denial.changedMeanwhile
     }
 
     /// Changes a user's push subscriptions, and removes those that have lost their device.

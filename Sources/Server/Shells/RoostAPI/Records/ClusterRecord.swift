@@ -29,7 +29,7 @@ private struct StoredRecord<Record: ClusterRecord>: Codable {
     let digest: Data
     let record: Record
 
-    static func decode(_ value: [UInt8]) throws(ResourceError) -> StoredRecord? {
+    static func decode(_ value: [UInt8]) throws(Denial) -> StoredRecord? {
         guard !value.isEmpty else { return nil }
         do {
             return try JSONDecoder().decode(StoredRecord.self, from: Data(value))
@@ -38,7 +38,7 @@ private struct StoredRecord<Record: ClusterRecord>: Codable {
         }
     }
 
-    func encode() throws(ResourceError) -> [UInt8] {
+    func encode() throws(Denial) -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let value: [UInt8]
@@ -54,9 +54,7 @@ private struct StoredRecord<Record: ClusterRecord>: Codable {
 
 extension RegisterService {
     /// Reads a record; `nil` if the key has none.
-    public func record<Record: ClusterRecord>(
-        _ type: Record.Type, key: String = ""
-    ) async throws(ResourceError) -> Record? {
+    public func record<Record: ClusterRecord>(_ type: Record.Type, key: String = "") async throws(Denial) -> Record? {
         let stored = try StoredRecord<Record>.decode(try await perform(.read(Record.address(of: key))).value())
         return stored?.digest == Record.digest(of: key) ? stored?.record : nil
     }
@@ -73,7 +71,7 @@ extension RegisterService {
         for attempt in 1...24 {
             let old: [UInt8] = try await perform(.read(address)).value()
             let stored = try StoredRecord<Record>.decode(old)
-            if let stored, stored.digest != digest { throw ResourceError.internalError }
+            if let stored, stored.digest != digest { throw Denial.internalError }
             var record: Record? = stored?.record
             try edit(&record)
             if record == stored?.record { return record }
@@ -86,6 +84,6 @@ extension RegisterService {
             try await Task.sleep(for: .milliseconds(Int.random(in: 0...attempt * attempt)))
         }
         // An earlier try of a refused swap may have been accepted, and then overwritten.
-        throw ResourceError.outcomeUnknown
+        throw Denial.outcomeUnknown
     }
 }

@@ -28,7 +28,7 @@ extension RegisterService {
     }
 
     /// The region of a user or a group; `nil` if it exists nowhere. It needs a cluster with regions.
-    public func region(of address: Address) async throws(ResourceError) -> ClusterID? {
+    public func region(of address: Address) async throws(Denial) -> ClusterID? {
         var reader = ByteReader(try await perform(.locate(address)).value())
         do {
             return reader.left == 0 ? nil : try reader.readUniqueID()
@@ -38,30 +38,28 @@ extension RegisterService {
     }
 
     /// The region of a user or a group, if it is not this one.
-    public func foreignRegion(of address: Address) async throws(ResourceError) -> ClusterID? {
+    public func foreignRegion(of address: Address) async throws(Denial) -> ClusterID? {
         guard !otherRegions.isEmpty, let home = try await region(of: address) else { return nil }
         return otherRegions.contains(home) ? home : nil
     }
 
     /// The registers of a user's home region, for records about that user. Such records do not follow a move.
-    func home(of user: UserName) async throws(ResourceError) -> any RegisterService {
+    func home(of user: UserName) async throws(Denial) -> any RegisterService {
         try await home(of: Address(user))
     }
 
     /// The same for a user or a group.
-    func home(of address: Address) async throws(ResourceError) -> any RegisterService {
+    func home(of address: Address) async throws(Denial) -> any RegisterService {
         guard let region = try await foreignRegion(of: address) else { return self }
         return RegionRegisters(all: self, region: region)
     }
 
     /// The registers of the region that has a record, or these if none has it. Throws if a silent region may have it.
-    func holder<Record: ClusterRecord>(
-        of type: Record.Type, key: String
-    ) async throws(ResourceError) -> any RegisterService {
+    func holder<Record: ClusterRecord>(of type: Record.Type, key: String) async throws(Denial) -> any RegisterService {
         guard !otherRegions.isEmpty, try await record(type, key: key) == nil else { return self }
-        var failure: ResourceError?
+        var failure: Denial?
         for region in abroad {
-            do throws(ResourceError) {
+            do throws(Denial) {
                 if try await region.record(type, key: key) != nil { return region }
             } catch {
                 failure = error

@@ -67,10 +67,10 @@ struct ChatBackupResources: ClientFeature {
         let removed: [[UInt8]] = try Self.list(body.remove, "remove") { Base64URL.decode($0.utf8) }
         let dropped: [DeviceID] = try Self.list(body.drop, "drop") { DeviceID($0) }
         guard let published = try await keys.keys(of: caller.name), published.device(caller.device) != nil else {
-            throw ResourceError.noKeys
+            throw Denial.noKeys
         }
         guard let code = published.recoveryCode?.id, code == DeviceID(body.code) else {
-            throw ResourceError.changedMeanwhile
+            throw Denial.changedMeanwhile
         }
         try access.limits.take(.change, .device(caller.name, caller.device), count: (files.count + removed.count) / 10)
         let listed: [DeviceID] = published.devices.map(\.id)
@@ -128,7 +128,7 @@ struct ChatBackupResources: ClientFeature {
         }
     }
 
-    private func find(_ file: FileID) async throws(ResourceError) -> StoredFile? {
+    private func find(_ file: FileID) async throws(Denial) -> StoredFile? {
         let found = await media.askWhenFree(.find(file), goal: .one)
         if case .file(let record) = found.accepted.first?.answer.answer { return record }
         guard found.isGone else { throw found.error }
@@ -146,7 +146,7 @@ struct ChatBackupResources: ClientFeature {
 
     private static func list<Value>(
         _ texts: [String]?, _ field: String, _ read: (String) -> Value?
-    ) throws(ResourceError) -> [Value] {
+    ) throws(Denial) -> [Value] {
         let values: [Value] = (texts ?? []).compactMap(read)
         guard values.count == texts?.count ?? 0, values.count <= listMax else {
             throw .badRequest("\(field) has something that is no id, or more than \(listMax) ids")

@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostRegisters
 import RoostServerCore
@@ -10,12 +9,12 @@ struct NameRelease: Sendable {
     let access: AccountAccess
 
     /// Throws unless the account is deleted.
-    func check() async throws(ResourceError) {
+    func check() async throws(Denial) {
         guard let account = try await access.account(named: name) else {
-            throw ResourceError(.notFound, .unknownUser, "no account has the name \(name): it is free")
+            throw Denial(.missing, .unknownUser, "no account has the name \(name): it is free")
         }
         guard account.state == .deleted else {
-            throw ResourceError(.conflict, .nameTaken, "\(name) is not deleted: run roost user delete \(name) first")
+            throw Denial(.conflict, .nameTaken, "\(name) is not deleted: run roost user delete \(name) first")
         }
     }
 
@@ -53,7 +52,7 @@ struct NameRelease: Sendable {
         return knew
     }
 
-    private func makeStranger(to other: UserName) async throws(ResourceError) -> Bool {
+    private func makeStranger(to other: UserName) async throws(Denial) -> Bool {
         let before: People = try await access.people(of: other)
         var after: People = before
         after.forget(name)
@@ -63,7 +62,7 @@ struct NameRelease: Sendable {
     }
 
     /// The check between the read and the swap keeps a second, slower release away from the next holder's data.
-    private func write(_ value: [UInt8], to address: Address) async throws(ResourceError) {
+    private func write(_ value: [UInt8], to address: Address) async throws(Denial) {
         let old: [UInt8] = try await access.registers.perform(.read(address)).value()
         guard old != value else { return }
         try await check()
@@ -82,12 +81,12 @@ extension RegisterService {
 
 extension AccountAccess {
     /// When a name was last given out again; `nil` if never.
-    func releaseTime(of name: UserName) async throws(ResourceError) -> WallTime? {
+    func releaseTime(of name: UserName) async throws(Denial) -> WallTime? {
         ReleaseMark(stored: try await registers.perform(.read(Address(name).part(ReleaseMark.part))).value())?.time
     }
 
     /// The same for a name without an account. It needs all regions, as a sign-up does.
-    func releaseTime(ofFree name: UserName) async throws(ResourceError) -> WallTime? {
+    func releaseTime(ofFree name: UserName) async throws(Denial) -> WallTime? {
         guard !registers.otherRegions.isEmpty else { return try await releaseTime(of: name) }
         do {
             let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
@@ -98,7 +97,7 @@ extension AccountAccess {
             }
             return times.compactMap { $0 }.max()
         } catch {
-            throw error as? ResourceError ?? .internalError
+            throw error as? Denial ?? .internalError
         }
     }
 }

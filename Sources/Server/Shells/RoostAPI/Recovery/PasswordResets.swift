@@ -39,7 +39,7 @@ struct PasswordResets: ClientFeature {
         var replace: String?
     }
 
-    private static let badLink = ResourceError(
+    private static let badLink = Denial(
         .forbidden, .badResetLink, "this link is incomplete, used or expired: ask the operator for a new one")
 
     private var access: AccountAccess { accounts.access }
@@ -48,14 +48,14 @@ struct PasswordResets: ClientFeature {
 
     /// `POST /admin/v1/users/{name}/reset`
     func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        guard let name = UserName(context.pathPart("name")) else { throw ResourceError.badUserName }
+        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
         let terms = try await RequestBody.decode(Terms.self, request, context, empty: Terms())
         let end: UInt64 = try LinkSecret.end(after: terms.lifetimeS, daysDefault: 1, daysMax: 30)
         guard let account = try await access.account(named: name), account.isPerson else {
-            throw ResourceError.unknownUser
+            throw Denial.unknownUser
         }
         guard account.state == .active else {
-            throw ResourceError(.forbidden, .accountDisabled, "the account is disabled: run roost user enable \(name)")
+            throw Denial(.forbidden, .accountDisabled, "the account is disabled: run roost user enable \(name)")
         }
         let link: NewLink = try await PasswordResets.newLink(for: account, until: end, accounts.admission)
         return try .uncached(link, request, context)
@@ -89,14 +89,14 @@ struct PasswordResets: ClientFeature {
         if body.session == true {
             // Checked before the link is used.
             if let replaced, !account.devices.contains(where: { $0.id == replaced }) {
-                throw ResourceError.unknownDevice
+                throw Denial.unknownDevice
             }
             guard replaced != nil || account.devices.count < Limits.devicesMax else {
-                throw ResourceError.tooManyDevices(listing: account.devices)
+                throw Denial.tooManyDevices(listing: account.devices)
             }
         }
         let record = try await accounts.passwords.record(of: password, client: .account(account.name))
-        do throws(ResourceError) {
+        do throws(Denial) {
             try await access.change(account.name, .setPassword(from: account.password, to: record, keepingOnly: nil))
         } catch {
             throw error == .changedMeanwhile ? PasswordResets.badLink : error
@@ -107,7 +107,7 @@ struct PasswordResets: ClientFeature {
         return try .uncached(accounts.answer(token), request, context)
     }
 
-    private func account(of pasted: String) async throws(ResourceError) -> Account {
+    private func account(of pasted: String) async throws(Denial) -> Account {
         let code: [UInt8] = LinkSecret.code(in: pasted)
         guard let dot = code.lastIndex(of: UInt8(ascii: ".")), let secret = LinkSecret(code[(dot + 1)...]),
             let name = UserName(String(decoding: code[..<dot], as: UTF8.self)),

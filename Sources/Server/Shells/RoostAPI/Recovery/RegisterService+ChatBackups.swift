@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostFiles
 import RoostMedia
@@ -6,7 +5,7 @@ import RoostRegisters
 import RoostTransport
 
 extension RegisterService {
-    func chatBackups(of user: UserName) async throws(ResourceError) -> ChatBackups {
+    func chatBackups(of user: UserName) async throws(Denial) -> ChatBackups {
         let value: [UInt8] = try await perform(.read(ChatBackups.address(of: user))).value()
         do {
             return try ChatBackups(stored: value)
@@ -27,10 +26,10 @@ extension RegisterService {
     }
 
     /// Throws if a device has set the password lately. Its thief must not be able to end the owner's way back.
-    func allowEndingRecoveryCode(of user: UserName) async throws(ResourceError) {
+    func allowEndingRecoveryCode(of user: UserName) async throws(Denial) {
         let (end, now) = (try await chatBackups(of: user).protectedUntil, ExpiryClock.now)
         guard now < end else { return }
-        throw ResourceError(
+        throw Denial(
             .forbidden, .codeProtected,
             "the password was set without the old one, so the recovery code stays for "
                 + "\((end.seconds - now.seconds) / 3600 + 1) more hours: wait, or set the password with the code")
@@ -40,7 +39,7 @@ extension RegisterService {
     public func checkingBackups(_ record: StoredFile, of file: FileID, at now: WallTime) async -> StoredFile {
         var record = record
         for user in record.backupsToCheck(at: now) {
-            do throws(ResourceError) {
+            do throws(Denial) {
                 if try await chatBackups(of: user).contains(file) {
                     record.keep(inBackupOf: user, at: now)
                 } else {

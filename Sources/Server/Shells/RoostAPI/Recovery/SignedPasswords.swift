@@ -28,24 +28,24 @@ struct SignedPasswords: ClientFeature {
     func set(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let body = try await RequestBody.decode(Change.self, request, context)
         guard let name = UserName(body.name), let id = DeviceID(body.device) else {
-            throw ResourceError.wrongCredentials
+            throw Denial.wrongCredentials
         }
         let client: LimitKey = .address(context.clientAddress.limitKey)
         let published: PublishedKeys? = try await keys.keys(of: name)
         guard let signer = published?.device(id), let account = try await access.account(named: name), account.isPerson
         else {
             try access.limits.take(.login, .login(name, from: context.clientAddress.limitKey))
-            throw ResourceError.wrongCredentials
+            throw Denial.wrongCredentials
         }
         try access.limits.take(.login, .knownDevice(name, id, from: context.clientAddress.limitKey))
         if !id.isRecoveryCode {
             // A device that was logged out can still be in the chain.
             let caller = try await access.caller(of: request, share: .device)
-            guard caller.name == name, caller.device == id else { throw ResourceError.wrongCredentials }
+            guard caller.name == name, caller.device == id else { throw Denial.wrongCredentials }
         }
         // Somebody whom the provider no longer admits must not get in by a password.
         if let signOn = passwords.signOn, signOn.settings.isOnlyLogin || account.password.isUnset {
-            throw ResourceError.passwordsOff
+            throw Denial.passwordsOff
         }
         // It changes with the password, so a signature works once.
         let challenge: [UInt8] = SHA256.hash(Array("Roost 1 password challenge".utf8) + account.password.salt)
@@ -54,9 +54,9 @@ struct SignedPasswords: ClientFeature {
         }
         let signed: [UInt8] = challenge + Array(text.utf8)
         guard Ed25519.isSignature(Array(signature), by: signer.signingKey, label: "Roost 1 password", signed) else {
-            throw ResourceError.wrongCredentials
+            throw Denial.wrongCredentials
         }
-        guard account.state == .active else { throw ResourceError.accountDisabled }
+        guard account.state == .active else { throw Denial.accountDisabled }
         let record = try await passwords.record(of: try Password(new: text), client: client)
         if published?.recoveryCode != nil {
             let end: WallTime = id.isRecoveryCode ? 0 : WallClock.now + SignedPasswords.protection

@@ -33,7 +33,7 @@ public struct MessageReport: Codable, Equatable, Sendable {
     /// When it was sent, in milliseconds since 1970.
     public let sentAtMs: WallTime?
 
-    init(_ claim: Claim, by name: UserName, now: WallTime) throws(ResourceError) {
+    init(_ claim: Claim, by name: UserName, now: WallTime) throws(Denial) {
         if let group = claim.group, Address(group)?.isGroup != true {
             throw .badRequest("group must be the address of a group")
         }

@@ -25,10 +25,10 @@ public struct ReportResources: ClientFeature {
     private func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let reporter: UserName = try await access.caller(of: request).name
         let claim = try await RequestBody.decode(MessageReport.Claim.self, request, context)
-        guard let author = UserName(claim.user) else { throw ResourceError.badUserName }
+        guard let author = UserName(claim.user) else { throw Denial.badUserName }
         let report = try MessageReport(claim, by: reporter, now: WallClock.now)
         guard try await access.person(named: author, for: reporter, counting: .all) != nil else {
-            throw ResourceError.unknownUser
+            throw Denial.unknownUser
         }
         if try await ReportStore(registers: access.registers).add(report) { onReport(report) }
         var response: Response = try Receipt(id: report.id).response(from: request, context: context)

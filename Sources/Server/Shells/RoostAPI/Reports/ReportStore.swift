@@ -1,5 +1,4 @@
 import Foundation
-import HTTPTypes
 import RoostCore
 import RoostRegisters
 import RoostTransport
@@ -59,7 +58,7 @@ public struct ReportStore: Sendable {
 
     private static func key(of report: MessageReport) -> String { "\(SHA256.hash64(of: report.reporter) % shelves)" }
 
-    private static func refusal(_ cause: String) -> ResourceError {
-        ResourceError(.tooManyRequests, .tooManyReports, "\(cause): try again when the operators have handled them")
+    private static func refusal(_ cause: String) -> Denial {
+        Denial(.tooMany, .tooManyReports, "\(cause): try again when the operators have handled them")
     }
 }

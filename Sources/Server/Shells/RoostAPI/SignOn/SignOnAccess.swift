@@ -11,7 +11,7 @@ struct SignOnAccess: Sendable {
     private var registers: any RegisterService { accounts.registers }
 
     /// A person's record stays in the region of the first login.
-    private func holder(of person: String) async throws(ResourceError) -> any RegisterService {
+    private func holder(of person: String) async throws(Denial) -> any RegisterService {
         try await registers.holder(of: SignOnIdentity.self, key: person)
     }
 
@@ -24,7 +24,7 @@ struct SignOnAccess: Sendable {
     }
 
     /// Throws unless the ticket is valid. Returns the tie of its person, which may have ended.
-    func tie(of ticket: SignOnTicket, mustBeFresh: Bool) async throws(ResourceError) -> SignOnIdentity.Tie? {
+    func tie(of ticket: SignOnTicket, mustBeFresh: Bool) async throws(Denial) -> SignOnIdentity.Tie? {
         guard let identity = try await holder(of: ticket.person).record(SignOnIdentity.self, key: ticket.person),
             identity.accepts(ticket, mustBeFresh: mustBeFresh, now: WallClock.seconds)
         else { throw .badTicket }
@@ -32,16 +32,16 @@ struct SignOnAccess: Sendable {
     }
 
     /// Throws unless the ticket is valid for this account.
-    func check(_ ticket: SignOnTicket, for account: Account?, mustBeFresh: Bool) async throws(ResourceError) {
+    func check(_ ticket: SignOnTicket, for account: Account?, mustBeFresh: Bool) async throws(Denial) {
         let found = try await tie(of: ticket, mustBeFresh: mustBeFresh)
         guard let account, found?.holds(account) == true else { throw .badTicket }
     }
 
-    func account(of person: SignOnPerson) async throws(ResourceError) -> Account? {
+    func account(of person: SignOnPerson) async throws(Denial) -> Account? {
         try await account(of: holder(of: person.key).record(SignOnIdentity.self, key: person.key)?.tie)
     }
 
-    func account(of tie: SignOnIdentity.Tie?) async throws(ResourceError) -> Account? {
+    func account(of tie: SignOnIdentity.Tie?) async throws(Denial) -> Account? {
         guard let tie, let name = UserName(tie.user), let account = try await accounts.account(named: name) else {
             return nil
         }
@@ -51,7 +51,7 @@ struct SignOnAccess: Sendable {
     /// Of several requests that have read the same tie, only one can replace it.
     func replace(_ old: SignOnIdentity.Tie?, with new: SignOnIdentity.Tie?, of ticket: SignOnTicket) async throws {
         try await holder(of: ticket.person).update(SignOnIdentity.self, key: ticket.person) { identity in
-            guard identity?.tie == old || identity?.tie == new else { throw ResourceError.changedMeanwhile }
+            guard identity?.tie == old || identity?.tie == new else { throw Denial.changedMeanwhile }
             identity?.tie = new
         }
     }
@@ -69,7 +69,7 @@ struct SignOnAccess: Sendable {
         }
     }
 
-    func isConnected(_ account: Account) async throws(ResourceError) -> Bool {
+    func isConnected(_ account: Account) async throws(Denial) -> Bool {
         let (name, salt): (String, Data) = (account.name.text, Data(account.password.salt))
         let home: any RegisterService = try await registers.home(of: account.name)
         if try await home.record(SignOnConnection.self, key: name)?.salt == salt { return true }

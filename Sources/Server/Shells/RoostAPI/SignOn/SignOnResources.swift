@@ -19,7 +19,7 @@ struct SignOnResources: ClientFeature {
         var code: String?
         var invitation: String?
 
-        func secretBytes() throws(ResourceError) -> [UInt8] {
+        func secretBytes() throws(Denial) -> [UInt8] {
             guard let bytes = Base64URL.decode(secret.utf8.prefix(64)), bytes.count == 32 else {
                 throw .badRequest("secret must be 32 random bytes in base64url")
             }
@@ -93,7 +93,7 @@ struct SignOnResources: ClientFeature {
     /// `POST /v1/sso/finish`
     private func finish(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let body = try await RequestBody.decode(Attempt.self, request, context)
-        guard let code = body.code, !code.isEmpty else { throw ResourceError.badRequest("code is missing") }
+        guard let code = body.code, !code.isEmpty else { throw Denial.badRequest("code is missing") }
         let person: SignOnPerson = try await askProvider(context) {
             try await $0.person(code: code, secret: body.secretBytes(), isFresh: body.fresh == true)
         }
@@ -120,7 +120,7 @@ struct SignOnResources: ClientFeature {
         do {
             return try await question(access.settings.provider)
         } catch let failure as SignOnFailure {
-            throw ResourceError.signOn(failure)
+            throw Denial.signOn(failure)
         }
     }
 
@@ -129,8 +129,8 @@ struct SignOnResources: ClientFeature {
     /// `POST /v1/sso/users`. The tie is stored first: a crash must not leave an account that nobody can enter.
     private func createUser(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let body = try await RequestBody.decode(NewUser.self, request, context)
-        guard let name = UserName(body.name) else { throw ResourceError.badUserName }
-        guard let ticket = SignOnTicket(body.ticket) else { throw ResourceError.badTicket }
+        guard let name = UserName(body.name) else { throw Denial.badUserName }
+        guard let ticket = SignOnTicket(body.ticket) else { throw Denial.badTicket }
         try passwords.limits.take(.lookup, .address(context.clientAddress.limitKey))
         let old = try await access.tie(of: ticket, mustBeFresh: false)
         if try await isTied(old, to: name) { return try .uncached(["user": name.text], request, context) }
@@ -142,13 +142,13 @@ struct SignOnResources: ClientFeature {
         try await access.replace(old, with: tie, of: ticket)
         do {
             let welcome = try await admission.signUp(name, invitation: body.invitation, from: context.clientAddress) {
-                () async throws(ResourceError) -> Account in Account(name: name, password: .unset(salt: Array(salt)))
+                () async throws(Denial) -> Account in Account(name: name, password: .unset(salt: Array(salt)))
             }
             try await access.noteConnection(of: name, salt: Array(salt))
             try await access.release(tie, of: ticket)
             let created = Created(user: name.text, groupsNotJoined: welcome.groupsNotJoined)
             return try .uncached(created, status: .created, request, context)
-        } catch let error as ResourceError where error.status.kind == .clientError {
+        } catch let error as Denial where error.isDueToRequest {
             try await access.release(tie, of: ticket)
             throw error
         }
@@ -167,7 +167,7 @@ struct SignOnResources: ClientFeature {
     private func connect(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request, share: .device)
         let body = try await RequestBody.decode(NewConnection.self, request, context)
-        guard let ticket = SignOnTicket(body.ticket) else { throw ResourceError.badTicket }
+        guard let ticket = SignOnTicket(body.ticket) else { throw Denial.badTicket }
         try await passwords.confirm(body.password, of: caller)
         let old = try await access.tie(of: ticket, mustBeFresh: true)
         let salt: [UInt8] = caller.account.password.salt
@@ -180,7 +180,7 @@ struct SignOnResources: ClientFeature {
     }
 
     /// Throws if the person has another account, or is about to get one.
-    private func isTied(_ tie: SignOnIdentity.Tie?, to name: UserName) async throws(ResourceError) -> Bool {
+    private func isTied(_ tie: SignOnIdentity.Tie?, to name: UserName) async throws(Denial) -> Bool {
         let hasAccount: Bool = try await access.account(of: tie) != nil
         guard let tie, tie.user != name.text else { return hasAccount }
         if hasAccount { throw .alreadyConnected }

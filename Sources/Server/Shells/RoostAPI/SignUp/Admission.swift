@@ -50,7 +50,7 @@ public struct Admission: Sendable {
     // MARK: Who may join
 
     /// The rules in force. They are read each time, so a node that cannot read them admits nobody.
-    func policy() async throws(ResourceError) -> (mode: SignUpMode, usersInvite: Bool) {
+    func policy() async throws(Denial) -> (mode: SignUpMode, usersInvite: Bool) {
         let stored: SignUpPolicy? = try await registers.record(SignUpPolicy.self)
         return (stored?.mode ?? defaultMode, stored?.usersInvite ?? false)
     }
@@ -58,9 +58,7 @@ public struct Admission: Sendable {
     /// Throws unless a person with this code may sign up now. Changes nothing. With a `name`, a place counts as free if
     /// an unfinished request for that name holds it.
     @discardableResult
-    func check(
-        invitation code: String?, for name: UserName? = nil
-    ) async throws(ResourceError) -> InvitationStore.Listed? {
+    func check(invitation code: String?, for name: UserName? = nil) async throws(Denial) -> InvitationStore.Listed? {
         let (mode, usersInvite) = try await policy()
         guard mode != .closed else { throw .signUpClosed }
         guard let code, !code.isEmpty else {
@@ -84,12 +82,12 @@ public struct Admission: Sendable {
         return (secret.id, invitation)
     }
 
-    func inviter(of invitation: Invitation) async throws(ResourceError) -> Account? {
+    func inviter(of invitation: Invitation) async throws(Denial) -> Account? {
         guard let name = invitation.inviter.flatMap({ UserName($0) }) else { return nil }
         return try await access.account(named: name)
     }
 
-    private func claim(for name: UserName, in invitation: Invitation) async throws(ResourceError) -> Invitation.Claim {
+    private func claim(for name: UserName, in invitation: Invitation) async throws(Denial) -> Invitation.Claim {
         invitation.claim(
             for: name, releasedAt: try await access.releaseTime(ofFree: name), attempt: random.randomBytes(8))
     }
@@ -100,17 +98,17 @@ public struct Admission: Sendable {
     @discardableResult
     func signUp(
         _ name: UserName, invitation code: String?, from address: IPAddress,
-        _ make: () async throws(ResourceError) -> Account
-    ) async throws(ResourceError) -> Welcome {
+        _ make: () async throws(Denial) -> Account
+    ) async throws(Denial) -> Welcome {
         // First, so that a stranger neither learns which names exist nor uses up the limit of a shared address.
         let found = try await check(invitation: code, for: name)
         // It runs once the name was found free: that read may be what finds the loss.
-        func makeUnlessLost() async throws(ResourceError) -> Account {
+        func makeUnlessLost() async throws(Denial) -> Account {
             guard await !isLost(name) else { throw .nameLost }
             return try await make()
         }
         return try await access.limits.counting(.account, .address(address.limitKey)) {
-            () async throws(ResourceError) -> Welcome in
+            () async throws(Denial) -> Welcome in
             guard let (id, invitation) = found else {
                 try await create(name, makeUnlessLost)
                 return Welcome()
@@ -121,23 +119,21 @@ public struct Admission: Sendable {
     }
 
     /// Creates an account, whatever the mode is.
-    func create(_ name: UserName, _ make: () async throws(ResourceError) -> Account) async throws(ResourceError) {
+    func create(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) {
         try await store(try await prepare(name, make))
     }
 
-    private func prepare(
-        _ name: UserName, _ make: () async throws(ResourceError) -> Account
-    ) async throws(ResourceError) -> Account {
+    private func prepare(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) -> Account {
         guard try await access.account(named: name) == nil else { throw .nameTaken }
         guard await hasRoom() else { throw .serverFull }
         return try await make()
     }
 
-    private func store(_ account: Account, with invitation: Invitation, id: String) async throws(ResourceError) {
+    private func store(_ account: Account, with invitation: Invitation, id: String) async throws(Denial) {
         let claim = try await claim(for: account.name, in: invitation)
         guard let claimed = try await claims.set(claim, isWanted: true, in: id).get() else { throw .badInvitation }
         guard claimed.claims.contains(claim) else { throw .invitationUsedUp }
-        do throws(ResourceError) {
+        do throws(Denial) {
             try await store(account)
         } catch {
             // After any other error the account may exist, so the place stays with its name.
@@ -146,10 +142,10 @@ public struct Admission: Sendable {
         }
     }
 
-    private func store(_ account: Account) async throws(ResourceError) {
+    private func store(_ account: Account) async throws(Denial) {
         let released: WallTime? =
             registers.otherRegions.isEmpty ? nil : try await access.releaseTime(ofFree: account.name)
-        do throws(ResourceError) {
+        do throws(Denial) {
             try await access.change(account.name, .create(account))
         } catch {
             // A retried register round can meet its own first attempt. The salt tells whether the account is ours.

@@ -4,7 +4,7 @@ actor ClaimQueue {
     private struct Waiter {
         let claim: Invitation.Claim
         let isWanted: Bool
-        let answer: CheckedContinuation<Result<Invitation?, ResourceError>, Never>
+        let answer: CheckedContinuation<Result<Invitation?, Denial>, Never>
     }
 
     private static let waitersMax = 2 * Invitation.usesMax
@@ -19,7 +19,7 @@ actor ClaimQueue {
     }
 
     /// Asks for a place, or gives it back. Returns the invitation afterwards.
-    func set(_ claim: Invitation.Claim, isWanted: Bool, in id: String) async -> Result<Invitation?, ResourceError> {
+    func set(_ claim: Invitation.Claim, isWanted: Bool, in id: String) async -> Result<Invitation?, Denial> {
         guard waiting[id, default: []].count < ClaimQueue.waitersMax else { return .failure(.overloaded) }
         return await withCheckedContinuation { answer in
             if waiting[id] == nil { Task { await self.serve(id) } }
@@ -39,7 +39,7 @@ actor ClaimQueue {
 
     private nonisolated func change(
         _ id: String, granting wanted: [Invitation.Claim], returning returned: [Invitation.Claim]
-    ) async -> Result<Invitation?, ResourceError> {
+    ) async -> Result<Invitation?, Denial> {
         for _ in 0..<ClaimQueue.triesMax {
             do {
                 let holder: any RegisterService = try await registers.holder(of: Invitation.self, key: id)
@@ -49,7 +49,7 @@ actor ClaimQueue {
                 }
                 return .success(changed)
             } catch {
-                let failure = error as? ResourceError ?? .internalError
+                let failure = error as? Denial ?? .internalError
                 guard failure == .outcomeUnknown else { return .failure(failure) }
             }
         }

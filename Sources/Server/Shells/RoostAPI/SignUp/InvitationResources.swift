@@ -32,7 +32,7 @@ struct InvitationResources: ClientFeature {
     }
 
     /// The user who asks; `nil` for an operator.
-    private func caller(of request: Request) async throws(ResourceError) -> UserName? {
+    private func caller(of request: Request) async throws(Denial) -> UserName? {
         isForOperators ? nil : try await admission.access.caller(of: request).name
     }
 
@@ -42,11 +42,11 @@ struct InvitationResources: ClientFeature {
         let terms = try await RequestBody.decode(Terms.self, request, context, empty: Terms())
         let (mode, usersInvite) = try await admission.policy()
         if let user {
-            guard usersInvite, mode != .closed else { throw ResourceError.invitationsOff }
+            guard usersInvite, mode != .closed else { throw Denial.invitationsOff }
             // Like a group, each invitation leaves a register behind.
             try admission.access.limits.take(.group, .account(user))
         } else if mode == .closed {
-            throw ResourceError(
+            throw Denial(
                 .forbidden, .signUpClosed, "sign-up is closed, so no invitation works: run roost sign-up invitation")
         }
         let secret = LinkSecret(random: admission.random)
@@ -60,7 +60,7 @@ struct InvitationResources: ClientFeature {
 
     private func invitation(
         _ terms: Terms, _ secret: LinkSecret, by user: UserName?
-    ) async throws(ResourceError) -> Invitation {
+    ) async throws(Denial) -> Invitation {
         let uses: Int = terms.uses ?? 1
         guard (1...usesMax).contains(uses) else { throw .badRequest("an invitation is for 1 to \(usesMax) people") }
         let end = try LinkSecret.end(after: terms.lifetimeS, daysDefault: Self.daysDefault, daysMax: daysMax)
@@ -99,7 +99,7 @@ struct InvitationResources: ClientFeature {
         let store = InvitationStore(registers: try await admission.registers.holder(of: Invitation.self, key: id))
         guard let invitation = try await store.registers.record(Invitation.self, key: id),
             isForOperators || invitation.inviter == user?.text
-        else { throw ResourceError.unknownInvitation }
+        else { throw Denial.unknownInvitation }
         try await store.remove([id], of: invitation.inviter)
         guard isForOperators else { return Response(status: .noContent) }
         return try .uncached(InvitationAnswer(invitation, id: id), request, context)

@@ -40,7 +40,7 @@ struct InvitationStore: Sendable {
             let entries: [List.Entry] = list?.entries ?? []
             guard !entries.contains(entry) else { return }
             guard entries.count < InvitationStore.entriesMax, entries.count(where: { $0.inviter == inviter }) < share
-            else { throw ResourceError.tooManyInvitations }
+            else { throw Denial.tooManyInvitations }
             list = List(entries: entries + [entry])
         }
         try await registers.update(Invitation.self, key: id) { $0 = $0 ?? invitation }

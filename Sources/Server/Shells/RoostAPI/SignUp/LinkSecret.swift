@@ -37,7 +37,7 @@ struct LinkSecret: Sendable {
     }
 
     /// When a new link expires, in milliseconds since 1970.
-    static func end(after seconds: Int?, daysDefault: Int, daysMax: Int) throws(ResourceError) -> UInt64 {
+    static func end(after seconds: Int?, daysDefault: Int, daysMax: Int) throws(Denial) -> UInt64 {
         let seconds: Int = seconds ?? daysDefault * 86_400
         guard (1...daysMax * 86_400).contains(seconds) else {
             throw .badRequest("this link can last from 1 second to \(daysMax) days")

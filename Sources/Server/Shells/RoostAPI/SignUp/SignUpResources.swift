@@ -14,7 +14,7 @@ public struct SignUpAnswer: Codable, Sendable {
     /// For operators: the members whose release this node does not know.
     public internal(set) var unchecked: [String]?
 
-    init(of admission: Admission) async throws(ResourceError) {
+    init(of admission: Admission) async throws(Denial) {
         (mode, usersInvite) = try await admission.policy()
         passwords = admission.takesPasswords
     }
@@ -51,7 +51,7 @@ struct SignUpResources: ClientFeature {
     func greet(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let body = try await RequestBody.decode(Question.self, request, context)
         guard let invitation = try await admission.check(invitation: body.code)?.invitation else {
-            throw ResourceError.badInvitation
+            throw Denial.badInvitation
         }
         let shown: String = try await admission.inviter(of: invitation)?.profile.displayName.text ?? ""
         let greeting = Greeting(

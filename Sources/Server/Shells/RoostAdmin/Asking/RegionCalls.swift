@@ -1,5 +1,5 @@
-import HTTPTypes
 import NIOCore
+import RoostAPI
 import RoostCore
 import RoostRing
 import RoostTransport
@@ -53,9 +53,9 @@ package final class RegionCalls: Sendable {
             writer.write(true)
             writer.writeRaw(body)
         } catch {
-            let refusal: AdminRefusal = AdminRefusal(any: error)
+            let refusal: Denial = Denial(any: error)
             writer.write(false)
-            writer.writeText(refusal.code)
+            writer.writeText(refusal.codeName)
             writer.writeText(refusal.text)
         }
         return writer.bytes
@@ -65,19 +65,19 @@ package final class RegionCalls: Sendable {
         var reader = ByteReader(question)
         let (caller, callee): (ClusterID, ClusterID) = (try reader.readUniqueID(), try reader.readUniqueID())
         let topic: String = try reader.readText(limit: Self.textBytesMax)
-        guard callee.isZero || callee == own else { throw AdminRefusal.retry("its address leads to another cluster") }
+        guard callee.isZero || callee == own else { throw Denial.retry("its address leads to another cluster") }
         if let region = state.withLock({ $0.regions }).first(where: { $0.id == caller && $0.isRetired }) {
-            throw AdminRefusal(RegionPlan.Refusal.retired(region.name))
+            throw Denial(RegionPlan.Refusal.retired(region.name))
         }
         guard let handler = handlers[topic] else {
-            throw AdminRefusal.retry("its node is still starting, or has an older release")
+            throw Denial.retry("its node is still starting, or has an older release")
         }
         return try await handler(try reader.readRaw(reader.left))
     }
 
     // MARK: Asking
 
-    /// Asks one seed after the other, or this node for its own region. Throws an ``AdminRefusal``.
+    /// Asks one seed after the other, or this node for its own region. Throws a `Denial`.
     @discardableResult
     package func ask<Question, Answer>(_ region: Region, _ topic: Topic<Question, Answer>, _ question: Question)
         async throws
@@ -87,7 +87,7 @@ package final class RegionCalls: Sendable {
             try await ask(region, topic.name, topic.question.encode(question), within: topic.timeout))
     }
 
-    /// Asks one node. Throws its ``AdminRefusal``, or a `RegionCallFailure`.
+    /// Asks one node. Throws its `Denial`, or a `RegionCallFailure`.
     package func ask<Question, Answer>(
         node address: String, of cluster: ClusterID, _ topic: Topic<Question, Answer>, _ question: Question,
         within time: TimeAmount? = nil
@@ -104,17 +104,17 @@ package final class RegionCalls: Sendable {
         if region.id == own { return try Self.body(of: await reply(to: question(topic, body, for: region.id))) }
         let end: NIODeadline = .now() + time * 2
         let first: Int = state.withLock { $0.turns[region.id] } ?? firstTurn
-        var refusal = AdminRefusal.retry("no address is known")
+        var refusal = Denial.retry("no address is known")
         for turn in first..<first + region.seeds.count where .now() < end && refusal.isTemporary {
             let seed: String = region.seeds[turn % region.seeds.count]
             do {
                 return try await ask(node: seed, of: region.id, topic, body, by: min(end, .now() + time))
             } catch {
-                refusal = (error as? RegionCallFailure).map { .retry("\(seed) \($0.text)") } ?? AdminRefusal(any: error)
+                refusal = (error as? RegionCallFailure).map { .retry("\(seed) \($0.text)") } ?? Denial(any: error)
                 state.withLock { $0.turns[region.id] = turn % region.seeds.count + 1 }
             }
         }
-        throw AdminRefusal(refusal.status, refusal.code, "region \(region.name): \(refusal.text)")
+        throw Denial(refusal.kind, refusal.codeName, "region \(region.name): \(refusal.text)")
     }
 
     private func ask(node address: String, of cluster: ClusterID, _ topic: String, _ body: [UInt8], by end: NIODeadline)
@@ -126,14 +126,14 @@ package final class RegionCalls: Sendable {
     /// Runs `work` for all regions at once, and yields the results as they come. It goes on if the reader stops.
     package static func each<Value: Sendable>(
         _ regions: [Region], _ work: @escaping @Sendable (Region) async throws -> Value
-    ) -> AsyncPrefixSequence<AsyncStream<(Region, Result<Value, AdminRefusal>)>> {
-        let (results, collector) = AsyncStream.makeStream(of: (Region, Result<Value, AdminRefusal>).self)
+    ) -> AsyncPrefixSequence<AsyncStream<(Region, Result<Value, Denial>)>> {
+        let (results, collector) = AsyncStream.makeStream(of: (Region, Result<Value, Denial>).self)
         for region in regions {
             Task {
                 do {
                     collector.yield((region, .success(try await work(region))))
                 } catch {
-                    collector.yield((region, .failure(AdminRefusal(any: error))))
+                    collector.yield((region, .failure(Denial(any: error))))
                 }
             }
         }
@@ -153,7 +153,6 @@ package final class RegionCalls: Sendable {
         var reader = ByteReader(answer)
         guard try !reader.readBool() else { return try reader.readRaw(reader.left) }
         let (code, text) = (try reader.readText(limit: textBytesMax), try reader.readText(limit: textBytesMax))
-        throw AdminRefusal(
-            ["UNAVAILABLE", "OUTCOME_UNKNOWN"].contains(code) ? .serviceUnavailable : .conflict, code, text)
+        throw Denial(["UNAVAILABLE", "OUTCOME_UNKNOWN"].contains(code) ? .unavailable : .conflict, code, text)
     }
 }

@@ -53,7 +53,7 @@ final class DashboardDoor: Sendable {
     /// Answers a request that the guard has let through; `nil` if it is for another resource.
     func respond(
         to request: Request, of caller: AdminCaller, _ context: ResourceContext
-    ) async throws(AdminRefusal) -> Response? {
+    ) async throws(Denial) -> Response? {
         switch (request.method, request.head.resourcePath) {
         case (.post, "/dashboard/login"):
             return try await logIn(request, context)
@@ -75,18 +75,18 @@ final class DashboardDoor: Sendable {
         default:
             guard caller == .visitor else { return nil }
             guard request.head.onlyReads, let file = await DashboardFiles.respond(to: request, context) else {
-                throw AdminRefusal(.notFound, "NOT_FOUND", "no such path")
+                throw Denial(.missing, "NOT_FOUND", "no such path")
             }
             return file
         }
     }
 
-    private func link(_ terms: DashboardLink.Terms, by maker: String?) throws(AdminRefusal) -> DashboardLink {
+    private func link(_ terms: DashboardLink.Terms, by maker: String?) throws(Denial) -> DashboardLink {
         let readOnly: Bool = terms.readOnly ?? false
         let lifetime: UInt64 = terms.lifetimeS ?? 600
         let stay: UInt64 = terms.stayS ?? (readOnly ? 365 : 7) * Self.daySeconds
         guard (1...Self.daySeconds).contains(lifetime), (1...365 * Self.daySeconds).contains(stay) else {
-            throw .badRequest("a link lasts from a second to a day, and a login from a second to 365 days")
+            throw .badAdminRequest("a link lasts from a second to a day, and a login from a second to 365 days")
         }
         let code = String(AdminPort.newSecret().prefix(32))
         let name: String = terms.name?.excerpt(bytesMax: AuditEntry.nameBytesMax) ?? maker ?? "operator"
@@ -97,20 +97,20 @@ final class DashboardDoor: Sendable {
             path: "\(DashboardFiles.pagePath)#login=\(code)", origin: publicOrigin.withLock { $0 }, expiresAtMs: end)
     }
 
-    private func logIn(_ request: Request, _ context: ResourceContext) async throws(AdminRefusal) -> Response {
+    private func logIn(_ request: Request, _ context: ResourceContext) async throws(Denial) -> Response {
         let link: String
         do {
             link = hash(try await RoostAPI.RequestBody.decode(Login.self, request, context).code)
         } catch {
-            throw .badRequest("the body must be JSON with the code of a link")
+            throw .badAdminRequest("the body must be JSON with the code of a link")
         }
         let token: String = AdminCaller.sessionPrefix + AdminPort.newSecret()
         let session: String = hash(token)
         let (now, expiryTime): (WallTime, WallTime) = (WallClock.now, ExpiryClock.now)
         guard let grant = logins.withLock({ $0.redeem(link: link, for: session, now: now, expiryTime: expiryTime) })
         else {
-            throw AdminRefusal(
-                .unauthorized, "LINK_ENDED", "this link was used, is too old, or is for another node: make a new one")
+            throw Denial(
+                .unproven, "LINK_ENDED", "this link was used, is too old, or is for another node: make a new one")
         }
         audit.record(
             AuditEntry(
@@ -119,11 +119,10 @@ final class DashboardDoor: Sendable {
         return Response.json(["token": token])
     }
 
-    private func end(where isMeant: (DashboardLogins.Grant) -> Bool) async throws(AdminRefusal) -> Response {
+    private func end(where isMeant: (DashboardLogins.Grant) -> Bool) async throws(Denial) -> Response {
         let count: Int = logins.withLock { $0.end(now: WallClock.now, where: isMeant) }
         guard await save() else {
-            throw AdminRefusal(
-                .serviceUnavailable, "UNAVAILABLE",
+            throw Denial.retry(
                 "logged out only until the node restarts, because it cannot write to its disk: mend that, then run"
                     + " roost dashboard --log-out")
         }

@@ -1,3 +1,5 @@
+import RoostAPI
+
 /// The times of a drain, in seconds.
 public struct DrainPace: Codable, Sendable {
     /// The default time that load balancers get.
@@ -12,14 +14,14 @@ public struct DrainPace: Codable, Sendable {
     package let noticeS: Int
     package let overS: Int
 
-    init(noticeS: Int?, overS: Int?) throws(AdminRefusal) {
+    init(noticeS: Int?, overS: Int?) throws(Denial) {
         self.noticeS = noticeS ?? DrainPace.noticeDefault
         self.overS = overS ?? DrainPace.overDefault
         guard (0...DrainPace.noticeMax).contains(self.noticeS) else {
-            throw .badRequest("noticeS must be 0 to \(DrainPace.noticeMax)")
+            throw .badAdminRequest("noticeS must be 0 to \(DrainPace.noticeMax)")
         }
         guard (0...DrainPace.overMax).contains(self.overS) else {
-            throw .badRequest("overS must be 0 to \(DrainPace.overMax)")
+            throw .badAdminRequest("overS must be 0 to \(DrainPace.overMax)")
         }
     }
 }

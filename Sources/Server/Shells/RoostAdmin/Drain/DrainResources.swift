@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import RoostAPI
 import RoostControl
@@ -33,8 +32,8 @@ struct DrainResources: AdminFeature {
     }
 
     private static let topic = Topic<Order, DrainReport>("drain", .json, .json)
-    private static let unreadable = AdminRefusal(
-        .serviceUnavailable, "OUTCOME_UNKNOWN", "cannot read a node's answer: ask one of the newest release")
+    private static let unreadable = Denial(
+        .unavailable, "OUTCOME_UNKNOWN", "cannot read a node's answer: ask one of the newest release")
 
     let drain: any Draining
     let control: any NodeControl
@@ -57,16 +56,16 @@ struct DrainResources: AdminFeature {
         router.answer(post: "/admin/v1/undrain") { (body: Body) in try await send(.end, to: try await find(body.node)) }
     }
 
-    private func begin(_ body: Body) async throws(AdminRefusal) -> DrainReport {
+    private func begin(_ body: Body) async throws(Denial) -> DrainReport {
         let pace: DrainPace = try DrainPace(noticeS: body.noticeS, overS: body.overS)
         let node: Target = try await find(body.node)
         if let obstacle = try await plan(for: node, pace).obstacle, body.force != true {
-            throw AdminRefusal(.conflict, "NO_OTHER_NODE", obstacle)
+            throw Denial(.conflict, "NO_OTHER_NODE", obstacle)
         }
         return try await send(.begin(pace: pace), to: node)
     }
 
-    private func plan(for node: Target, _ pace: DrainPace) async throws(AdminRefusal) -> DrainPlan {
+    private func plan(for node: Target, _ pace: DrainPace) async throws(Denial) -> DrainPlan {
         let statuses: [NodeStatus] = await control.statuses()
         let present: [NodeStatus] = statuses.filter(\.isAnswer)
         guard let status = present.first(where: { $0.id == node.id }) else { throw node.silence }
@@ -79,7 +78,7 @@ struct DrainResources: AdminFeature {
     // MARK: Other nodes
 
     /// Those of the nodes that report a drain, in any phase.
-    static func drained(among nodes: [NodeID], asking questions: NodeQuestions) async throws(AdminRefusal) -> Set<
+    static func drained(among nodes: [NodeID], asking questions: NodeQuestions) async throws(Denial) -> Set<
         NodeID
     > {
         var drained: Set<NodeID> = []
@@ -90,37 +89,37 @@ struct DrainResources: AdminFeature {
         return drained
     }
 
-    private func send(_ order: Order, to node: Target) async throws(AdminRefusal) -> DrainReport {
+    private func send(_ order: Order, to node: Target) async throws(Denial) -> DrainReport {
         switch await control.questions.ask(node.id, DrainResources.topic, order) {
         case .answered(let report): return report
         case .unreadable: throw DrainResources.unreadable
         case .unsupported: throw node.olderRelease
         case .silent:
             if case .report = order { throw node.silence }
-            throw AdminRefusal(
-                .serviceUnavailable, "OUTCOME_UNKNOWN",
+            throw Denial(
+                .unavailable, "OUTCOME_UNKNOWN",
                 "\(node.name) has not answered, but may have obeyed: try again. A restart ends any drain")
         }
     }
 
     // MARK: Requests
 
-    private func number(_ name: Substring, in request: Request) throws(AdminRefusal) -> Int? {
+    private func number(_ name: Substring, in request: Request) throws(Denial) -> Int? {
         guard let text = request.uri.queryParameters[name] else { return nil }
-        guard let number = Int(text) else { throw .badRequest("\(name) must be a whole number of seconds") }
+        guard let number = Int(text) else { throw .badAdminRequest("\(name) must be a whole number of seconds") }
         return number
     }
 
     /// Without `node` in the query, the request is about this node.
-    private func find(in request: Request) async throws(AdminRefusal) -> Target {
+    private func find(in request: Request) async throws(Denial) -> Target {
         try await find(request.uri.queryParameters["node"].map { String($0) } ?? control.local.name)
     }
 
-    private func find(_ text: String) async throws(AdminRefusal) -> Target {
+    private func find(_ text: String) async throws(Denial) -> Target {
         let name: String = text.excerpt(bytesMax: 255).lowercased()
         guard name != control.local.name else { return Target(id: control.local.id, name: name) }
         guard let member = try await control.ring().members.first(where: { $0.name == name }) else {
-            throw AdminRefusal(.notFound, "NO_SUCH_NODE", "no member is called \(name): roost status lists them")
+            throw Denial(.missing, "NO_SUCH_NODE", "no member is called \(name): roost status lists them")
         }
         return Target(id: member.id, name: name)
     }
@@ -131,10 +130,10 @@ private struct Target {
     let id: NodeID
     let name: String
 
-    var silence: AdminRefusal { AdminRefusal(.conflict, "NODE_DEAD", "\(name) does not answer: see roost status") }
+    var silence: Denial { Denial(.conflict, "NODE_DEAD", "\(name) does not answer: see roost status") }
 
-    var olderRelease: AdminRefusal {
-        AdminRefusal(
+    var olderRelease: Denial {
+        Denial(
             .conflict, "OLDER_RELEASE",
             "\(name) runs a release before 0.6, which cannot drain: just stop it, and its clients move within 2 s")
     }

@@ -1,34 +1,29 @@
-import HTTPTypes
 import RoostAPI
 import RoostCore
 import RoostRing
-import RoostTransport
 
-extension AdminRefusal {
+extension Denial {
     /// A failure that may pass.
-    package static func retry(_ text: String) -> AdminRefusal { AdminRefusal(.serviceUnavailable, "UNAVAILABLE", text) }
+    package static func retry(_ text: String) -> Denial { Denial(.unavailable, "UNAVAILABLE", text) }
 
-    static func noRegion(_ name: String, in record: EpochRecord) -> AdminRefusal {
+    static func noRegion(_ name: String, in record: EpochRecord) -> Denial {
         let names: String = record.regions.active.map(\.name).joined(separator: ", ")
-        return AdminRefusal(
-            .notFound, "NO_SUCH_REGION",
+        return Denial(
+            .missing, "NO_SUCH_REGION",
             names.isEmpty
                 ? "this cluster has no regions: see roost region link --help"
                 : "no region is called \(name.excerpt(bytesMax: UserName.lengthMax)). The regions are: \(names)")
     }
 
-    static func elsewhere(_ name: UserName, in region: Region) -> AdminRefusal {
-        AdminRefusal(.conflict, "OTHER_REGION", "\(name) is at home in region \(region.name): run the command there")
+    static func elsewhere(_ name: UserName, in region: Region) -> Denial {
+        Denial(.conflict, "OTHER_REGION", "\(name) is at home in region \(region.name): run the command there")
     }
-
-    var isTemporary: Bool { status == .serviceUnavailable }
 
     init(any error: any Error) {
         self =
             switch error {
-            case let refusal as AdminRefusal: refusal
-            case let refusal as RegionPlan.Refusal: AdminRefusal(refusal)
-            case let error as ResourceError: .retry(error.answer.error.text)
+            case let refusal as Denial: refusal.isForOperators ? refusal : .retry(refusal.text)
+            case let refusal as RegionPlan.Refusal: Denial(refusal)
             default: .retry("a call between regions has failed: \("\(error)".excerpt(bytesMax: 200))")
             }
     }

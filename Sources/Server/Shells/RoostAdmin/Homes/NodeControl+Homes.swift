@@ -4,17 +4,17 @@ import RoostRing
 
 extension NodeControl {
     /// The home of a user or a group, if it is another region.
-    func foreignHome(of address: Address) async throws(AdminRefusal) -> Region? {
+    func foreignHome(of address: Address) async throws(Denial) -> Region? {
         do {
             let id: ClusterID? = try await registers.foreignRegion(of: address)
             return regionCalls.others.first { $0.id == id }
         } catch {
-            throw AdminRefusal(any: error)
+            throw Denial(any: error)
         }
     }
 
     /// The names of the nodes that own an address, or else of its region.
-    func place(of address: Address) async throws(AdminRefusal) -> [String] {
+    func place(of address: Address) async throws(Denial) -> [String] {
         if let home = try await foreignHome(of: address) { return ["the nodes of region \(home.name)"] }
         return await owners(of: address)
     }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import NIOCore
 import RoostAPI
@@ -93,7 +92,7 @@ struct RegionDesk: AdminFeature, Service {
 
     private func check() async throws {
         if try await facts().isRestoring, try await registers.record(FilledMark.self) == nil {
-            throw AdminRefusal(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
+            throw Denial(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
         }
     }
 
@@ -114,11 +113,11 @@ struct RegionDesk: AdminFeature, Service {
         if record.restoration?.isUnderWay == true { _ = try await restoration.finish(alone: false) }
     }
 
-    private func change(to list: [Region]) async throws(AdminRefusal) {
-        do throws(AdminRefusal) {
+    private func change(to list: [Region]) async throws(Denial) {
+        do throws(Denial) {
             try await control.decide(.regions(list))
         } catch {
-            guard error.code == AdminRefusal(.nothingToChange).code else { throw error }
+            guard error == Denial(.nothingToChange) else { throw error }
         }
     }
 
@@ -126,18 +125,18 @@ struct RegionDesk: AdminFeature, Service {
 
     private func drop(_ conflict: RegionsAnswer.Conflict) async throws {
         guard let name = UserName(conflict.new.user), let home = ClusterID(conflict.existing.cluster) else {
-            throw AdminRefusal.badRequest("the conflict names no user or no region")
+            throw Denial.badAdminRequest("the conflict names no user or no region")
         }
         let user = Address(name)
         if conflict.kind == NameComparison.nameKind {
-            guard try await facts().isRestoring else { throw AdminRefusal.noRestoreBegun }
+            guard try await facts().isRestoring else { throw Denial.noRestoreBegun }
             // As after a move. A deletion would take the user out of groups.
             _ = try await registers.update(user.part(HomeMark.part)) {
                 HomeMark(version: HomeMark(stored: $0)?.version ?? 0, region: home, stage: .gone).encode()
             }
             return
         }
-        let failure = AdminRefusal.retry("the account \(name) cannot be changed now: see roost status")
+        let failure = Denial.retry("the account \(name) cannot be changed now: see roost status")
         guard case .account(let account) = AccountAnswer(await registers.perform(.read(user))) else { throw failure }
         for claim in account?.taken ?? [] where claim.handle.text == conflict.value {
             // The handle's register goes first, because a repeated link finds the conflict by the account.

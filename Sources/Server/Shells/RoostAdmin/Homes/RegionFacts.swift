@@ -1,4 +1,5 @@
 import Foundation
+import RoostAPI
 import RoostCore
 import RoostRing
 
@@ -32,7 +33,7 @@ struct RegionFacts: Codable, Sendable {
     let restoredAt: WallTime?
     let isRestoring: Bool
 
-    func entry(named name: String) throws(AdminRefusal) -> Region {
+    func entry(named name: String) throws(Denial) -> Region {
         guard let own = own.entries.first else { throw .retry("region \(name) has not described itself") }
         return Region(id: own.id, name: name, slotCount: own.slotCount, seeds: own.seeds, origin: own.origin)
     }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import NIOCore
 import RoostAPI
 import RoostControl
@@ -27,7 +26,7 @@ struct RegionLinker: Sendable {
         let results = RegionCalls.each(list.active) { region in
             let theirs: [Region] = try await calls.ask(region, RegionDesk.describe, ()).regions.entries
             guard theirs.continues(list), list.continues(theirs) else {
-                throw AdminRefusal.retry("region \(region.name) lists other regions: repeat the last link or unlink")
+                throw Denial.retry("region \(region.name) lists other regions: repeat the last link or unlink")
             }
         }
         for await case (let region, .failure(let refusal)) in results {
@@ -45,7 +44,7 @@ struct RegionLinker: Sendable {
         let link: Link = try await prepare(request)
         let conflicts = try await compare(link, dropsHandles: request.dropHandles == true).conflicts ?? []
         guard conflicts.allSatisfy(\.dropped) else {
-            throw AdminRefusal(
+            throw Denial(
                 .conflict, "NAMES_IN_BOTH", "some names or addresses exist in two regions: the plan lists them")
         }
         for conflict in conflicts { try await calls.ask(link.new, RegionDesk.drop, conflict) }
@@ -61,12 +60,12 @@ struct RegionLinker: Sendable {
         var list: [Region] = record.regions
         for name in names {
             guard let place = list.lastIndex(where: { $0.name == name }) else {
-                throw AdminRefusal.noRegion(name, in: record)
+                throw Denial.noRegion(name, in: record)
             }
             list[place].isRetired = true
         }
         guard list.active.contains(where: { $0.id == calls.own }) else {
-            throw AdminRefusal.badRequest("a region cannot unlink itself: stop it, and run the command in another one")
+            throw Denial.badAdminRequest("a region cannot unlink itself: stop it, and run the command in another one")
         }
         list = try await merged(list)
         try await checkReach(in: list, after: record.regions)
@@ -78,23 +77,23 @@ struct RegionLinker: Sendable {
 
     private func prepare(_ request: RegionLinkRequest) async throws -> Link {
         guard HostPort.split(request.address) != nil, request.address.utf8.count <= Member.textBytesMax else {
-            throw AdminRefusal.badRequest("the address must be a node's peer port, as \(HostPort.rule)")
+            throw Denial.badAdminRequest("the address must be a node's peer port, as \(HostPort.rule)")
         }
         guard UserName(request.name) != nil, UserName(request.ownName ?? request.name) != nil else {
-            throw AdminRefusal.badRequest("a region's name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -")
+            throw Denial.badAdminRequest("a region's name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -")
         }
         let (own, theirs): (RegionFacts, RegionFacts) = (try await desk.facts(), try await facts(at: request.address))
         guard !own.isRestoring else {
-            throw AdminRefusal(.conflict, "RESTORING", "this cluster is being restored: link it from another region")
+            throw Denial(.conflict, "RESTORING", "this cluster is being restored: link it from another region")
         }
         try Self.checkVersion(of: own, called: "this cluster", with: theirs)
         try Self.checkVersion(of: theirs, called: "the cluster at \(request.address)", with: own)
         guard let ownName = request.ownName ?? own.regions.entries.first(where: { $0.id == calls.own })?.name else {
-            throw AdminRefusal(.badRequest, "NAME_MISSING", "this cluster needs a name too: add --own-name NAME")
+            throw Denial(.invalid, "NAME_MISSING", "this cluster needs a name too: add --own-name NAME")
         }
         let (here, new): (Region, Region) = (try own.entry(named: ownName), try theirs.entry(named: request.name))
         guard new.origin != here.origin else {
-            throw AdminRefusal.badRequest("\(request.address) belongs to this cluster, or to a restored copy of it")
+            throw Denial.badAdminRequest("\(request.address) belongs to this cluster, or to a restored copy of it")
         }
         let known: [Region] = try RegionPlan.merging(
             try RegionPlan.adding(here, to: own.regions.entries), theirs.regions.entries)
@@ -108,14 +107,14 @@ struct RegionLinker: Sendable {
         do {
             return try await calls.ask(
                 node: address, of: RegionCalls.anyCluster, RegionDesk.describe, (), within: .seconds(5))
-        } catch let refusal as AdminRefusal {
-            throw AdminRefusal(refusal.status, refusal.code, "\(address) says: \(refusal.text)")
+        } catch let refusal as Denial {
+            throw Denial(refusal.kind, refusal.codeName, "\(address) says: \(refusal.text)")
         } catch let failure as RegionCallFailure {
             throw try await explain(failure, at: address)
         }
     }
 
-    private func explain(_ failure: RegionCallFailure, at address: String) async throws -> AdminRefusal {
+    private func explain(_ failure: RegionCallFailure, at address: String) async throws -> Denial {
         let port: String = "it is the peer port of a running node, 7401 by default"
         guard failure.kind == .closed || failure.kind == .distrusted else {
             return .retry("\(address) \(failure.text): check that \(port), and that no firewall is in between")
@@ -123,11 +122,11 @@ struct RegionLinker: Sendable {
         // Every release answers a hello.
         if let offer = try await desk.control.offer(at: address), offer.versions.upperBound < EpochRecord.regionsVersion
         {
-            return AdminRefusal(
+            return Denial(
                 .conflict, "UNSUPPORTED_VERSION", "\(address) runs release \(offer.release): upgrade it to 0.7 or later"
             )
         }
-        return AdminRefusal(
+        return Denial(
             .conflict, "WRONG_KEY",
             "\(address) \(failure.text). Check that both clusters have the same cluster key, and that \(port)."
                 + " See roost region link --help")
@@ -144,7 +143,7 @@ struct RegionLinker: Sendable {
         } else {
             return
         }
-        throw AdminRefusal(.conflict, "UNSUPPORTED_VERSION", "\(name) has version \(facts.clusterVersion), \(text)")
+        throw Denial(.conflict, "UNSUPPORTED_VERSION", "\(name) has version \(facts.clusterVersion), \(text)")
     }
 
     /// Adds what the other regions list. All of them must answer.
@@ -159,7 +158,7 @@ struct RegionLinker: Sendable {
             do {
                 list = try RegionPlan.merging(list, facts.regions.entries)
             } catch {
-                throw AdminRefusal(.regionsDiffer)
+                throw Denial(.regionsDiffer)
             }
         }
         return list
@@ -171,10 +170,10 @@ struct RegionLinker: Sendable {
         for region in list.active {
             let failures = try await calls.ask(region, RegionDesk.reach, RegionList(list.active + retiring))
             if let text = list.active.compactMap({ failures["\($0.id)"] }).first {
-                throw AdminRefusal.retry("region \(region.name) cannot reach \(text)")
+                throw Denial.retry("region \(region.name) cannot reach \(text)")
             }
             if let alive = retiring.first(where: { failures["\($0.id)"] == nil }) {
-                throw AdminRefusal(
+                throw Denial(
                     .conflict, "REGION_ALIVE",
                     "region \(alive.name) still answers, and would be unlinked for good: stop its nodes first")
             }
@@ -217,8 +216,8 @@ struct RegionLinker: Sendable {
         let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys)
         do {
             for region in RegionPlan.order(of: list) { try await calls.ask(region, RegionDesk.adopt, adoption) }
-        } catch let refusal as AdminRefusal where refusal.isTemporary {
-            throw AdminRefusal.retry("\(refusal.text). Sign-ups may fail until the change is complete: run it again")
+        } catch let refusal as Denial where refusal.isTemporary {
+            throw Denial.retry("\(refusal.text). Sign-ups may fail until the change is complete: run it again")
         }
     }
 }

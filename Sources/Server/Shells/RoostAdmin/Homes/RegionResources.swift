@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import RoostAPI
 import RoostCore
@@ -45,12 +44,12 @@ struct RegionResources: AdminFeature {
     }
 
     private static func answer(_ work: @escaping @Sendable () async throws -> some Encodable & Sendable)
-        async throws(AdminRefusal) -> Response
+        async throws(Denial) -> Response
     {
         do {
             return try await .detached(work)
         } catch {
-            throw AdminRefusal(any: error)
+            throw Denial(any: error)
         }
     }
 
@@ -58,7 +57,7 @@ struct RegionResources: AdminFeature {
 
     private func home(of name: UserName) async throws -> (region: Region, answer: HomeAnswer) {
         let record: EpochRecord = try await desk.control.ring()
-        guard !record.regions.isEmpty else { throw AdminRefusal.noRegion("", in: record) }
+        guard !record.regions.isEmpty else { throw Denial.noRegion("", in: record) }
         guard var id = try await registers.region(of: Address(name)) else { throw UserAdminResources.unknownUser }
         for _ in record.regions {
             guard let region = record.regions.first(where: { $0.id == id }),
@@ -73,35 +72,35 @@ struct RegionResources: AdminFeature {
             }
             id = mark.region
         }
-        throw AdminRefusal.retry("\(name) is moving, or the home does not answer: retry, or see roost region list")
+        throw Denial.retry("\(name) is moving, or the home does not answer: retry, or see roost region list")
     }
 
     private func move(_ request: Move) async throws -> HomeAnswer {
         guard let name = UserName(request.user) else { throw UserAdminResources.badName }
         let record: EpochRecord = try await desk.control.ring()
         guard let target = record.regions.active.first(where: { $0.name == request.region }) else {
-            throw AdminRefusal.noRegion(request.region, in: record)
+            throw Denial.noRegion(request.region, in: record)
         }
         let (region, answer): (Region, HomeAnswer) = try await home(of: name)
         if answer.movingTo ?? answer.home == target.name { return answer }
-        let busy = AdminRefusal(.conflict, "MOVING", "another move of \(name) is under way: wait for its end")
+        let busy = Denial(.conflict, "MOVING", "another move of \(name) is under way: wait for its end")
         guard answer.movingTo == nil else { throw busy }
         // The fence stops the user's messages, so it is not set for a move that cannot begin.
         let mark: Address = Address(name).part(HomeMark.part)
         guard case .value = await registers.perform(.inRegion(target.id, mark, nil)) else {
-            throw AdminRefusal.retry("region \(target.name) does not answer: see roost region list")
+            throw Denial.retry("region \(target.name) does not answer: see roost region list")
         }
         switch await registers.perform(.inRegion(region.id, mark, .home(.leave(for: target.id)))) {
         case .value: return HomeAnswer(user: name.text, home: region.name, movingTo: target.name)
         case .refused: throw busy
-        case .unavailable, .outcomeUnknown: throw AdminRefusal.retry("region \(region.name) does not answer: retry")
+        case .unavailable, .outcomeUnknown: throw Denial.retry("region \(region.name) does not answer: retry")
         }
     }
 
     /// Takes a name that is being released out of the other regions' contacts. Returns how many had it.
     func forgetAbroad(_ name: UserName) async throws -> Int {
         if let home = try await desk.control.foreignHome(of: Address(name)) {
-            throw ResourceError(.conflict, .badRequest, AdminRefusal.elsewhere(name, in: home).text)
+            throw Denial(.conflict, .badRequest, Denial.elsewhere(name, in: home).text)
         }
         var count: Int = 0
         do {
@@ -114,7 +113,7 @@ struct RegionResources: AdminFeature {
                 }
             }
         } catch {
-            throw ResourceError(.serviceUnavailable, .unavailable, AdminRefusal(any: error).text)
+            throw Denial(.unavailable, .unavailable, Denial(any: error).text)
         }
         return count
     }

@@ -1,5 +1,4 @@
 import Foundation
-import HTTPTypes
 import Hummingbird
 import RoostAPI
 import RoostCore
@@ -37,11 +36,11 @@ extension JoinDesk: AdminFeature {
 
     private func makeToken(seconds: Int) async throws -> JoinTokenAnswer {
         guard (1...JoinTokenAnswer.lifetimeSecondsMax).contains(seconds) else {
-            throw AdminRefusal.badRequest("lifetimeS must be 1 to \(JoinTokenAnswer.lifetimeSecondsMax)")
+            throw Denial.badAdminRequest("lifetimeS must be 1 to \(JoinTokenAnswer.lifetimeSecondsMax)")
         }
-        guard await control.record() != nil else { throw AdminRefusal.noRing }
+        guard await control.record() != nil else { throw Denial.noRing }
         guard let key = control.clusterKeys?.active, settings.tls.peerCertificate.isEmpty else {
-            throw AdminRefusal(
+            throw Denial(
                 .conflict, "IMPOSSIBLE",
                 "join tokens need --cluster-key, and no --peer-certificate: start the new node by hand, then run roost add"
             )
@@ -52,7 +51,7 @@ extension JoinDesk: AdminFeature {
         try await registers.update(JoinTickets.self) { (stored: inout JoinTickets?) in
             var tickets: JoinTickets = stored ?? JoinTickets()
             guard tickets.add(ticket, now: ExpiryClock.now.milliseconds) else {
-                throw AdminRefusal(
+                throw Denial(
                     .conflict, "IMPOSSIBLE", "\(JoinTickets.countMax) tokens are open: run roost join-token --revoke")
             }
             stored = tickets

@@ -67,7 +67,7 @@ package struct JoinDesk: Sendable {
         } catch let failure as KeyFile.Failure {
             return JoinAnswer(refusal: JoinRefusal(description: "The member \(settings.name) \(failure)"))
         } catch {
-            let reason: String = (error as? RingRequestError).map { AdminRefusal($0).text } ?? "it has no majority"
+            let reason: String = (error as? RingRequestError).map { Denial($0).text } ?? "it has no majority"
             return JoinAnswer(refusal: later(reason))
         }
     }
@@ -88,7 +88,7 @@ package struct JoinDesk: Sendable {
         }
         switch try await control.change(replaces ? .replace(name, with: name) : .add(name)) {
         case .made: return
-        case .refused(let error): throw later(AdminRefusal(error).text)
+        case .refused(let error): throw later(Denial(error).text)
         case .unavailable, .outcomeUnknown, .noRing, .busy: throw later("its voters did not decide in time")
         }
     }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import Logging
 import RoostAPI
@@ -88,7 +87,7 @@ struct LossResources: AdminFeature, Service {
                     pause = Self.pauseMin
                 } catch {
                     pause = min(pause * 2, Self.pauseMax)
-                    let reason: String = (error as? AdminRefusal)?.text ?? "\(error)"
+                    let reason: String = (error as? Denial)?.text ?? "\(error)"
                     logger.warning(
                         "cannot tell whether accounts went with their owners: trying again",
                         metadata: ["error": "\(reason)"])
@@ -128,8 +127,8 @@ struct LossResources: AdminFeature, Service {
     private func accept(_ ids: [String]) async throws -> AcceptedLossesAnswer {
         let open: [Loss] = await openLosses()
         if let unknown = ids.first(where: { !open.map(\.id).contains($0) }) {
-            throw AdminRefusal(
-                .notFound, "NO_SUCH_LOSS",
+            throw Denial(
+                .missing, "NO_SUCH_LOSS",
                 "no open loss has the id \(unknown.excerpt(bytesMax: 40)), so nothing was accepted. A loss gets a new "
                     + "id when it grows: see roost losses")
         }
@@ -137,13 +136,12 @@ struct LossResources: AdminFeature, Service {
         let closed: [UserName] = try await accounts.end(of: open.filter { ids.contains($0.id) }, except: others)
         // Two acceptances at once would each leave a name to the other.
         guard Set(await openLosses().map(\.key)).isSuperset(of: others.map(\.key)) else {
-            throw AdminRefusal.retry(
-                "another loss was accepted meanwhile, so this one is still open: repeat this command")
+            throw Denial.retry("another loss was accepted meanwhile, so this one is still open: repeat this command")
         }
         let accepted: [Loss] = exchange.ledger.edit { $0.accept(ids, at: WallClock.now) }
         guard await exchange.ledger.save() else {
-            throw AdminRefusal(
-                .serviceUnavailable, "OUTCOME_UNKNOWN",
+            throw Denial(
+                .unavailable, "OUTCOME_UNKNOWN",
                 "this node cannot store the acceptance or delete the damaged files, and keeps trying: see roost status")
         }
         return AcceptedLossesAnswer(

@@ -35,7 +35,7 @@ struct LostAccounts: Sendable {
     }
 
     /// Throws if a name of these losses may not be opened yet. Returns those that stay taken.
-    func end(of losses: [Loss], except others: [Loss]) async throws(AdminRefusal) -> [UserName] {
+    func end(of losses: [Loss], except others: [Loss]) async throws(Denial) -> [UserName] {
         do {
             guard var scope = try await scope(of: losses) else { return [] }
             if let other = try await self.scope(of: others) { scope.exceptions = [other] }
@@ -44,8 +44,7 @@ struct LostAccounts: Sendable {
                 try await release.run(scope, mentions: try await mentions(in: scope))
             }.value
         } catch {
-            let reason: String =
-                (error as? AdminRefusal)?.text ?? (error as? ResourceError)?.answer.error.text ?? "\(error)"
+            let reason: String = (error as? Denial)?.text ?? "\(error)"
             throw .retry(
                 "nothing was accepted, because the next holder of a lost name could inherit its groups and contacts "
                     + "(\(reason)). See roost status, then repeat this command")

@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import RoostAPI
 import RoostCore
@@ -25,18 +24,18 @@ struct UserAdminResources: AdminFeature {
         router.answer(get: "/admin/v1/queue") { try await queue(of: try Self.name(in: $0)) }
     }
 
-    static let badName = AdminRefusal(
-        .badRequest, "BAD_USER_NAME", "a user name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -")
-    static let unknownUser = AdminRefusal(.notFound, "UNKNOWN_USER", "user not found: check the spelling")
+    static let badName = Denial(
+        .invalid, "BAD_USER_NAME", "a user name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -")
+    static let unknownUser = Denial(.missing, "UNKNOWN_USER", "user not found: check the spelling")
 
-    static func name(in request: Request) throws(AdminRefusal) -> UserName {
+    static func name(in request: Request) throws(Denial) -> UserName {
         guard let text = request.uri.queryParameters["user"], let name = UserName(String(text)) else { throw badName }
         return name
     }
 
     // MARK: Users
 
-    private func user(_ name: UserName) async throws(AdminRefusal) -> UserAnswer {
+    private func user(_ name: UserName) async throws(Denial) -> UserAnswer {
         let account: Account
         switch AccountAnswer(await registers.perform(.read(Address(name)))) {
         case .account(let found?): account = found
@@ -50,7 +49,7 @@ struct UserAdminResources: AdminFeature {
         do throws(ByteReaderError) {
             people = try People(decoding: value)
         } catch {
-            throw AdminRefusal(.internalServerError, "UNREADABLE", "the contacts of \(name) are damaged: \(error)")
+            throw Denial(.broken, "UNREADABLE", "the contacts of \(name) are damaged: \(error)")
         }
         var answer = UserAnswer(account, people, owners: try await control.place(of: Address(name)))
         let own: Region? = await control.record()?.region
@@ -58,13 +57,13 @@ struct UserAdminResources: AdminFeature {
         return answer
     }
 
-    private func act(_ action: UserActionRequest.Action, on name: UserName) async throws(AdminRefusal) {
+    private func act(_ action: UserActionRequest.Action, on name: UserName) async throws(Denial) {
         switch action {
         case .disable, .enable:
             let change = AccountChange.setDisabled(action == .disable)
             switch AccountAnswer(await registers.perform(.change(Address(name), .account(change)))) {
             case .account: return
-            case .refused: throw AdminRefusal(.conflict, "NOT_IN_USE", "there is no active account of this name")
+            case .refused: throw Denial(.conflict, "NOT_IN_USE", "there is no active account of this name")
             case .unavailable, .outcomeUnknown: throw .accountUnavailable
             }
         case .delete:
@@ -78,7 +77,7 @@ struct UserAdminResources: AdminFeature {
 
     // MARK: Queues
 
-    private func queue(of name: UserName) async throws(AdminRefusal) -> QueueAnswer {
+    private func queue(of name: UserName) async throws(Denial) -> QueueAnswer {
         let user = Address(name)
         if let home = try await control.foreignHome(of: user) { throw .elsewhere(name, in: home) }
         if let facts = try await control.queue(of: user) {
@@ -87,7 +86,7 @@ struct UserAdminResources: AdminFeature {
         let owners = await control.owners(of: user)
         throw owners.isEmpty
             ? .noRing
-            : AdminRefusal(
+            : Denial(
                 .conflict, "NOT_AN_OWNER",
                 "this node has no copy of the mailbox: run the command on the machine of \(owners.joined(separator: " or "))"
             )

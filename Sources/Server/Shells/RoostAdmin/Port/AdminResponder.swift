@@ -46,7 +46,7 @@ final class AdminResponder: HTTPResponder {
                 case .reader, .visitor: try await forward(Self.withoutNames(request), of: caller, context)
                 }
         } catch let refusal as AdminGuard.Refusal {
-            response = AdminRefusal(refusal).response
+            response = Response(Denial(refusal))
         }
         response.headers[.cacheControl] = response.headers[.cacheControl] ?? "no-store"
         response.headers[.xContentTypeOptions] = "nosniff"
@@ -75,12 +75,12 @@ final class AdminResponder: HTTPResponder {
     private func forward(_ request: Request, of caller: AdminCaller, _ context: ResourceContext) async throws
         -> Response
     {
-        do throws(AdminRefusal) {
+        do throws(Denial) {
             if let response = try await door.respond(to: request, of: caller, context) { return response }
         } catch {
-            return error.response
+            return Response(error)
         }
-        guard let resources = resources.withLock({ $0 }) else { return AdminRefusal.starting.response }
+        guard let resources = resources.withLock({ $0 }) else { return Response(.starting) }
         return try await resources.respond(to: request, context: context)
     }
 
@@ -93,43 +93,42 @@ final class AdminResponder: HTTPResponder {
     }
 }
 
-extension AdminRefusal {
-    fileprivate static let starting = AdminRefusal(
-        .serviceUnavailable, "STARTING", "the node is still starting, and /readyz says what it waits for: retry later")
+extension Denial {
+    fileprivate static let starting = Denial(
+        .unavailable, "STARTING", "the node is still starting, and /readyz says what it waits for: retry later")
 
     fileprivate init(_ refusal: AdminGuard.Refusal) {
         self =
             switch refusal {
             case .fromWebPage:
-                AdminRefusal(
-                    .forbidden, "FROM_WEB_PAGE", "the admin port refuses requests from web pages (Origin is set)")
+                Denial(.forbidden, "FROM_WEB_PAGE", "the admin port refuses requests from web pages (Origin is set)")
             case .unknownHost:
-                AdminRefusal(
-                    .misdirectedRequest, "UNKNOWN_HOST",
+                Denial(
+                    .wrongHost, "UNKNOWN_HOST",
                     "unknown Host: use the node's address, or add the name with --admin-hosts")
             case .tokenMissing:
-                AdminRefusal(
-                    .unauthorized, "TOKEN_MISSING",
+                Denial(
+                    .unproven, "TOKEN_MISSING",
                     "this needs a token: send Authorization: Bearer with the content of \(NodePorts.tokenFileName) from the"
                         + " data directory. In a browser, open /dashboard")
             case .tokenWrong:
-                AdminRefusal(
-                    .unauthorized, "TOKEN_WRONG",
+                Denial(
+                    .unproven, "TOKEN_WRONG",
                     "wrong token: use \(NodePorts.tokenFileName) from this node's data directory")
             case .tokenEnded:
-                AdminRefusal(
-                    .unauthorized, "TOKEN_WRONG",
+                Denial(
+                    .unproven, "TOKEN_WRONG",
                     "this token has ended or is wrong: roost read-token and roost dashboard give valid ones")
             case .notAllowed:
-                AdminRefusal(
+                Denial(
                     .forbidden, "NOT_ALLOWED",
                     "this token does not allow that: use \(NodePorts.tokenFileName) from this node's data directory")
             case .needsTLS:
-                AdminRefusal(
+                Denial(
                     .forbidden, "NEEDS_TLS",
                     "the dashboard needs https://, except on localhost: roost dashboard shows how to open a tunnel")
             case .notJSON:
-                AdminRefusal(.unsupportedMediaType, "NOT_JSON", "a change needs Content-Type: application/json")
+                Denial(.wrongType, "NOT_JSON", "a change needs Content-Type: application/json")
             }
     }
 }

@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostCore
 import RoostRing
 
@@ -18,13 +19,14 @@ public struct RestorationRequest: Codable, Sendable {
         self.create = create
     }
 
-    func restoration(at now: WallTime) throws(AdminRefusal) -> Restoration {
+    func restoration(at now: WallTime) throws(Denial) -> Restoration {
         guard let id = ClusterID(origin), !id.isZero, let time = WallTime(exactly: backupAtMs),
             (0..<Restoration.generations.upperBound).contains(generation)
-        else { throw .badRequest("origin, generation and backupAtMs must be those of a backup") }
+        else { throw .badAdminRequest("origin, generation and backupAtMs must be those of a backup") }
         // Numbers that must pass those of the lost cluster are taken from this time.
         guard time <= now + .seconds(60) else {
-            throw .badRequest("this node's clock is \(time.seconds - now.seconds) s before the backup: set the clock")
+            throw .badAdminRequest(
+                "this node's clock is \(time.seconds - now.seconds) s before the backup: set the clock")
         }
         return Restoration(origin: id, generation: generation + 1, backupAt: time, restoredAt: now, isUnderWay: true)
     }

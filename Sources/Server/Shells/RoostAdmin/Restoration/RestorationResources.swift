@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import RoostAPI
 import RoostControl
@@ -41,12 +40,12 @@ struct RestorationResources: AdminFeature {
     private func facts() async throws -> ClusterFactsAnswer {
         let record: EpochRecord = try await control.ring()
         guard record.restoration?.isUnderWay != true else {
-            throw AdminRefusal(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
+            throw Denial(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
         }
         let versions: KnownVersions = await control.read { $0.versions }
         for member in record.members
         where versions.offer(of: member.id)?.capabilities.contains(PeerCapability.backup.rawValue) == false {
-            throw AdminRefusal(
+            throw Denial(
                 .conflict, "UNSUPPORTED_VERSION", "\(member.name) runs a release without backups: upgrade it first")
         }
         return ClusterFactsAnswer(record)
@@ -56,24 +55,24 @@ struct RestorationResources: AdminFeature {
 
     private func check(_ request: RestorationRequest, in record: EpochRecord?) async throws {
         let wanted: Restoration = try request.restoration(at: WallClock.now)
-        if control.hasLostRing(record) { throw AdminRefusal.hasAccounts }
+        if control.hasLostRing(record) { throw Denial.hasAccounts }
         guard let record else {
-            if request.create == nil { throw AdminRefusal.nodesWait }
+            if request.create == nil { throw Denial.nodesWait }
             return
         }
         guard let current = record.restoration else {
-            guard record.regions.isEmpty, try await isEmpty() else { throw AdminRefusal.hasAccounts }
-            guard record.clusterVersion >= EpochRecord.restorationVersion else { throw AdminRefusal.notFinalized }
+            guard record.regions.isEmpty, try await isEmpty() else { throw Denial.hasAccounts }
+            guard record.clusterVersion >= EpochRecord.restorationVersion else { throw Denial.notFinalized }
             return
         }
         if current.stage == .finished {
             // A cluster that has lost all its accounts has a restoration too.
             let isSame: Bool = current.hasBackup(of: wanted)
             guard !isSame, record.regions.isEmpty, try await isEmpty() else {
-                throw AdminRefusal.restored(fromSameBackup: isSame)
+                throw Denial.restored(fromSameBackup: isSame)
             }
         }
-        if current.stage == .filling, !current.hasBackup(of: wanted) { throw AdminRefusal.otherBackup }
+        if current.stage == .filling, !current.hasBackup(of: wanted) { throw Denial.otherBackup }
     }
 
     private func begin(_ request: RestorationRequest) async throws {
@@ -99,12 +98,12 @@ struct RestorationResources: AdminFeature {
         try await control.decide(.restore(from: closing, to: isStillEmpty ? wanted : before))
         guard !isStillEmpty else { return }
         _ = try await adopted()
-        throw AdminRefusal.hasAccounts
+        throw Denial.hasAccounts
     }
 
     func finish(alone: Bool) async throws -> ClusterFactsAnswer {
         guard let current = try await control.ring().restoration, current.stage != .closing else {
-            throw AdminRefusal.noRestoreBegun
+            throw Denial.noRestoreBegun
         }
         if current.isUnderWay, try await control.ring().regions.isEmpty,
             let note = try await registers.record(RegionNote.self)
@@ -157,8 +156,7 @@ struct RestorationResources: AdminFeature {
             let late: [String] = try await control.ring().members.filter { !done.contains($0.id) }.map(\.name).sorted()
             if late.isEmpty { return }
             guard .now < end else {
-                throw AdminRefusal(
-                    .serviceUnavailable, "UNAVAILABLE",
+                throw Denial.retry(
                     "the change waits for \(late.joined(separator: ", ")): see roost status, then run it again")
             }
             try await Task.sleep(for: .milliseconds(50))
@@ -166,25 +164,24 @@ struct RestorationResources: AdminFeature {
     }
 }
 
-extension AdminRefusal {
-    package static let noRestoreBegun = AdminRefusal(
-        .conflict, "NOT_RESTORING", "no restore is under way: run roost restore")
+extension Denial {
+    package static let noRestoreBegun = Denial(.conflict, "NOT_RESTORING", "no restore is under way: run roost restore")
 
-    fileprivate static let nodesWait = AdminRefusal(
-        .notFound, "NO_RING", "the nodes form no cluster yet: add --expect with their number, such as --expect 3")
-    fileprivate static let hasAccounts = AdminRefusal(
+    fileprivate static let nodesWait = Denial(
+        .missing, "NO_RING", "the nodes form no cluster yet: add --expect with their number, such as --expect 3")
+    fileprivate static let hasAccounts = Denial(
         .conflict, "HAS_DATA",
         "this cluster has data, so nothing was restored: start nodes with empty data directories, and restore there. "
             + "On this host, roost setup --restore --set-aside moves the present data out of the way")
-    fileprivate static let notFinalized = AdminRefusal(
+    fileprivate static let notFinalized = Denial(
         .conflict, "UNSUPPORTED_VERSION",
         "a restore needs cluster version \(EpochRecord.restorationVersion): see roost upgrade status")
-    fileprivate static let otherBackup = AdminRefusal(
+    fileprivate static let otherBackup = Denial(
         .conflict, "OTHER_RESTORE",
         "this cluster has a part of another backup: restore that one again, or begin with empty data directories")
 
-    fileprivate static func restored(fromSameBackup: Bool) -> AdminRefusal {
+    fileprivate static func restored(fromSameBackup: Bool) -> Denial {
         guard fromSameBackup else { return hasAccounts }
-        return AdminRefusal(.conflict, "HAS_DATA", "this cluster has data: the restore of this backup is complete")
+        return Denial(.conflict, "HAS_DATA", "this cluster has data: the restore of this backup is complete")
     }
 }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 import RoostAPI
 import RoostCore
@@ -22,9 +21,9 @@ struct RestoredLosses: AdminFeature {
     }
 
     private func record(_ gaps: Gaps) async throws -> String {
-        guard await exchange.control.record()?.restoration?.stage == .filling else { throw AdminRefusal.noRestoreBegun }
+        guard await exchange.control.record()?.restoration?.stage == .filling else { throw Denial.noRestoreBegun }
         guard gaps.accounts.allSatisfy({ Address($0) != nil }), gaps.files.allSatisfy({ $0.utf8.count <= 64 }) else {
-            throw AdminRefusal.badRequest("accounts must be addresses, and files must be ids")
+            throw Denial.badAdminRequest("accounts must be addresses, and files must be ids")
         }
         var lost = LostData()
         (lost.accounts, lost.files, lost.holdsAllNames) = (gaps.accounts, gaps.files, gaps.hasUnknown)
@@ -33,7 +32,7 @@ struct RestoredLosses: AdminFeature {
             node: exchange.control.local.name, nodeID: exchange.control.local.id.description, at: WallClock.now)
         let loss: Loss = exchange.ledger.edit { $0.record(lost, in: new) }
         guard await exchange.ledger.save() else {
-            throw AdminRefusal(.serviceUnavailable, "UNAVAILABLE", "this node cannot store the loss: check its disk")
+            throw Denial.retry("this node cannot store the loss: check its disk")
         }
         await exchange.spread()
         return loss.id

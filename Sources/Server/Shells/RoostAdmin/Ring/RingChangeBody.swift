@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostTransport
@@ -14,7 +15,7 @@ struct RingChangeBody: Decodable {
     var bytesPerSecond: UInt64?
 
     /// The requested change.
-    func request() throws(AdminRefusal) -> RingRequest {
+    func request() throws(Denial) -> RingRequest {
         switch verb {
         case "add":
             let nodes: [String] = try names()
@@ -26,19 +27,19 @@ struct RingChangeBody: Decodable {
         case "pause": return .pause
         case "resume": return .resume
         case "limit":
-            guard let bytesPerSecond else { throw .badRequest("limit needs bytesPerSecond") }
+            guard let bytesPerSecond else { throw .badAdminRequest("limit needs bytesPerSecond") }
             return .limit(bytesPerSecond: bytesPerSecond)
         case "abort": return .abort
-        default: throw .badRequest("unknown verb '\(verb.prefix(32))'")
+        default: throw .badAdminRequest("unknown verb '\(verb.prefix(32))'")
         }
     }
 
-    private func names() throws(AdminRefusal) -> [String] {
+    private func names() throws(Denial) -> [String] {
         try name(node, "node").split(separator: ",").prefix(Limits.membersMax).map { String($0) }
     }
 
-    private func name(_ value: String?, _ field: String) throws(AdminRefusal) -> String {
-        guard let value, !value.isEmpty else { throw .badRequest("\(verb) needs '\(field)'") }
+    private func name(_ value: String?, _ field: String) throws(Denial) -> String {
+        guard let value, !value.isEmpty else { throw .badAdminRequest("\(verb) needs '\(field)'") }
         return value
     }
 }

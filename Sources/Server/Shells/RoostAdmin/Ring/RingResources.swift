@@ -24,7 +24,7 @@ struct RingResources: AdminFeature {
         }
         router.answer(get: "/admin/v1/safe-to-stop") { request in
             guard let name = request.uri.queryParameters["node"] else {
-                throw AdminRefusal.badRequest("the node is missing: safe-to-stop?node=NAME")
+                throw Denial.badAdminRequest("the node is missing: safe-to-stop?node=NAME")
             }
             return try await safety(of: String(name))
         }
@@ -37,7 +37,7 @@ struct RingResources: AdminFeature {
         return statuses.map { NodeStatusAnswer($0, figures: figures[$0.id]) }
     }
 
-    private func plan(_ request: RingRequest) async throws(AdminRefusal) -> RingPlanAnswer {
+    private func plan(_ request: RingRequest) async throws(Denial) -> RingPlanAnswer {
         let statuses = await control.statuses()
         let copies = statuses.reduce(0) { $0 + $1.slots }
         func bytesPerCopy(_ bytes: (NodeStatus) -> Int) -> Int {
@@ -55,7 +55,7 @@ struct RingResources: AdminFeature {
         do throws(RingRequestError) {
             ground = try known.get()
         } catch {
-            throw AdminRefusal(error)
+            throw Denial(error)
         }
         guard let record = ground.record else { throw .noRing }
         do throws(RingChangeError) {
@@ -63,15 +63,15 @@ struct RingResources: AdminFeature {
             return RingPlanAnswer(
                 plan, bytesPerCopy: bytesPerCopy(\.logBytes), mediaBytesPerCopy: bytesPerCopy(\.mediaBytes))
         } catch {
-            throw AdminRefusal(error)
+            throw Denial(error)
         }
     }
 
-    private func safety(of name: String) async throws(AdminRefusal) -> SafeToStopAnswer {
+    private func safety(of name: String) async throws(Denial) -> SafeToStopAnswer {
         let (record, dead) = await control.read { ($0.record, $0.deadMembers) }
         guard let record else { throw .noRing }
         guard let member = record.members.first(where: { $0.name == name }) else {
-            throw AdminRefusal(.notAMember(name))
+            throw Denial(.notAMember(name))
         }
         let away = record.members.filter { dead.contains($0.id) && $0.id != member.id }.map(\.name).sorted()
         let running: [Member] = record.members.filter { !dead.contains($0.id) }

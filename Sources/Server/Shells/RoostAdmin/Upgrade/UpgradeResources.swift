@@ -16,13 +16,13 @@ struct UpgradeResources: AdminFeature {
         router.answer(post: "/admin/v1/upgrade/finalize") { (body: FinalizeBody) in
             // A silent member may be on its way back to the old release, whatever it offered last.
             if let silent = try await upgrade().members.first(where: { !$0.answers }) {
-                throw AdminRefusal(RingRequestError.isDead(silent.name))
+                throw Denial(RingRequestError.isDead(silent.name))
             }
             return try await control.decide(.raiseVersion(body.version))
         }
     }
 
-    private func upgrade() async throws(AdminRefusal) -> UpgradeAnswer {
+    private func upgrade() async throws(Denial) -> UpgradeAnswer {
         // A status follows the hello on its link. In this order, the offer of a node that answered is up to date.
         let statuses = await control.statuses()
         let (record, versions) = await control.read { ($0.record, $0.versions) }

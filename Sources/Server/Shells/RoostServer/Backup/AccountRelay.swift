@@ -25,27 +25,27 @@ struct AccountRelay: AdminFeature {
         // Half of a frame, so that whatever is taken fits on a link.
         let body = [UInt8](buffer: try await request.body.collect(upTo: Limits.peerFrameBytesMax / 2))
         let call: BackupCall = try AccountRelay.call(in: body)
-        guard call.writes == isRestore else { throw AdminRefusal.badRequest("this call belongs to the other resource") }
-        if isRestore, await control.record()?.restoration?.stage != .filling { throw AdminRefusal.noRestoreBegun }
+        guard call.writes == isRestore else { throw Denial.badAdminRequest("this call belongs to the other resource") }
+        if isRestore, await control.record()?.restoration?.stage != .filling { throw Denial.noRestoreBegun }
         guard case .relayed(let answers) = await mailboxes.ask(.backup(call)) else {
             throw AccountRelay.silence(after: call)
         }
         return FileBackupResources.binary(ByteBuffer(bytes: BackupCallCodec.encode(answers)))
     }
 
-    private static func call(in body: [UInt8]) throws(AdminRefusal) -> BackupCall {
+    private static func call(in body: [UInt8]) throws(Denial) -> BackupCall {
         do {
             return try BackupCallCodec.call(in: body)
         } catch {
-            throw .badRequest("the node cannot read the call: use the roost program of the node's release")
+            throw .badAdminRequest("the node cannot read the call: use the roost program of the node's release")
         }
     }
 
     /// The command repeats a call after a 503. If a single owner is silent, it must choose another one instead.
-    private static func silence(after call: BackupCall) -> AdminRefusal {
+    private static func silence(after call: BackupCall) -> Denial {
         let rest: String = "of slot \(call.slot.index): see roost status"
         return call.owner == nil
-            ? AdminRefusal(.serviceUnavailable, "UNAVAILABLE", "no answer from a majority of the owners \(rest)")
-            : AdminRefusal(.conflict, "NODE_DEAD", "no answer from an owner \(rest)")
+            ? Denial(.unavailable, "UNAVAILABLE", "no answer from a majority of the owners \(rest)")
+            : Denial(.conflict, "NODE_DEAD", "no answer from an owner \(rest)")
     }
 }

@@ -149,7 +149,7 @@ actor CertificateKeeper {
             if ended != nil { (outcome, ordering, orderID) = (nil, nil, UUID().uuidString) }
             try adopt(latest)
             clusterFailure = nil
-        } catch is ResourceError {
+        } catch is Denial {
             clusterFailure = "this node is in no cluster yet, or cannot reach a majority"
         } catch {
             clusterFailure = "\(error)"

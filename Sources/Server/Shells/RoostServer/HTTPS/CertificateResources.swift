@@ -30,27 +30,27 @@ struct CertificateResources: AdminFeature {
         return answer
     }
 
-    private func renew(ifFailed: Bool) async throws(AdminRefusal) {
+    private func renew(ifFailed: Bool) async throws(Denial) {
         guard let keeper else {
-            throw AdminRefusal(
+            throw Denial(
                 .conflict, "NO_ACME", "this node orders no certificates: set acme-domains, or replace its files")
         }
         do {
             try await keeper.renew(ifFailed: ifFailed)
         } catch CertificateRecord.Refusal.paused(let seconds) {
-            throw AdminRefusal(
-                .tooManyRequests, "RATE_LIMITED",
+            throw Denial(
+                .tooMany, "RATE_LIMITED",
                 "the authority has asked for a pause: retry in \((seconds + 59) / 60) min. The nodes also retry")
         } catch CertificateRecord.Refusal.tooMany(let seconds) {
-            throw AdminRefusal(
-                .tooManyRequests, "RATE_LIMITED",
+            throw Denial(
+                .tooMany, "RATE_LIMITED",
                 """
                 the cluster got \(CertificateRecord.certificatesPerWeek) certificates within a week, and authorities \
                 allow few more: retry in \((seconds + 3599) / 3600) h
                 """)
         } catch {
-            throw AdminRefusal(
-                .serviceUnavailable, "UNAVAILABLE",
+            throw Denial(
+                .unavailable, "UNAVAILABLE",
                 "this node cannot reach the cluster's certificate: retry, or check the nodes with roost status")
         }
     }

@@ -27,7 +27,7 @@ extension ControlShell: NodeControl {
         return try await IdentityProbe.ask(address, hello: hello, tls: keys.peers, on: loop).get()?.offer
     }
 
-    func queue(of user: Address) async throws(AdminRefusal) -> QueueFacts? {
+    func queue(of user: Address) async throws(Denial) -> QueueFacts? {
         for shard in shards {
             if let facts = try await queue(of: user, in: shard) { return facts }
         }
@@ -35,7 +35,7 @@ extension ControlShell: NodeControl {
     }
 
     /// Waits up to five seconds for an idle account to be loaded.
-    private func queue(of user: Address, in shard: ShardShell) async throws(AdminRefusal) -> QueueFacts? {
+    private func queue(of user: Address, in shard: ShardShell) async throws(Denial) -> QueueFacts? {
         for attempt in 0..<100 {
             let (isLoaded, facts): (Bool, QueueFacts?) = await withCheckedContinuation { continuation in
                 shard.loop.scheduleTask(in: .milliseconds(Int64(attempt))) {

@@ -47,7 +47,7 @@ struct LostNameTests {
     func `a release that has failed keeps the name taken, and the next one finishes it`(address: String) async throws {
         let access = AccountAccess(registers: registers)
         registers.fail(with: .unavailable, at: Address(address))
-        await #expect(throws: ResourceError.self) { try await release() }
+        await #expect(throws: Denial.self) { try await release() }
         registers.fail(with: nil)
         #expect(try await access.account(named: bob)?.state == .deleted)
 

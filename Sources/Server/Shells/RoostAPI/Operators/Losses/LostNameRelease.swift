@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostRegisters
 import RoostTransport
@@ -88,7 +87,7 @@ public struct LostNameRelease: Sendable {
 
     private func decide(_ remains: Remains, isLost: Bool) async throws -> Fate {
         if isLost {
-            do throws(ResourceError) {
+            do throws(Denial) {
                 try await access.change(remains.name, .create(Self.standIn(for: remains.name)))
             } catch {
                 guard error == .nameTaken else { throw error }
@@ -105,12 +104,12 @@ public struct LostNameRelease: Sendable {
     private func remove(_ names: [(name: UserName, fate: Fate)], from group: Address) async throws -> [UserName] {
         // A group that has lost the end of its sequence delivers nothing more, and takes only a few more changes.
         let published: GroupVersion = try await groups.group(group)?.publishedVersion ?? 0
-        guard let order = await registers.order(of: group) else { throw ResourceError.unavailable }
+        guard let order = await registers.order(of: group) else { throw Denial.unavailable }
         let hasStopped: Bool = order.version < published
         var stuck: [UserName] = []
         // One after the other: an admin may hand the group over to a member who is lost too.
         for (name, fate) in names {
-            do throws(ResourceError) {
+            do throws(Denial) {
                 try await departure.leave(group, name)
             } catch {
                 guard hasStopped else { throw error }
@@ -129,8 +128,8 @@ public struct LostNameRelease: Sendable {
             }
             try await Task.sleep(for: .milliseconds(pause))
         }
-        throw ResourceError(
-            .serviceUnavailable, .unavailable,
+        throw Denial(
+            .unavailable, .unavailable,
             "the group \(group) still has messages for \(name). If that lasts, roost user delete \(name) keeps the "
                 + "name closed")
     }

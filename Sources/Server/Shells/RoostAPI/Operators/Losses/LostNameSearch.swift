@@ -1,4 +1,3 @@
-import HTTPTypes
 import RoostCore
 import RoostMessages
 import RoostServerCore
@@ -74,7 +73,7 @@ public final class LostNameSearch: Sendable {
     /// One page; the first has the cursor 0. Throws if a slot has no majority.
     public func page(at cursor: Int) async throws -> Page {
         let count: Int = slotCount.value
-        guard (0..<count).contains(cursor) else { throw ResourceError.badRequest("the cursor is not in the ring") }
+        guard (0..<count).contains(cursor) else { throw Denial.badRequest("the cursor is not in the ring") }
         let end: Int = min(count, cursor + max(1, count / Self.pagesMax))
         let wholes: [[Address]] = try await Array(cursor..<end).mapSideBySide { try await self.wholes(of: Slot($0)) }
         var found: [[Mention]] = try await wholes.flatMap { $0 }.mapSideBySide { try await self.mentions(in: $0) }
@@ -90,7 +89,7 @@ public final class LostNameSearch: Sendable {
         var listing = SlotListing(slot)
         while let call = listing.call {
             guard case .relayed(let answers) = await mailboxes.ask(.backup(call)) else {
-                throw ResourceError(.serviceUnavailable, .unavailable, "too few owners of slot \(slot.index) answer")
+                throw Denial(.unavailable, .unavailable, "too few owners of slot \(slot.index) answer")
             }
             try listing.answered(answers)
         }
@@ -129,13 +128,13 @@ public final class LostNameSearch: Sendable {
 
 extension GroupAccess {
     /// Puts a group into a member's own list, unless it is there.
-    func giveBack(_ group: Address, to member: UserName) async throws(ResourceError) {
+    func giveBack(_ group: Address, to member: UserName) async throws(Denial) {
         guard let id = group.group, try await !accounts.joined(by: member).contains(id) else { return }
-        do throws(ResourceError) {
+        do throws(Denial) {
             try await note(group, for: member)
         } catch {
             guard error == .tooManyGroups else { throw error }
-            throw ResourceError(.conflict, .tooManyGroups, "\(member) is in too many groups, and must leave one")
+            throw Denial(.conflict, .tooManyGroups, "\(member) is in too many groups, and must leave one")
         }
     }
 }

@@ -32,7 +32,7 @@ struct ForeignFiles: Sendable {
     func find(_ file: FileID) async throws -> Source? {
         // A region that has missed a deletion must not bring the file back.
         let known: StoredFile? = await local.record(ofAny: file)
-        var failure: AdminRefusal?
+        var failure: Denial?
         for await (region, result) in askAll(.find(file)) {
             if case .failure(let refusal) = result { failure = refusal }
             guard case .success(let bytes) = result, !bytes.isEmpty else { continue }
@@ -57,7 +57,7 @@ struct ForeignFiles: Sendable {
     }
 
     /// Sends `find` or `delete` to all other regions. An empty answer means that the region lacks the file.
-    func askAll(_ request: MediaRequest) -> some AsyncSequence<(Region, Result<[UInt8], AdminRefusal>), Never> {
+    func askAll(_ request: MediaRequest) -> some AsyncSequence<(Region, Result<[UInt8], Denial>), Never> {
         RegionCalls.each(local.regionCalls.others) {
             try await local.regionCalls.ask($0, Self.topic, [0] + Self.head(request))
         }
@@ -80,13 +80,13 @@ struct ForeignFiles: Sendable {
         case .request(_, .delete(let file, let user, let time)):
             return try await answer(to: .delete(file, by: user, at: time), goal: .quorum) == nil ? [] : [1]
         default:
-            throw AdminRefusal.badRequest("other regions only find, read and delete files")
+            throw Denial.badAdminRequest("other regions only find, read and delete files")
         }
     }
 
     private func answer(to request: MediaRequest, goal: CallGoal) async throws -> MediaAnswer? {
         let result = await local.ask(request, body: ByteBuffer(), goal: goal, without: [], timeout: .seconds(2))
-        guard result.end == .reached || result.isGone else { throw AdminRefusal.retry("too few owners answer") }
+        guard result.end == .reached || result.isGone else { throw Denial.retry("too few owners answer") }
         return result.end == .reached ? result.accepted.first?.answer.answer : nil
     }
 }

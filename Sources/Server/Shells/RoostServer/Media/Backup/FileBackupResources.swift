@@ -29,7 +29,7 @@ struct FileBackupResources: AdminFeature {
             let start: Int = try Self.number("offset", of: request, below: UploadTerms.lengthMax)
             let count: Int = try Self.number("count", of: request, below: FileID.partBytes + 1)
             guard count > 0, let digest = Base64URL.decode(context.pathPart("digest").utf8) else {
-                throw AdminRefusal.badRequest("a part needs its digest in base64url, and at least one byte")
+                throw Denial.badAdminRequest("a part needs its digest in base64url, and at least one byte")
             }
             let file: FileID = try Self.file(context)
             return Self.binary(try await sources().read(start..<start + count, of: file, digest) ?? ByteBuffer())
@@ -37,14 +37,14 @@ struct FileBackupResources: AdminFeature {
         router.post("/admin/v1/restore/files") { request, _ in
             let body: ByteBuffer = try await request.body.collect(upTo: RestoredPart.bytesMax)
             guard await media.currentRing()?.restoration?.stage == .filling else {
-                throw AdminRefusal.noRestoreBegun
+                throw Denial.noRestoreBegun
             }
             return Response.json(["nextPart": try await FileRestorer(media: media).write(Self.part(body))])
         }
     }
 
     private func sources() async throws -> FileSources {
-        guard let ring = await media.currentRing() else { throw AdminRefusal.noRing }
+        guard let ring = await media.currentRing() else { throw Denial.noRing }
         let (versions, dead) = await control.read { ($0.versions, $0.deadMembers) }
         let nodes: [NodeID] = await media.linkedNodes().filter { node in
             !dead.contains(node)
@@ -57,18 +57,18 @@ struct FileBackupResources: AdminFeature {
         do {
             return try RestoredPart(decoding: Array(buffer: body))
         } catch {
-            throw AdminRefusal.badRequest("this is no part of a file, or it is damaged: \(error)")
+            throw Denial.badAdminRequest("this is no part of a file, or it is damaged: \(error)")
         }
     }
 
     private static func file(_ context: ResourceContext) throws -> FileID {
-        guard let file = FileID(context.pathPart("id")) else { throw AdminRefusal.badRequest("this is no file's id") }
+        guard let file = FileID(context.pathPart("id")) else { throw Denial.badAdminRequest("this is no file's id") }
         return file
     }
 
     private static func number(_ name: Substring, of request: Request, below limit: Int) throws -> Int {
         guard let text = request.uri.queryParameters[name], let number = Int(text), (0..<limit).contains(number) else {
-            throw AdminRefusal.badRequest("\(name) must be 0 to \(limit - 1)")
+            throw Denial.badAdminRequest("\(name) must be 0 to \(limit - 1)")
         }
         return number
     }

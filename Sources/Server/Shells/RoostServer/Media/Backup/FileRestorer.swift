@@ -1,4 +1,3 @@
-import HTTPTypes
 import NIOCore
 import RoostAPI
 import RoostAdmin
@@ -49,7 +48,7 @@ struct FileRestorer: Sendable {
         do {
             guard try await bucket.take(file, length: record.length, from: media.store) else { return 0 }
         } catch {
-            throw AdminRefusal(.serviceUnavailable, "UNAVAILABLE", "cannot write a file to the media bucket: \(error)")
+            throw Denial(.unavailable, "UNAVAILABLE", "cannot write a file to the media bucket: \(error)")
         }
         let result = await ask(.adopt(file, record), ByteBuffer())
         guard result.isQuorum({ _ in true }) else { return try restart(after: result.refused.map(\.answer.answer)) }
@@ -64,13 +63,13 @@ struct FileRestorer: Sendable {
     /// Returns the first part if sending the whole file again helps, and throws otherwise.
     private func restart(after answers: [MediaAnswer]) throws -> Int {
         if answers.contains(.refused(.diskFull)) {
-            throw AdminRefusal(
+            throw Denial(
                 .conflict, "MEDIA_FULL",
                 "the nodes' disks have no room for the files: free space, then run the restore again")
         }
         for case .refused(.wrongOffset) in answers { return 0 }
-        throw AdminRefusal(
-            .serviceUnavailable, "UNAVAILABLE",
+        throw Denial(
+            .unavailable, "UNAVAILABLE",
             "too few owners take a file: check roost status, and that all nodes have the same media-store")
     }
 }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import NIOCore
 import RoostAPI
 import RoostAdmin
@@ -84,7 +83,7 @@ struct FileSources: Sendable {
         do {
             if let bytes = try await media.readMoved(file, range), isGood(bytes) { return bytes }
         } catch {
-            throw AdminRefusal(.serviceUnavailable, "UNAVAILABLE", "cannot read a file from the media bucket: \(error)")
+            throw Denial(.unavailable, "UNAVAILABLE", "cannot read a file from the media bucket: \(error)")
         }
         try requireMajority(of: slot(of: file), among: answered)
         return nil
@@ -100,8 +99,8 @@ struct FileSources: Sendable {
     private func requireMajority(of slot: Slot, among answered: [NodeID]) throws {
         let owners: [NodeID] = ring.owners(of: slot).current
         guard owners.count(where: { answered.contains($0) }) * 2 <= owners.count else { return }
-        throw AdminRefusal(
-            .serviceUnavailable, "UNAVAILABLE",
+        throw Denial(
+            .unavailable, "UNAVAILABLE",
             "too few owners of slot \(slot.index) answer for its files: check the nodes with roost status")
     }
 }
