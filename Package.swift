@@ -383,7 +383,9 @@ let package = Package(
         tests("Server/Shells/RoostACMETests", ["RoostCore", "RoostACME"]),
         tests("Server/Shells/RoostS3Tests", ["RoostS3", nioCore, nioPosix, nioHTTP1]),
         tests("Server/Shells/RoostSettingsTests", ["RoostCore", "RoostSettings"]),
-        tests("Server/Shells/RoostAdminTests", ["RoostAdmin", "RoostCore", "RoostPeerCodec", nioCore, nioPosix]),
+        tests(
+            "Server/Shells/RoostAdminTests",
+            ["RoostAdmin", "RoostAPI", "RoostCore", "RoostPeerCodec", nioCore, nioPosix, hummingbird]),
         tests(
             "Server/Shells/RoostServerTests",
             ["RoostCore", "RoostTransport", "RoostServer", "RoostAPI", "RoostSettings", metrics]),

@@ -1,5 +1,5 @@
 import Foundation
-import RoostAPI
+import RoostAdmin
 import RoostOperator
 import RoostTransport
 

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import Glibc
-import RoostAPI
+import RoostAdmin
 import RoostConnection
 import RoostCore
 import RoostOperator

@@ -7,7 +7,7 @@ import RoostTransport
 import RoostTyping
 
 /// `/v1/users` and `/v1/sessions`: accounts and their logged-in devices.
-struct AccountResources: ClientFeature {
+package struct AccountResources: ClientFeature {
     let access: AccountAccess
     let passwords: PasswordCheck
     let linked: LinkedDevices
@@ -56,7 +56,15 @@ struct AccountResources: ClientFeature {
         let token: String
     }
 
-    var routes: [Route] {
+    package init(admission: Admission, signOn: SignOn? = nil) {
+        (self.admission, access) = (admission, admission.access)
+        passwords = PasswordCheck(
+            passwords: admission.random, limits: admission.access.limits,
+            signOn: signOn.map { SignOnAccess(settings: $0, accounts: admission.access) })
+        linked = LinkedDevices(keys: KeyAccess(registers: admission.registers), passwords: passwords)
+    }
+
+    package var routes: [Route] {
         [
             Route("/v1/users", [(.post, createUser)]),
             Route("/v1/sessions", [(.post, createSession), (.delete, deleteSession)]),
@@ -71,12 +79,8 @@ struct AccountResources: ClientFeature {
         return try await create(request, context, isByOperator: false)
     }
 
-    /// `POST /admin/v1/users`
-    func createUserAsOperator(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        try await create(request, context, isByOperator: true)
-    }
-
-    private func create(_ request: Request, _ context: ResourceContext, isByOperator: Bool) async throws -> Response {
+    /// Operators create accounts without a limit, whatever the mode of sign-up is.
+    package func create(_ request: Request, _ context: ResourceContext, isByOperator: Bool) async throws -> Response {
         let body = try await RequestBody.decode(NewUser.self, request, context)
         guard body.password != nil || isByOperator && body.withoutPassword == true else {
             throw Denial.badRequest("password is missing")
@@ -91,7 +95,8 @@ struct AccountResources: ClientFeature {
         func make() async throws(Denial) -> Account {
             let record: PasswordRecord
             if let password {
-                record = try await passwords.record(of: password, client: .address(context.clientAddress.limitKey))
+                record = try await admission.random.newRecord(
+                    of: password, client: .address(context.clientAddress.limitKey))
             } else {
                 record = .unset(salt: admission.random.randomBytes(16))
             }

@@ -3,7 +3,7 @@ import RoostTransport
 
 /// The denials of accounts, and those that all features share.
 extension Denial {
-    static let badUserName = Denial(
+    package static let badUserName = Denial(
         .invalid, .badUserName, "a name is 1 to \(UserName.lengthMax) characters of a-z 0-9 . _ -, not only dots")
     static let passwordTooShort = Denial(
         .invalid, .passwordTooShort, "a password has at least \(Limits.passwordBytesMin) bytes")
@@ -19,11 +19,11 @@ extension Denial {
         "the account has \(Limits.devicesMax) devices: log in again and name the one to replace")
     static let unknownDevice = Denial(
         .missing, .unknownDevice, "the account has no such device: GET /v1/devices lists them")
-    static let badEmail = Denial(
+    package static let badEmail = Denial(
         .invalid, .badEmail, "an e-mail address has at most \(Limits.emailBytesMax) ASCII characters, with one @")
-    static let badMobile = Denial(
+    package static let badMobile = Denial(
         .invalid, .badMobile, "a telephone number begins with its country, such as +49, and has 7 to 15 digits")
-    static let badDisplayName = Denial(
+    package static let badDisplayName = Denial(
         .invalid, .badDisplayName, "a display name has at most \(Limits.displayNameBytesMax) bytes on one line")
     static let badDeviceName = Denial(
         .invalid, .badDeviceName, "a device name has at most \(Limits.deviceNameBytesMax) bytes on one line")
@@ -32,7 +32,9 @@ extension Denial {
     )
     static let accountDisabled = Denial(
         .forbidden, .accountDisabled, "the account is disabled: contact the operator of this service")
-    static let unknownUser = Denial(.missing, .unknownUser, "user not found: check the spelling")
+    static let badResetLink = Denial(
+        .forbidden, .badResetLink, "this link is incomplete, used or expired: ask the operator for a new one")
+    package static let unknownUser = Denial(.missing, .unknownUser, "user not found: check the spelling")
     static let badMessageID = Denial(.invalid, .badMessageID, "a message id has the form to:device:stream:n")
     static let unknownMessage = Denial(.missing, .unknownMessage, "message not found: none of your devices has sent it")
     static let emailTaken = Denial(
@@ -59,7 +61,7 @@ extension Denial {
         "internal error: retry at another node, and tell the operator if it happens again")
 
     /// The error for a handle that belongs to another account.
-    static func taken(_ handle: Handle) -> Denial { handle.kind == .email ? emailTaken : mobileTaken }
+    package static func taken(_ handle: Handle) -> Denial { handle.kind == .email ? emailTaken : mobileTaken }
 
     /// The same error, with the list of devices to choose from.
     static func tooManyDevices(listing devices: [Account.Device]) -> Denial {
@@ -81,7 +83,7 @@ extension Denial {
         return Denial(.tooMany, .rateLimited, "too many requests: retry in \(seconds) s", retryS: seconds)
     }
 
-    static func badRequest(_ text: String) -> Denial {
+    package static func badRequest(_ text: String) -> Denial {
         Denial(.invalid, .badRequest, text)
     }
 }

@@ -18,7 +18,7 @@ public struct Password: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// Reads a new password and checks its length.
-    init(new text: String) throws(Denial) {
+    package init(new text: String) throws(Denial) {
         guard text.utf8.count >= Limits.passwordBytesMin else { throw .passwordTooShort }
         guard let password = Password(text) else { throw .passwordTooLong }
         self = password

@@ -30,9 +30,11 @@ struct PasswordCheck: Sendable {
         _ text: String, _ record: PasswordRecord?, counting key: LimitKey, client: LimitKey
     ) async throws(Denial) {
         guard let password = Password(text) else { throw .wrongCredentials }
-        let matches = try await limits.counting(.login, key) { () async throws(Denial) in
-            try await PasswordCheck.hashing { () async throws(PasswordServiceError) in
-                try await passwords.matches(password, record?.isUnset == true ? nil : record, for: client)
+        let matches = try await limits.counting(.login, key) { () async throws(Denial) -> Bool in
+            do {
+                return try await passwords.matches(password, record?.isUnset == true ? nil : record, for: client)
+            } catch {
+                throw Denial.overloaded
             }
         }
         guard matches else { throw .wrongCredentials }
@@ -48,19 +50,13 @@ struct PasswordCheck: Sendable {
         let key = LimitKey.device(caller.name, caller.device)
         try await check(password, caller.account.password, counting: key, client: key)
     }
+}
 
+extension PasswordService {
     /// The record of a new password.
-    func record(of password: Password, client: LimitKey) async throws(Denial) -> PasswordRecord {
-        try await PasswordCheck.hashing { () async throws(PasswordServiceError) in
-            try await passwords.record(of: password, for: client)
-        }
-    }
-
-    private static func hashing<Value>(
-        _ body: () async throws(PasswordServiceError) -> Value
-    ) async throws(Denial) -> Value {
+    package func newRecord(of password: Password, client: LimitKey) async throws(Denial) -> PasswordRecord {
         do {
-            return try await body()
+            return try await record(of: password, for: client)
         } catch {
             throw .overloaded
         }

@@ -28,5 +28,5 @@ public protocol PasswordService: Sendable {
 
 extension PasswordService {
     /// A cryptographically secure random number.
-    func randomNumber() -> UInt64 { randomBytes(8).reduce(0) { $0 << 8 | UInt64($1) } }
+    package func randomNumber() -> UInt64 { randomBytes(8).reduce(0) { $0 << 8 | UInt64($1) } }
 }

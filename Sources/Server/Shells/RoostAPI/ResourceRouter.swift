@@ -12,13 +12,10 @@ public enum ResourceRouter {
     ) -> Router<ResourceContext> {
         let (access, groups): (AccountAccess, GroupAccess) = (admission.access, admission.groups)
         let (registers, limits): (any RegisterService, RequestLimits) = (access.registers, access.limits)
-        let check = PasswordCheck(
-            passwords: admission.random, limits: limits,
-            signOn: signOn.map { SignOnAccess(settings: $0, accounts: access) })
+        let accounts = AccountResources(admission: admission, signOn: signOn)
+        let (check, linked): (PasswordCheck, LinkedDevices) = (accounts.passwords, accounts.linked)
+        let keys: KeyAccess = linked.keys
         let avatars = AvatarKeeping(media: media)
-        let keys = KeyAccess(registers: registers)
-        let linked = LinkedDevices(keys: keys, passwords: check)
-        let accounts = AccountResources(access: access, passwords: check, linked: linked, admission: admission)
         var features: [any ClientFeature] = [
             SignUpResources(admission: admission),
             InvitationResources(admission: admission, isForOperators: false),

@@ -10,21 +10,19 @@ package struct Administration {
     /// The parts that the resources for clients and for operators share.
     package struct Accounts {
         let admission: Admission
-        let passwords: any PasswordService
         let directory: AccountDirectory
         let mailboxes: any MailboxService
         let deletion: AccountDeletion
 
         package init(
-            admission: Admission, passwords: any PasswordService, directory: AccountDirectory,
-            mailboxes: any MailboxService, deletion: AccountDeletion
+            admission: Admission, directory: AccountDirectory, mailboxes: any MailboxService, deletion: AccountDeletion
         ) {
-            (self.admission, self.passwords, self.directory) = (admission, passwords, directory)
+            (self.admission, self.directory) = (admission, directory)
             (self.mailboxes, self.deletion) = (mailboxes, deletion)
         }
     }
 
-    package let router: Router<ResourceContext>
+    package let router = Router(context: ResourceContext.self, options: .autoGenerateHeadEndpoints)
     /// The work in the background. It must end before the shards stop.
     package private(set) var services: [any Service] = []
 
@@ -35,7 +33,7 @@ package struct Administration {
     ) {
         let (control, admission): (any NodeControl, Admission) = (losses.control, accounts.admission)
         let registers: any RegisterService = control.registers
-        router = ResourceRouter.operators(registers: registers, passwords: accounts.passwords, admission: admission)
+        router.add(middleware: ErrorAnswerMiddleware(isForOperators: true))
         let restoration = RestorationResources(control: control, accounts: accounts.directory)
         let regions = RegionResources(desk: RegionDesk(restoration: restoration))
         let lostAccounts = LostAccounts(admission: admission, mailboxes: accounts.mailboxes, control: control)
@@ -43,6 +41,9 @@ package struct Administration {
         let surveyor = ClusterSurveyor(notes: notes, losses: losses, measure: measure)
         services = [losses]
         add([
+            AdmissionAdminResources(
+                admission: admission, members: KnownReleases(control: control), directory: accounts.directory,
+                forgetAbroad: regions.forgetAbroad),
             RingResources(control: control),
             UpgradeResources(control: control),
             DrainResources(drain: drain, control: control),
@@ -60,10 +61,6 @@ package struct Administration {
             OverviewResources(notes: notes, surveyor: surveyor, logger: logger),
             JoinDesk(settings, control: control, logger: logger),
         ])
-        AdmissionAdminResources(
-            admission: admission, members: KnownReleases(control: control), directory: accounts.directory,
-            forgetAbroad: regions.forgetAbroad
-        ).add(to: router)
     }
 
     package mutating func add(_ features: [any AdminFeature]) {

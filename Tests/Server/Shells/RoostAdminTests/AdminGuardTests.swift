@@ -1,7 +1,7 @@
 import HTTPTypes
 import RoostAPI
+import RoostAdmin
 import RoostCore
-import RoostTransport
 import Testing
 
 @Suite struct AdminGuardTests {
@@ -10,7 +10,7 @@ import Testing
     private func refusal(
         _ method: HTTPRequest.Method = .get, host: String? = "127.0.0.1:7402", token: String? = "secret",
         _ fields: HTTPFields = [:]
-    ) throws -> AdminGuard.Refusal? {
+    ) throws -> Denial? {
         var fields = fields
         if let token { fields[.authorization] = "Bearer \(token)" }
         let request = HTTPRequest(

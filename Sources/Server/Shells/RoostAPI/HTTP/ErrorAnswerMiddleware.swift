@@ -5,11 +5,13 @@ import RoostCore
 import RoostTransport
 
 /// Converts every error that a resource throws to the standard error response.
-struct ErrorAnswerMiddleware: RouterMiddleware {
+package struct ErrorAnswerMiddleware: RouterMiddleware {
     /// Whether it serves the admin port.
     let isForOperators: Bool
 
-    func handle(
+    package init(isForOperators: Bool) { self.isForOperators = isForOperators }
+
+    package func handle(
         _ request: Request, context: ResourceContext, next: (Request, ResourceContext) async throws -> Response
     ) async throws -> Response {
         do {

@@ -5,7 +5,7 @@ import NIOCore
 
 extension Response {
     /// A JSON answer that no cache may keep.
-    static func uncached(
+    package static func uncached(
         _ value: some Encodable, status: HTTPResponse.Status = .ok, _ request: Request, _ context: ResourceContext
     ) throws -> Response {
         var response = try context.responseEncoder.encode(value, from: request, context: context)

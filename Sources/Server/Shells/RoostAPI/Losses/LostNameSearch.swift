@@ -7,6 +7,7 @@ import Synchronization
 /// Finds what still names lost accounts in one region. No index says that, so it reads all groups and lists of people.
 ///
 /// On its way, it gives each member who has an account the group back, because that person's own list may be lost.
+/// It runs for every contact of every account, so it is here and not in `RoostAdmin`, which is not optimized.
 public final class LostNameSearch: Sendable {
     /// The names whose records may be lost.
     public struct Scope: Codable, Sendable {

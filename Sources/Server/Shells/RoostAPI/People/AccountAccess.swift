@@ -83,7 +83,7 @@ public struct AccountAccess: Sendable {
     // MARK: Handles
 
     /// The account with a handle; `nil` for none. Both the handle's register and the account must agree.
-    func account(with handle: Handle) async throws(Denial) -> Account? {
+    package func account(with handle: Handle) async throws(Denial) -> Account? {
         let value = try await registers.perform(.read(handle.address)).value()
         guard !value.isEmpty else { return nil }
         let holder: HandleHolder
@@ -97,7 +97,7 @@ public struct AccountAccess: Sendable {
     }
 
     /// Claims a handle for an account.
-    func reserve(_ handle: Handle, for name: UserName, id: UniqueID) async throws(Denial) -> Account {
+    package func reserve(_ handle: Handle, for name: UserName, id: UniqueID) async throws(Denial) -> Account {
         // Checked first, because even the start of a claim is a write.
         guard try await account(with: handle).map({ $0.name == name }) ?? true else { throw .taken(handle) }
         var reservation = HandleReservation(user: name, claim: HandleClaim(handle: handle, id: id))
@@ -122,4 +122,9 @@ public struct AccountAccess: Sendable {
         try await change(name, .dropClaim(claim))
         _ = await registers.carryOut(HandleReservation.release(claim, of: name))
     }
+}
+
+extension Account {
+    /// Whether the account belongs to somebody, even if it is disabled for now.
+    package var isPerson: Bool { state == .active || state == .disabled }
 }

@@ -73,8 +73,3 @@ struct LookupResources: ClientFeature {
         return try Person(account).response(from: request, context: context)
     }
 }
-
-extension Account {
-    /// Whether the account belongs to somebody, even if it is disabled for now.
-    var isPerson: Bool { state == .active || state == .disabled }
-}

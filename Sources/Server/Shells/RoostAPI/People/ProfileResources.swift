@@ -181,7 +181,7 @@ struct ProfileResources: ClientFeature {
         let body = try await RequestBody.decode(NewPassword.self, request, context)
         let new = try Password(new: body.newPassword)
         try await passwords.confirm(body.password, of: caller)
-        let record = try await passwords.record(of: new, client: .device(caller.name, caller.device))
+        let record = try await passwords.passwords.newRecord(of: new, client: .device(caller.name, caller.device))
         try await access.change(
             caller.name,
             .setPassword(

@@ -15,7 +15,7 @@ extension MemberReleases {
     private static var clockSpreadSecondsMax: UInt64 { 5 }
 
     /// Throws unless every member would keep old messages from the next holder of a name.
-    func allowRelease(of name: UserName) async throws(Denial) {
+    package func allowRelease(of name: UserName) async throws(Denial) {
         let (silent, spread) = await rollCall()
         guard spread <= Self.clockSpreadSecondsMax else {
             throw Denial(
@@ -29,7 +29,7 @@ extension MemberReleases {
         try await refuseOlderMembers(which: "could give old messages to the next holder of the name")
     }
 
-    func refuseOlderMembers(which harm: String) async throws(Denial) {
+    package func refuseOlderMembers(which harm: String) async throws(Denial) {
         let older: String = await withoutAdmission().older.joined(separator: ", ")
         guard !older.isEmpty else { return }
         throw Denial(.conflict, .olderRelease, "the older release on \(older) \(harm): upgrade first")

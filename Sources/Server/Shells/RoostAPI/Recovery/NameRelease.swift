@@ -4,12 +4,14 @@ import RoostServerCore
 import RoostTransport
 
 /// Frees the name of a deleted account. `StoredKind` gives the steps. Each can be repeated.
-struct NameRelease: Sendable {
+package struct NameRelease: Sendable {
     let name: UserName
     let access: AccountAccess
 
+    package init(name: UserName, access: AccountAccess) { (self.name, self.access) = (name, access) }
+
     /// Throws unless the account is deleted.
-    func check() async throws(Denial) {
+    package func check() async throws(Denial) {
         guard let account = try await access.account(named: name) else {
             throw Denial(.missing, .unknownUser, "no account has the name \(name): it is free")
         }
@@ -19,7 +21,7 @@ struct NameRelease: Sendable {
     }
 
     /// Frees the name. Returns how many of `everybody` had it as a contact, or had accepted or declined it.
-    func run(among everybody: [UserName]) async throws -> Int {
+    package func run(among everybody: [UserName]) async throws -> Int {
         try await release(StoredKind.allCases, among: everybody)
     }
 

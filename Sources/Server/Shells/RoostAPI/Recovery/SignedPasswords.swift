@@ -57,7 +57,7 @@ struct SignedPasswords: ClientFeature {
             throw Denial.wrongCredentials
         }
         guard account.state == .active else { throw Denial.accountDisabled }
-        let record = try await passwords.record(of: try Password(new: text), client: client)
+        let record = try await passwords.passwords.newRecord(of: try Password(new: text), client: client)
         if published?.recoveryCode != nil {
             let end: WallTime = id.isRecoveryCode ? 0 : WallClock.now + SignedPasswords.protection
             try await access.registers.updateChatBackups(of: name) { $0.protectedUntil = end }

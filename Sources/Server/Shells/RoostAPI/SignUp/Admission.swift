@@ -12,11 +12,11 @@ public struct Admission: Sendable {
         var groupsNotJoined: [String] = []
     }
 
-    let access: AccountAccess
+    package let access: AccountAccess
     let groups: GroupAccess
-    let random: any PasswordService
+    package let random: any PasswordService
     let publicURL: String
-    let takesPasswords: Bool
+    package let takesPasswords: Bool
     private let defaultMode: SignUpMode
     private let claims: ClaimQueue
     private let joins: JoinQueue
@@ -50,9 +50,16 @@ public struct Admission: Sendable {
     // MARK: Who may join
 
     /// The rules in force. They are read each time, so a node that cannot read them admits nobody.
-    func policy() async throws(Denial) -> (mode: SignUpMode, usersInvite: Bool) {
+    package func policy() async throws(Denial) -> (mode: SignUpMode, usersInvite: Bool) {
         let stored: SignUpPolicy? = try await registers.record(SignUpPolicy.self)
         return (stored?.mode ?? defaultMode, stored?.usersInvite ?? false)
+    }
+
+    /// `nil` leaves a rule as it is.
+    package func setPolicy(mode: SignUpMode?, usersInvite: Bool?) async throws {
+        try await registers.update(SignUpPolicy.self) { policy in
+            policy = SignUpPolicy(mode: mode ?? policy?.mode, usersInvite: usersInvite ?? policy?.usersInvite ?? false)
+        }
     }
 
     /// Throws unless a person with this code may sign up now. Changes nothing. With a `name`, a place counts as free if
@@ -119,7 +126,7 @@ public struct Admission: Sendable {
     }
 
     /// Creates an account, whatever the mode is.
-    func create(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) {
+    package func create(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) {
         try await store(try await prepare(name, make))
     }
 

@@ -5,7 +5,7 @@ import RoostCore
 import RoostTransport
 
 /// `/v1/invitations` and `/admin/v1/invitations`: making, listing and revoking invitations.
-struct InvitationResources: ClientFeature {
+package struct InvitationResources: ClientFeature {
     let admission: Admission
     /// Whether the admin port serves them.
     let isForOperators: Bool
@@ -24,7 +24,11 @@ struct InvitationResources: ClientFeature {
     private var daysMax: Int { isForOperators ? 365 : 30 }
     private var store: InvitationStore { InvitationStore(registers: admission.registers) }
 
-    var routes: [Route] {
+    package init(admission: Admission, isForOperators: Bool) {
+        (self.admission, self.isForOperators) = (admission, isForOperators)
+    }
+
+    package var routes: [Route] {
         [
             Route("/v1/invitations", [(.get, list), (.post, create)]),
             Route("/v1/invitations/:id", [(.delete, revoke)]),
@@ -37,7 +41,7 @@ struct InvitationResources: ClientFeature {
     }
 
     /// `POST /v1/invitations`
-    func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
+    package func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let user: UserName? = try await caller(of: request)
         let terms = try await RequestBody.decode(Terms.self, request, context, empty: Terms())
         let (mode, usersInvite) = try await admission.policy()
@@ -83,7 +87,7 @@ struct InvitationResources: ClientFeature {
     }
 
     /// `GET /v1/invitations`
-    func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
+    package func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let user: UserName? = try await caller(of: request)
         if let user { try admission.access.limits.take(.mailbox, .account(user)) }
         let all = isForOperators ? try await store.all() : try await store.allInRegions(of: user?.text)
@@ -93,7 +97,7 @@ struct InvitationResources: ClientFeature {
     }
 
     /// `DELETE /v1/invitations/{id}`
-    func revoke(_ request: Request, _ context: ResourceContext) async throws -> Response {
+    package func revoke(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let user: UserName? = try await caller(of: request)
         let id: String = context.pathPart("id")
         let store = InvitationStore(registers: try await admission.registers.holder(of: Invitation.self, key: id))

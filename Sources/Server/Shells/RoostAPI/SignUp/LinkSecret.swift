@@ -4,7 +4,7 @@ import RoostTransport
 import RoostTyping
 
 /// The secret of a link: 128 random bits as hexadecimal digits. The cluster stores only its hash.
-struct LinkSecret: Sendable {
+package struct LinkSecret: Sendable {
     private static let digitCount = 32
     private static let linkBytesMax = 1024
 
@@ -37,7 +37,7 @@ struct LinkSecret: Sendable {
     }
 
     /// When a new link expires, in milliseconds since 1970.
-    static func end(after seconds: Int?, daysDefault: Int, daysMax: Int) throws(Denial) -> UInt64 {
+    package static func end(after seconds: Int?, daysDefault: Int, daysMax: Int) throws(Denial) -> UInt64 {
         let seconds: Int = seconds ?? daysDefault * 86_400
         guard (1...daysMax * 86_400).contains(seconds) else {
             throw .badRequest("this link can last from 1 second to \(daysMax) days")

@@ -9,7 +9,7 @@ public enum SignUpMode: String, Codable, CaseIterable, Sendable {
     /// Nobody but operators.
     case closed
 
-    func isStricter(than other: SignUpMode) -> Bool {
+    package func isStricter(than other: SignUpMode) -> Bool {
         self != other && (self == .closed || other == .open)
     }
 }

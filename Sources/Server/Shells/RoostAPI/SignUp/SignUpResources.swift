@@ -10,11 +10,11 @@ public struct SignUpAnswer: Codable, Sendable {
     /// Whether this node takes passwords.
     public let passwords: Bool
     /// For operators: the members whose release lets everybody sign up.
-    public internal(set) var ignoredBy: [String]?
+    public package(set) var ignoredBy: [String]?
     /// For operators: the members whose release this node does not know.
-    public internal(set) var unchecked: [String]?
+    public package(set) var unchecked: [String]?
 
-    init(of admission: Admission) async throws(Denial) {
+    package init(of admission: Admission) async throws(Denial) {
         (mode, usersInvite) = try await admission.policy()
         passwords = admission.takesPasswords
     }

@@ -1,4 +1,3 @@
-import HTTPTypes
 import Hummingbird
 
 /// The files of the dashboard, and those of the chat, from which it takes styles and parts.
@@ -16,8 +15,7 @@ public enum DashboardFiles {
     }()
 
     /// Answers `GET` and `HEAD`; `nil` if there is no such file.
-    public static func respond(to request: Request, _ context: ResourceContext) async -> Response? {
-        let path: String = request.head.resourcePath
+    public static func respond(to request: Request, at path: String, _ context: ResourceContext) async -> Response? {
         // The first use compresses the files.
         let file: WebFile? = await Task.detached { files[path] }.value
         return file.map { WebFileResource(file: $0).read(request, context) }

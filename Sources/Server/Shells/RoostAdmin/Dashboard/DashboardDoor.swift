@@ -54,7 +54,8 @@ final class DashboardDoor: Sendable {
     func respond(
         to request: Request, of caller: AdminCaller, _ context: ResourceContext
     ) async throws(Denial) -> Response? {
-        switch (request.method, request.head.resourcePath) {
+        let path: String = request.head.resourcePath
+        switch (request.method, path) {
         case (.post, "/dashboard/login"):
             return try await logIn(request, context)
         case (.get, AdminCaller.sessionPath):
@@ -74,7 +75,7 @@ final class DashboardDoor: Sendable {
             return try await end { name == nil || $0.name.lowercased() == name }
         default:
             guard caller == .visitor else { return nil }
-            guard request.head.onlyReads, let file = await DashboardFiles.respond(to: request, context) else {
+            guard request.head.onlyReads, let file = await DashboardFiles.respond(to: request, at: path, context) else {
                 throw Denial(.missing, "NOT_FOUND", "no such path")
             }
             return file

@@ -1,4 +1,5 @@
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostRegisters
 import RoostTransport
@@ -70,17 +71,11 @@ public struct AccountImport: Sendable {
     /// and a namesake in a list must not get a link to it.
     private static let saltMark = Array("imported".utf8)
 
-    private let admission: Admission
+    let admission: Admission
     private var access: AccountAccess { admission.access }
 
-    /// Creates the resource.
-    public init(_ admission: Admission) {
-        self.admission = admission
-    }
-
-    /// Answers a request.
-    public func respond(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let batch: Batch = try await RequestBody.decode(Batch.self, request, context)
+    func respond(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let batch: Batch = try await RoostAPI.RequestBody.decode(Batch.self, request, context)
         guard batch.users.count <= Self.rowsMax else {
             throw Denial.badRequest("a request has at most \(Self.rowsMax) users")
         }
@@ -142,7 +137,7 @@ public struct AccountImport: Sendable {
             account = try await access.reserve(handle, for: name, id: id)
         }
         if let password {
-            let record = try await PasswordCheck(passwords: random, limits: .none).record(of: password, client: client)
+            let record = try await random.newRecord(of: password, client: client)
             account = try await access.change(name, .setPassword(from: unset, to: record, keepingOnly: nil))
         }
         if row.disabled == true { account = try await access.change(name, .setDisabled(true)) }
@@ -167,8 +162,8 @@ public struct AccountImport: Sendable {
         let result: Outcome.Kind = isNew ? .created : .exists
         guard Self.isUnfinished(account) else { return Outcome(result: result) }
         // The earlier link may be in somebody's inbox.
-        if !isNew, !renews, try await PasswordResets.hasLink(account, admission) { return Outcome(result: .waiting) }
-        return Outcome(result: result, link: try await PasswordResets.newLink(for: account, until: end, admission).link)
+        if !isNew, !renews, try await admission.hasResetLink(account) { return Outcome(result: .waiting) }
+        return Outcome(result: result, link: try await admission.newResetLink(for: account, until: end).link)
     }
 
     private static func isUnfinished(_ account: Account) -> Bool {

@@ -1,13 +1,15 @@
 import Hummingbird
+import RoostAPI
 import RoostCore
 import RoostTransport
 
-/// The operators' decisions that every member must obey: the sign-up mode, and giving a name out again.
-public struct AdmissionAdminResources: Sendable {
-    private let admission: Admission
-    private let members: any MemberReleases
-    private let directory: AccountDirectory
-    private let forgetAbroad: @Sendable (UserName) async throws -> Int
+/// How operators let people in: the sign-up mode, new accounts, invitations, reset links, and giving a name out again.
+struct AdmissionAdminResources: AdminFeature {
+    let admission: Admission
+    let members: any MemberReleases
+    let directory: AccountDirectory
+    /// Takes a name out of the contacts in other regions, and counts them.
+    let forgetAbroad: @Sendable (UserName) async throws -> Int
 
     private struct Change: Decodable {
         var mode: String?
@@ -19,19 +21,18 @@ public struct AdmissionAdminResources: Sendable {
         let formerContacts: Int
     }
 
-    /// Creates the resources. `forgetAbroad` takes a name out of the contacts in other regions, and counts them.
-    public init(
-        admission: Admission, members: any MemberReleases, directory: AccountDirectory,
-        forgetAbroad: @escaping @Sendable (UserName) async throws -> Int = { _ in 0 }
-    ) {
-        self.forgetAbroad = forgetAbroad
-        self.admission = admission
-        self.members = members
-        self.directory = directory
+    private struct Terms: Decodable {
+        var lifetimeS: Int?
     }
 
-    /// Adds them to the admin port's router.
-    public func add(to router: Router<ResourceContext>) {
+    func add(to router: Router<ResourceContext>) {
+        let accounts = AccountResources(admission: admission)
+        let invitations = InvitationResources(admission: admission, isForOperators: true)
+        router.post("/admin/v1/users") { try await accounts.create($0, $1, isByOperator: true) }
+        router.post("/admin/v1/users/:name/reset", use: reset)
+        router.get("/admin/v1/invitations", use: invitations.list)
+        router.post("/admin/v1/invitations", use: invitations.create)
+        router.post("/admin/v1/invitations/:id/revoke", use: invitations.revoke)
         router.get("/admin/v1/sign-up", use: read)
         router.post("/admin/v1/sign-up", use: change)
         router.post("/admin/v1/users/:name/release", use: release)
@@ -46,7 +47,7 @@ public struct AdmissionAdminResources: Sendable {
     }
 
     private func change(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let body = try await RequestBody.decode(Change.self, request, context)
+        let body = try await RoostAPI.RequestBody.decode(Change.self, request, context)
         let mode = SignUpMode.allCases.first { $0.rawValue.utf8.elementsEqual((body.mode ?? "").utf8) }
         guard mode != nil || body.mode == nil && body.usersInvite != nil else {
             throw Denial.badRequest("mode must be open, invitation or closed")
@@ -55,11 +56,21 @@ public struct AdmissionAdminResources: Sendable {
         if let mode, mode.isStricter(than: try await admission.policy().mode) {
             try await members.refuseOlderMembers(which: "would still let everybody sign up")
         }
-        try await admission.registers.update(SignUpPolicy.self) { policy in
-            let usersInvite: Bool = body.usersInvite ?? policy?.usersInvite ?? false
-            policy = SignUpPolicy(mode: mode ?? policy?.mode, usersInvite: usersInvite)
-        }
+        try await admission.setPolicy(mode: mode, usersInvite: body.usersInvite)
         return try await read(request, context)
+    }
+
+    private func reset(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
+        let terms = try await RoostAPI.RequestBody.decode(Terms.self, request, context, empty: Terms())
+        let end: UInt64 = try LinkSecret.end(after: terms.lifetimeS, daysDefault: 1, daysMax: 30)
+        guard let account = try await admission.access.account(named: name), account.isPerson else {
+            throw Denial.unknownUser
+        }
+        guard account.state == .active else {
+            throw Denial(.forbidden, .accountDisabled, "the account is disabled: run roost user enable \(name)")
+        }
+        return try .uncached(try await admission.newResetLink(for: account, until: end), request, context)
     }
 
     private func release(_ request: Request, _ context: ResourceContext) async throws -> Response {

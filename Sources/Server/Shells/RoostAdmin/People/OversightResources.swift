@@ -32,7 +32,7 @@ struct OversightResources: AdminFeature {
 
     func add(to router: Router<ResourceContext>) {
         router.get("/admin/v1/users", use: users)
-        router.post("/admin/v1/import", use: AccountImport(admission).respond)
+        router.post("/admin/v1/import", use: AccountImport(admission: admission).respond)
         addReports(to: router)
     }
 

@@ -1,4 +1,5 @@
 import HTTPTypes
+import RoostAPI
 import RoostTransport
 
 /// Who has sent a request to the admin port. All but the admin have a list of resources: a new one is closed to them.

@@ -1,30 +1,13 @@
 import HTTPTypes
+import RoostAPI
 import RoostCore
+import RoostTransport
 
 /// Protects the admin port: only requests with a token are answered, and none from web pages but the dashboard.
 ///
 /// The token alone would be enough. The other rules stop a page in an operator's browser early, even under a domain
 /// name that the page's owner points at this machine (DNS rebinding).
 public struct AdminGuard: Sendable {
-    /// Why a request is refused.
-    public enum Refusal: Error, Equatable, Sendable {
-        /// The request comes from a web page.
-        case fromWebPage
-        /// The `Host` header names another host.
-        case unknownHost
-        /// The request carries no token.
-        case tokenMissing
-        /// The token does not match this node's.
-        case tokenWrong
-        /// The request would change something, but does not declare its body as JSON.
-        case notJSON
-        /// A browser would use the dashboard over a network without TLS.
-        case needsTLS
-        /// The read token or the login is not valid, or no longer.
-        case tokenEnded
-        /// The token does not open this resource.
-        case notAllowed
-    }
 
     private let token: [UInt8]
     private let hosts: [String]
@@ -48,7 +31,7 @@ public struct AdminGuard: Sendable {
     /// - Throws: the first rule that the request breaks.
     public func caller(
         of request: HTTPRequest, at local: IPAddress, hasTLS: Bool, holder: (String) -> AdminCaller?
-    ) throws(Refusal) -> AdminCaller {
+    ) throws(Denial) -> AdminCaller {
         let shown: String = request.shownToken ?? ""
         let isVisit: Bool = AdminCaller.visitor.mayAsk(request)
         let isBrowser: Bool = isVisit || shown.utf8.starts(with: AdminCaller.sessionPrefix.utf8)
@@ -75,7 +58,7 @@ public struct AdminGuard: Sendable {
     ///   - request: the head of the request.
     ///   - local: the address at which it arrived.
     /// - Returns: the first rule that it breaks.
-    public func refusal(of request: HTTPRequest, at local: IPAddress) -> Refusal? {
+    public func refusal(of request: HTTPRequest, at local: IPAddress) -> Denial? {
         guard request.headerFields[.origin] == nil else { return .fromWebPage }
         guard knows(AdminGuard.host(of: request.authority ?? ""), at: local) else { return .unknownHost }
         guard let shown = request.shownToken else { return .tokenMissing }
@@ -101,4 +84,31 @@ public struct AdminGuard: Sendable {
         if authority.hasPrefix("[") { return authority.dropFirst().prefix { $0 != "]" } }
         return authority.prefix { $0 != ":" }
     }
+}
+
+/// Why the guard refuses a request.
+extension Denial {
+    package static let fromWebPage = Denial(
+        .forbidden, "FROM_WEB_PAGE", "the admin port refuses requests from web pages (Origin is set)")
+    package static let unknownHost = Denial(
+        .wrongHost, "UNKNOWN_HOST",
+        "unknown Host: use the node's address, or add the name with --admin-hosts")
+    package static let tokenMissing = Denial(
+        .unproven, "TOKEN_MISSING",
+        "this needs a token: send Authorization: Bearer with the content of \(NodePorts.tokenFileName) from the"
+            + " data directory. In a browser, open /dashboard")
+    package static let tokenWrong = Denial(
+        .unproven, "TOKEN_WRONG",
+        "wrong token: use \(NodePorts.tokenFileName) from this node's data directory")
+    package static let tokenEnded = Denial(
+        .unproven, "TOKEN_WRONG",
+        "this token has ended or is wrong: roost read-token and roost dashboard give valid ones")
+    package static let notAllowed = Denial(
+        .forbidden, "NOT_ALLOWED",
+        "this token does not allow that: use \(NodePorts.tokenFileName) from this node's data directory")
+    package static let needsTLS = Denial(
+        .forbidden, "NEEDS_TLS",
+        "the dashboard needs https://, except on localhost: roost dashboard shows how to open a tunnel")
+    package static let notJSON = Denial(
+        .wrongType, "NOT_JSON", "a change needs Content-Type: application/json")
 }

@@ -10,6 +10,9 @@ import Synchronization
 /// Answers operators: checks the caller, then forwards to the resources once the node has them. Every change
 /// passes here, so this is the one place that records them.
 final class AdminResponder: HTTPResponder {
+    private static let starting = Denial(
+        .unavailable, "STARTING", "the node is still starting, and /readyz says what it waits for: retry later")
+
     let audit: AuditTrail
     let door: DashboardDoor
     let readToken: ReadToken
@@ -45,8 +48,8 @@ final class AdminResponder: HTTPResponder {
                 case .manager(let name): try await record(request, of: caller, as: name, context)
                 case .reader, .visitor: try await forward(Self.withoutNames(request), of: caller, context)
                 }
-        } catch let refusal as AdminGuard.Refusal {
-            response = Response(Denial(refusal))
+        } catch let refusal as Denial {
+            response = Response(refusal)
         }
         response.headers[.cacheControl] = response.headers[.cacheControl] ?? "no-store"
         response.headers[.xContentTypeOptions] = "nosniff"
@@ -80,7 +83,7 @@ final class AdminResponder: HTTPResponder {
         } catch {
             return Response(error)
         }
-        guard let resources = resources.withLock({ $0 }) else { return Response(.starting) }
+        guard let resources = resources.withLock({ $0 }) else { return Response(Self.starting) }
         return try await resources.respond(to: request, context: context)
     }
 
@@ -90,45 +93,5 @@ final class AdminResponder: HTTPResponder {
         guard head.resourcePath == "/admin/v1/overview" else { return request }
         head.path = head.resourcePath + "?names=no"
         return Request(head: head, body: request.body)
-    }
-}
-
-extension Denial {
-    fileprivate static let starting = Denial(
-        .unavailable, "STARTING", "the node is still starting, and /readyz says what it waits for: retry later")
-
-    fileprivate init(_ refusal: AdminGuard.Refusal) {
-        self =
-            switch refusal {
-            case .fromWebPage:
-                Denial(.forbidden, "FROM_WEB_PAGE", "the admin port refuses requests from web pages (Origin is set)")
-            case .unknownHost:
-                Denial(
-                    .wrongHost, "UNKNOWN_HOST",
-                    "unknown Host: use the node's address, or add the name with --admin-hosts")
-            case .tokenMissing:
-                Denial(
-                    .unproven, "TOKEN_MISSING",
-                    "this needs a token: send Authorization: Bearer with the content of \(NodePorts.tokenFileName) from the"
-                        + " data directory. In a browser, open /dashboard")
-            case .tokenWrong:
-                Denial(
-                    .unproven, "TOKEN_WRONG",
-                    "wrong token: use \(NodePorts.tokenFileName) from this node's data directory")
-            case .tokenEnded:
-                Denial(
-                    .unproven, "TOKEN_WRONG",
-                    "this token has ended or is wrong: roost read-token and roost dashboard give valid ones")
-            case .notAllowed:
-                Denial(
-                    .forbidden, "NOT_ALLOWED",
-                    "this token does not allow that: use \(NodePorts.tokenFileName) from this node's data directory")
-            case .needsTLS:
-                Denial(
-                    .forbidden, "NEEDS_TLS",
-                    "the dashboard needs https://, except on localhost: roost dashboard shows how to open a tunnel")
-            case .notJSON:
-                Denial(.wrongType, "NOT_JSON", "a change needs Content-Type: application/json")
-            }
     }
 }

@@ -62,7 +62,7 @@ struct NodeRoutes {
             settings, control: control, registry: registry, https: https, drain: drain, push: push.serviceMonitor,
             bucket: media.bucket)
         let shared = Administration.Accounts(
-            admission: admission, passwords: passwords, directory: accounts, mailboxes: mailboxes,
+            admission: admission, directory: accounts, mailboxes: mailboxes,
             deletion: AccountDeletion(registers: registers, media: files, departures: departures))
         var administration = Administration(
             settings, port: operators, accounts: shared, losses: losses, drain: drain,

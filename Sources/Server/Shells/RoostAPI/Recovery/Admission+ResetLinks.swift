@@ -1,0 +1,54 @@
+import Foundation
+import RoostCore
+import RoostRegisters
+import RoostTransport
+
+/// Links with which a person chooses a new password. A code is the user's name, a dot and a ``LinkSecret``.
+extension Admission {
+    /// An account's latest link. Its key is the user's name.
+    private struct Link: ClusterRecord {
+        static let kind: StoredKind = .reset
+
+        let secretHash: Data
+        /// The salt of the password that it replaces. So the change of the password ends the link in the same step.
+        let salt: Data
+        let expiresAtMs: UInt64
+    }
+
+    package struct ResetLink: Encodable {
+        let user: String
+        let code: String
+        package let link: String
+        let expiresAtMs: UInt64
+    }
+
+    /// Makes a link, which ends the account's earlier one.
+    package func newResetLink(for account: Account, until end: UInt64) async throws -> ResetLink {
+        let name: String = account.name.text
+        let secret = LinkSecret(random: random)
+        let link = Link(secretHash: secret.hash, salt: Data(account.password.salt), expiresAtMs: end)
+        try await registers.home(of: account.name).update(Link.self, key: name) { $0 = link }
+        let code = "\(name).\(secret.text)"
+        return ResetLink(user: name, code: code, link: "\(publicURL)/#reset=\(code)", expiresAtMs: end)
+    }
+
+    /// Whether the account has a link that still works.
+    package func hasResetLink(_ account: Account) async throws -> Bool {
+        let home: any RegisterService = try await registers.home(of: account.name)
+        guard let link = try await home.record(Link.self, key: account.name.text) else { return false }
+        return WallClock.now.milliseconds < link.expiresAtMs && link.salt == Data(account.password.salt)
+    }
+
+    func account(ofResetCode pasted: String) async throws(Denial) -> Account {
+        let code: [UInt8] = LinkSecret.code(in: pasted)
+        guard let dot = code.lastIndex(of: UInt8(ascii: ".")), let secret = LinkSecret(code[(dot + 1)...]),
+            let name = UserName(String(decoding: code[..<dot], as: UTF8.self)),
+            let link = try await registers.home(of: name).record(Link.self, key: name.text),
+            link.secretHash == secret.hash,
+            WallClock.now.milliseconds < link.expiresAtMs, let account = try await access.account(named: name),
+            account.isPerson, Data(account.password.salt) == link.salt
+        else { throw .badResetLink }
+        guard account.state == .active else { throw .accountDisabled }
+        return account
+    }
+}
