@@ -19,9 +19,9 @@ extension Denial {
         "the account has \(Limits.devicesMax) devices: log in again and name the one to replace")
     static let unknownDevice = Denial(
         .missing, .unknownDevice, "the account has no such device: GET /v1/devices lists them")
-    package static let badEmail = Denial(
+    private static let badEmail = Denial(
         .invalid, .badEmail, "an e-mail address has at most \(Limits.emailBytesMax) ASCII characters, with one @")
-    package static let badMobile = Denial(
+    private static let badMobile = Denial(
         .invalid, .badMobile, "a telephone number begins with its country, such as +49, and has 7 to 15 digits")
     package static let badDisplayName = Denial(
         .invalid, .badDisplayName, "a display name has at most \(Limits.displayNameBytesMax) bytes on one line")
@@ -59,6 +59,8 @@ extension Denial {
     static let internalError = Denial(
         .broken, .internalError,
         "internal error: retry at another node, and tell the operator if it happens again")
+
+    package static func bad(_ kind: Handle.Kind) -> Denial { kind == .email ? badEmail : badMobile }
 
     /// The error for a handle that belongs to another account.
     package static func taken(_ handle: Handle) -> Denial { handle.kind == .email ? emailTaken : mobileTaken }

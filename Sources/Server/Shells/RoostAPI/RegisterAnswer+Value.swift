@@ -11,3 +11,12 @@ extension RegisterAnswer {
         }
     }
 }
+
+/// Decodes or encodes a stored value. A failure is the node's fault.
+func coded<Value>(_ work: @autoclosure () throws -> Value) throws(Denial) -> Value {
+    do {
+        return try work()
+    } catch {
+        throw .internalError
+    }
+}

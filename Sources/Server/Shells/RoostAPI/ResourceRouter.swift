@@ -11,7 +11,6 @@ public enum ResourceRouter {
         others: [any ClientFeature]
     ) -> Router<ResourceContext> {
         let (access, groups): (AccountAccess, GroupAccess) = (admission.access, admission.groups)
-        let (registers, limits): (any RegisterService, RequestLimits) = (access.registers, access.limits)
         let accounts = AccountResources(admission: admission, signOn: signOn)
         let (check, linked): (PasswordCheck, LinkedDevices) = (accounts.passwords, accounts.linked)
         let keys: KeyAccess = linked.keys
@@ -21,18 +20,18 @@ public enum ResourceRouter {
             InvitationResources(admission: admission, isForOperators: false),
             PasswordResets(accounts: accounts),
             accounts,
-            LookupResources(access: access, limits: limits),
+            LookupResources(access: access),
             ProfileResources(
-                access: access, passwords: check, limits: limits, avatars: avatars,
-                ending: AccountDeletion(registers: registers, media: media, departures: departures)),
+                access: access, passwords: check, avatars: avatars,
+                ending: AccountDeletion(registers: access.registers, media: media, departures: departures)),
             DeviceResources(access: access, linked: linked),
-            PeopleResources(access: access, mailboxes: mailboxes, limits: limits),
-            KeyResources(access: access, keys: keys, passwords: check, limits: limits),
-            LinkResources(access: access, keys: keys, limits: limits),
-            GroupResources(access: groups, limits: limits, avatars: avatars),
+            PeopleResources(access: access, mailboxes: mailboxes),
+            KeyResources(access: access, keys: keys, passwords: check),
+            LinkResources(access: access, keys: keys),
+            GroupResources(access: groups, avatars: avatars),
             GroupMemberResources(access: groups),
-            RequestResources(access: access, groups: groups, mailboxes: mailboxes, limits: limits),
-            MailboxResources(access: access, groups: groups, mailboxes: mailboxes, limits: limits),
+            RequestResources(access: access, groups: groups, mailboxes: mailboxes),
+            MailboxResources(access: access, groups: groups, mailboxes: mailboxes),
             SignedPasswords(access: access, keys: keys, passwords: check),
             PushResources(access: access, linked: linked, provider: push),
         ]

@@ -5,8 +5,6 @@ import RoostTransport
 
 /// Adds people to groups or invites them first, as their settings demand.
 extension GroupAccess {
-    /// The number of concurrent account lookups.
-    private static let lookupsAtOnce = 16
 
     /// What happens to a person who is added to a group.
     private enum Entrance: Sendable {
@@ -84,7 +82,7 @@ extension GroupAccess {
     ) async throws(Denial) {
         guard let id = group.group else { throw .unknownGroup }
         let invitation = JoinedGroups.Invitation(
-            group: id, author: author, sentAt: now, signature: signature)
+            group: id, author: author, sentAt: WallClock.now, signature: signature)
         try await change(user, isIgnored ? .removeInvitation(id) : .invite(invitation))
     }
 
@@ -99,36 +97,16 @@ extension GroupAccess {
         try await change(user, .removeInvitation(id))
     }
 
-    /// Runs `body` for each person, a few at a time.
+    /// Runs `work` for each person, a few at a time.
     private func forEach<Value: Sendable>(
         _ users: [UserName], _ work: @escaping @Sendable (UserName) async throws(Denial) -> Value
     ) async throws(Denial) -> [UserName: Value] {
-        let (results, failure) = await withTaskGroup(of: (UserName, Result<Value, Denial>).self) { tasks in
-            var results: [UserName: Value] = [:]
-            var failure: Denial?
-            var rest = users[...]
-            func next() {
-                guard failure == nil, let user = rest.popFirst() else { return }
-                tasks.addTask {
-                    do throws(Denial) {
-                        return (user, .success(try await work(user)))
-                    } catch {
-                        return (user, .failure(error))
-                    }
-                }
-            }
-            for _ in 0..<GroupAccess.lookupsAtOnce { next() }
-            while let (user, result) = await tasks.next() {
-                switch result {
-                case .success(let value): results[user] = value
-                case .failure(let error): failure = failure ?? error
-                }
-                next()
-            }
-            return (results, failure)
+        do {
+            let values: [Value] = try await users.mapSideBySide { try await work($0) }
+            return Dictionary(zip(users, values)) { $1 }
+        } catch {
+            throw error as? Denial ?? .internalError
         }
-        if let failure { throw failure }
-        return results
     }
 
     // MARK: Answering invitations
@@ -171,7 +149,7 @@ extension GroupAccess {
         guard let id = group.group, let invitation = try await accounts.joined(by: user).invitation(into: id) else {
             throw .unknownRequest
         }
-        try await change(user, .decline(invitation.author, until: now + Limits.declineDuration))
+        try await change(user, .decline(invitation.author, until: WallClock.now + Limits.declineDuration))
     }
 
     // MARK: A user's list of groups
@@ -179,7 +157,7 @@ extension GroupAccess {
     /// Records in the user's list that it may be in a group.
     func note(_ group: Address, for user: UserName, isByOthers: Bool = false) async throws(Denial) {
         guard let id = group.group else { throw .unknownGroup }
-        try await change(user, .add(.init(group: id, notedAt: now, isByOthers: isByOthers)))
+        try await change(user, .add(.init(group: id, notedAt: WallClock.now, isByOthers: isByOthers)))
     }
 
     /// Updates the users' own lists to match the group's, so that a group that somebody has left takes no space.
@@ -230,10 +208,6 @@ extension GroupAccess {
             case .unreadable, nil: .internalError
             }
         }
-        do throws(ByteReaderError) {
-            return try JoinedGroups(decoding: value)
-        } catch {
-            throw .internalError
-        }
+        return try coded(JoinedGroups(decoding: value))
     }
 }

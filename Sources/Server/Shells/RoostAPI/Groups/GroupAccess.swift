@@ -71,7 +71,7 @@ struct GroupAccess: Sendable {
         guard others.count < membersMax else { throw Denial(Group.Refusal.full) }
         let id = passwords.randomNumber()
         // A sequencer tells by this time that the group is newer than a rewind.
-        let now: WallTime = max(now, await registers.restoredAt ?? 0)
+        let now: WallTime = max(WallClock.now, await registers.restoredAt ?? 0)
         func group(with members: [UserName]) throws(Denial) -> Group {
             let made = Group.create(
                 by: Address(author), name: name, with: members.map { Address($0) }, id: id, at: now)
@@ -128,7 +128,7 @@ struct GroupAccess: Sendable {
         var changed = group
         do throws(Group.Refusal) {
             try changed.make(
-                edit, by: Address(author), id: passwords.randomNumber(), at: now, membersMax: membersMax,
+                edit, by: Address(author), id: passwords.randomNumber(), at: WallClock.now, membersMax: membersMax,
                 signature: signature)
         } catch {
             throw Denial(error)
@@ -142,7 +142,7 @@ struct GroupAccess: Sendable {
         let id = passwords.randomNumber()
         return try await change(
             address,
-            .edit(edit, by: Address(author), id: id, at: now, membersMax: membersMax, signature: signature)
+            .edit(edit, by: Address(author), id: id, at: WallClock.now, membersMax: membersMax, signature: signature)
         ) { group in
             group.recentChanges.first { $0.id == id }?.version ?? group.version
         }
@@ -179,9 +179,4 @@ struct GroupAccess: Sendable {
             return false
         }
     }
-
-    // MARK: Clock
-
-    /// Milliseconds since 1970.
-    var now: WallTime { WallClock.now }
 }

@@ -47,7 +47,7 @@ struct GroupMemberResources: ClientFeature {
     /// `PUT /v1/groups/{group}/members/{name}`
     func addOne(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
-        return try await add([try GroupRequest.user(in: context)], by: caller.name, signed: nil, request, context)
+        return try await add([try context.userName()], by: caller.name, signed: nil, request, context)
     }
 
     private func signatures(
@@ -73,7 +73,7 @@ struct GroupMemberResources: ClientFeature {
     /// `DELETE /v1/groups/{group}/members/{name}`: leaves the group if the name is the caller's own.
     func remove(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
-        let user = try GroupRequest.user(in: context)
+        let user = try context.userName()
         let isLeaving = user == caller.name
         let address = try GroupRequest.group(in: context)
         let standing = try await access.edit(address, isLeaving ? .leave : .remove([Address(user)]), by: caller.name)
@@ -85,23 +85,19 @@ struct GroupMemberResources: ClientFeature {
     /// `DELETE /v1/groups/{group}/invitations/{name}`
     func withdraw(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
-        let user = try GroupRequest.user(in: context)
+        let user = try context.userName()
         try await access.withdraw(user, from: try GroupRequest.group(in: context), by: caller.name)
         return Response(status: .noContent)
     }
 
     /// `PUT /v1/groups/{group}/admins/{name}`
     func promote(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let caller = try await access.accounts.caller(of: request)
-        let user = Address(try GroupRequest.user(in: context))
-        return try await edit(.promote(user), by: caller.name, request, context)
+        try await edit(Group.Edit.promote, request, context)
     }
 
     /// `DELETE /v1/groups/{group}/admins/{name}`
     func demote(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let caller = try await access.accounts.caller(of: request)
-        let user = Address(try GroupRequest.user(in: context))
-        return try await edit(.demote(user), by: caller.name, request, context)
+        try await edit(Group.Edit.demote, request, context)
     }
 
     // MARK: Links
@@ -112,14 +108,10 @@ struct GroupMemberResources: ClientFeature {
         let address = try GroupRequest.group(in: context)
         let fields = try await RequestBody.decode(ChangeSignatures.Fields.self, request, context, empty: .init())
         let signed = try await signatures(fields, adding: [], by: caller.device)
-        let secret = hexadecimal(access.passwords.randomNumber()) + hexadecimal(access.passwords.randomNumber())
+        let secret: String = LinkSecret(random: access.passwords).text
         _ = try await access.edit(
             address, .makeLink(hash: GroupMemberResources.hash(of: secret)), by: caller.name, signature: signed?.list)
-        var response = try GroupLinkAnswer(group: address.text, secret: secret)
-            .response(from: request, context: context)
-        response.status = .created
-        response.headers[.cacheControl] = "no-store"
-        return response
+        return try .uncached(GroupLinkAnswer(group: address.text, secret: secret), status: .created, request, context)
     }
 
     /// `DELETE /v1/groups/{group}/link`
@@ -143,9 +135,11 @@ struct GroupMemberResources: ClientFeature {
     static func hash(of secret: String) -> [UInt8] { SHA256.hash(Array(secret.utf8)) }
 
     private func edit(
-        _ edit: Group.Edit, by author: UserName, _ request: Request, _ context: ResourceContext
+        _ make: (Address) -> Group.Edit, _ request: Request, _ context: ResourceContext
     ) async throws -> Response {
-        let standing = try await access.edit(try GroupRequest.group(in: context), edit, by: author)
+        let caller = try await access.accounts.caller(of: request)
+        let edit: Group.Edit = make(Address(try context.userName()))
+        let standing = try await access.edit(try GroupRequest.group(in: context), edit, by: caller.name)
         return try GroupAnswer(standing).response(from: request, context: context)
     }
 }

@@ -8,7 +8,6 @@ import RoostTransport
 /// `/v1/groups`: the caller's groups, and changes to a group as a whole.
 struct GroupResources: ClientFeature {
     let access: GroupAccess
-    let limits: RequestLimits
     let avatars: AvatarKeeping
 
     struct NewGroup: Decodable {
@@ -47,7 +46,7 @@ struct GroupResources: ClientFeature {
         let body = try await RequestBody.decode(NewGroup.self, request, context)
         let name = try GroupRequest.name(body.name)
         let others = try GroupRequest.users(body.members ?? [])
-        try limits.take(.group, .account(caller.name))
+        try access.accounts.limits.take(.group, .account(caller.name))
         let standing = try await access.create(named: name, by: caller.name, with: others)
         var response = try GroupAnswer(standing).response(from: request, context: context)
         response.status = .created
@@ -58,7 +57,7 @@ struct GroupResources: ClientFeature {
     func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
         // Each group costs two requests to owners.
-        try limits.take(.mailbox, .account(caller.name))
+        try access.accounts.limits.take(.mailbox, .account(caller.name))
         let user: UserName = caller.name
         let entries: [GroupListAnswer.Entry?] = try await access.accounts.joined(by: user).entries.mapSideBySide {
             entry -> GroupListAnswer.Entry? in
@@ -86,7 +85,7 @@ struct GroupResources: ClientFeature {
 
     /// `POST /v1/groups/{group}/preview`: needs the secret of the link, but no account.
     func preview(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        try limits.take(.lookup, .address(context.clientAddress.limitKey))
+        try access.accounts.limits.take(.lookup, .address(context.clientAddress.limitKey))
         let entrance = try await RequestBody.decode(GroupMemberResources.Entrance.self, request, context)
         let address = try GroupRequest.group(in: context)
         let group = try await access.group(address, linkHash: GroupMemberResources.hash(of: entrance.secret))
@@ -158,12 +157,6 @@ enum GroupRequest {
             throw .unknownGroup
         }
         return address
-    }
-
-    /// The user in the path.
-    static func user(in context: ResourceContext) throws(Denial) -> UserName {
-        guard let name = UserName(context.pathPart("name")) else { throw .badUserName }
-        return name
     }
 
     static func name(_ text: String) throws(Denial) -> GroupName {

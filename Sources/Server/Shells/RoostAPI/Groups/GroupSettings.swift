@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRegisters
+import RoostTransport
 
 /// What admins set beside the member list, by the group's address. Clients enforce who writes: the nodes cannot tell a
 /// text from a reaction.
@@ -36,7 +37,7 @@ extension GroupAccess {
 
     /// `nil` leaves a setting as it is.
     func set(description: String?, adminsOnly: Bool?, of address: Address) async throws {
-        let time = UInt64(now.milliseconds)
+        let time = WallClock.now.milliseconds
         try await registers.home(of: address).update(GroupSettings.self, key: address.text) { record in
             var settings = record ?? GroupSettings()
             if let description { settings.description = description }

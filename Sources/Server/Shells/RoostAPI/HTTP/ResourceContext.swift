@@ -28,6 +28,12 @@ public struct ResourceContext: RequestContext {
         return String(decoding: bytes, as: UTF8.self)
     }
 
+    /// The user in the path.
+    package func userName() throws(Denial) -> UserName {
+        guard let name = UserName(pathPart("name")) else { throw .badUserName }
+        return name
+    }
+
     /// Called by hummingbird for each request.
     public init(source: ApplicationRequestContextSource) {
         coreContext = CoreRequestContextStorage(source: source)

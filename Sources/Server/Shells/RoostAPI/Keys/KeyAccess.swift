@@ -16,20 +16,13 @@ struct KeyAccess: Sendable {
         var move = PageMove(of: name)
         var request = move.first
         while true {
-            switch try KeyAccess.step(&move, await registers.carryOut(request)) {
+            let answer: RegisterAnswer = await registers.carryOut(request)
+            switch try coded(move.answered(answer)) {
             case .ask(let next): request = next
             case .ended(let keys): return keys
             case .failed(let answer): return try keys(in: answer)
             case .overtaken: throw .changedMeanwhile
             }
-        }
-    }
-
-    private static func step(_ move: inout PageMove, _ answer: RegisterAnswer) throws(Denial) -> PageMove.Step {
-        do throws(ByteReaderError) {
-            return try move.answered(answer)
-        } catch {
-            throw .internalError
         }
     }
 
@@ -54,26 +47,14 @@ struct KeyAccess: Sendable {
         guard number < keys.pages else {
             return keys.recent.dropFirst(index - keys.pages * ChainPage.entryCount).prefix(ChainPage.entryCount)
         }
-        let page = try KeyAccess.page(in: await registers.perform(.read(Address(name).chainPage(number))))
+        let value: [UInt8] = try await registers.perform(.read(Address(name).chainPage(number))).value()
+        let page: ChainPage = try coded(ChainPage(decoding: value))
         guard page.chain == keys.chain else { throw .changedMeanwhile }
         return page.entries[offset...]
     }
 
-    private static func page(in answer: RegisterAnswer) throws(Denial) -> ChainPage {
-        let value = try answer.value()
-        do throws(ByteReaderError) {
-            return try ChainPage(decoding: value)
-        } catch {
-            throw .internalError
-        }
-    }
-
     private func keys(in answer: RegisterAnswer) throws(Denial) -> PublishedKeys? {
         let value = try answer.value { KeyRefusal(rawValue: $0).map { Denial($0) } ?? .internalError }
-        do throws(ByteReaderError) {
-            return try PublishedKeys(stored: value)
-        } catch {
-            throw .internalError
-        }
+        return try coded(PublishedKeys(stored: value))
     }
 }

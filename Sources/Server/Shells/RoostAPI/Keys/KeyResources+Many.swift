@@ -58,10 +58,11 @@ extension KeyResources {
             } catch {
                 throw Denial.unavailable  // The client has gone.
             }
-            for outcome in await readTogether(next, for: caller) {
-                outcomes.append(outcome)
-                bytes += outcome.keyBytes
+            let read: [Outcome] = try await next.mapSideBySide {
+                await outcome(of: $0.name, from: $0.from, for: caller)
             }
+            outcomes += read
+            bytes += read.reduce(0) { $0 + $1.keyBytes }
         } while outcomes.count < wanted.count && bytes < KeyResources.keyBytesMax && Instant.now < end
         return try Answer(keys: outcomes).response(from: request, context: context)
     }
@@ -76,19 +77,6 @@ extension KeyResources {
             wanted.append((name, try entryNumber(String(start))))
         }
         return wanted
-    }
-
-    private func readTogether(
-        _ wanted: [(name: UserName, from: Int)], for caller: AccountAccess.Caller
-    ) async -> [Outcome] {
-        await withTaskGroup(of: (Int, Outcome).self) { group in
-            for (place, user) in wanted.enumerated() {
-                group.addTask { (place, await outcome(of: user.name, from: user.from, for: caller)) }
-            }
-            var outcomes = [Outcome?](repeating: nil, count: wanted.count)
-            for await (place, found) in group { outcomes[place] = found }
-            return outcomes.compactMap { $0 }
-        }
     }
 
     private func outcome(of name: UserName, from: Int, for caller: AccountAccess.Caller) async -> Outcome {

@@ -10,7 +10,6 @@ struct KeyResources: ClientFeature {
     let access: AccountAccess
     let keys: KeyAccess
     let passwords: PasswordCheck
-    let limits: RequestLimits
 
     struct Keys: ResponseEncodable {
         struct DevicePrekey: Encodable {
@@ -69,7 +68,7 @@ struct KeyResources: ClientFeature {
     /// `GET /v1/users/{name}/keys`
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
+        let name: UserName = try context.userName()
         let from = try KeyResources.entryNumber(request.uri.queryParameters["from"].map { String($0) } ?? "0")
         var answer = try await shownKeys(of: name, from: from, for: caller)
         if request.uri.queryParameters["prekeys"] == "false" { answer.prekeys = nil }
@@ -121,7 +120,7 @@ struct KeyResources: ClientFeature {
             throw Denial.badRequest("send 1 to \(ChainPage.entryCount) entries")
         }
         let cost = (entries.count + KeyResources.entriesPerChange - 1) / KeyResources.entriesPerChange
-        try await limits.counting(.chain, KeyResources.limitKey(caller), count: cost) {
+        try await access.limits.counting(.chain, KeyResources.limitKey(caller), count: cost) {
             () async throws(Denial) in
             try await append(entries, at: index, cost: cost, caller, password: body.password)
         }
@@ -216,7 +215,7 @@ struct KeyResources: ClientFeature {
         try await access.registers.allowEndingRecoveryCode(of: caller.name)
         let password = caller.account.password
         let change = AccountChange.setPassword(from: password, to: password, keepingOnly: caller.device)
-        try await limits.counting(.chain, KeyResources.limitKey(caller), count: KeyResources.identityCost) {
+        try await access.limits.counting(.chain, KeyResources.limitKey(caller), count: KeyResources.identityCost) {
             () async throws(Denial) in
             if let stored = try await keys.keys(of: caller.name), stored.identity != entry.hash {
                 try await access.countChange(entry, of: stored, cost: KeyResources.identityCost, by: caller)

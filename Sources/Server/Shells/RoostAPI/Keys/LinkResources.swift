@@ -9,7 +9,6 @@ import RoostTransport
 struct LinkResources: ClientFeature {
     let access: AccountAccess
     let keys: KeyAccess
-    let limits: RequestLimits
 
     struct Link: ResponseEncodable {
         let device: String
@@ -33,7 +32,7 @@ struct LinkResources: ClientFeature {
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         // The new device asks every two seconds.
-        try limits.take(.mailbox, .account(caller.name))
+        try access.limits.take(.mailbox, .account(caller.name))
         guard let link = try await keys.keys(of: caller.name)?.link, WallClock.now < link.endsAt
         else { throw Denial.noLink }
         let answer = Link(

@@ -21,7 +21,7 @@ enum ByteRange: Equatable {
     }
 
     /// At most 18 digits, so that one can be added without an overflow.
-    private static func number(_ text: Substring) -> Int? {
+    static func number(_ text: Substring) -> Int? {
         guard (1...18).contains(text.utf8.count),
             text.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) })
         else { return nil }

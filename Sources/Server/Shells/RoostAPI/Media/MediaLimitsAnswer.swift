@@ -19,11 +19,3 @@ struct MediaLimitsAnswer: ResponseEncodable {
         daysMax = limits.days
     }
 }
-
-extension MediaResources {
-    /// `GET /v1/media`
-    func limits(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        _ = try await access.caller(of: request)
-        return try MediaLimitsAnswer(media.limits).response(from: request, context: context)
-    }
-}

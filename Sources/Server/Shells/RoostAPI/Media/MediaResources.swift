@@ -29,6 +29,12 @@ struct MediaResources: ClientFeature {
         ]
     }
 
+    /// `GET /v1/media`
+    func limits(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        _ = try await access.caller(of: request)
+        return try MediaLimitsAnswer(media.limits).response(from: request, context: context)
+    }
+
     /// `GET /v1/media/{id}`, with a token or by a link.
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let file = try file(in: context)

@@ -11,6 +11,9 @@ public struct MediaReply: Sendable {
     /// The bytes of a file; empty for most answers.
     public let body: ByteBuffer
 
+    /// The state of an upload, if that is the answer.
+    var status: UploadStatus? { if case .upload(let status) = answer { status } else { nil } }
+
     /// Creates a reply.
     public init(_ answer: MediaAnswer, _ body: ByteBuffer = ByteBuffer()) {
         self.answer = answer
@@ -103,9 +106,7 @@ extension CallResult where Answer == MediaReply {
 
     /// The state of an upload at each owner that has accepted.
     var statuses: [(owner: NodeID, status: UploadStatus)] {
-        accepted.compactMap { vote in
-            if case .upload(let status) = vote.answer.answer { (vote.owner, status) } else { nil }
-        }
+        accepted.compactMap { vote in vote.answer.status.map { (vote.owner, $0) } }
     }
 
     /// The error for a request about a stored file. Clients give up a file that is gone, so a file counts as gone only

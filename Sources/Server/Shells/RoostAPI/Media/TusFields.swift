@@ -37,9 +37,9 @@ enum Tus {
 
     /// A length or an offset: at most 18 digits, so that it is far below 2^63.
     static func number(_ name: HTTPField.Name, _ fields: HTTPFields) throws(Denial) -> Int {
-        guard let text = fields[name], (1...18).contains(text.utf8.count),
-            text.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }), let number = Int(text)
-        else { throw .badUpload("\(name) must be a whole number of at most 18 digits") }
+        guard let text = fields[name], let number = ByteRange.number(text[...]) else {
+            throw .badUpload("\(name) must be a whole number of at most 18 digits")
+        }
         return number
     }
 

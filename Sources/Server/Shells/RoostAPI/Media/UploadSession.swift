@@ -21,9 +21,9 @@ struct UploadSession {
     /// What the client has declared.
     let terms: UploadTerms
     /// The next byte that the upload needs.
-    private(set) var offset: Int
+    private(set) var offset: Int = 0
     /// Whether the file is complete, verified and on stable storage at a quorum of the owners.
-    private(set) var isStored: Bool
+    private(set) var isStored: Bool = false
 
     /// Takes over an upload from any earlier request.
     static func open(
@@ -61,26 +61,12 @@ struct UploadSession {
         throw .uploadTakenOver
     }
 
-    private init(media: any MediaService, token: UploadToken, claim: UploadClaim, terms: UploadTerms) {
-        self.media = media
-        self.token = token
-        self.claim = claim
-        self.terms = terms
-        offset = 0
-        isStored = false
-    }
-
     /// Brings a quorum up to the highest offset of any owner: that offset may have been confirmed to the client.
     private mutating func level(_ result: CallResult<MediaReply>, upTo top: Int) async throws(Denial) {
-        func has(_ reply: MediaReply) -> Bool {
-            if case .upload(let status) = reply.answer { status.offset >= top } else { false }
-        }
         offset = top
-        isStored = result.isQuorum { reply in
-            if case .upload(let status) = reply.answer { status.isStored } else { false }
-        }
+        isStored = result.isQuorum { $0.status?.isStored == true }
         let behind = result.statuses.filter { $0.status.offset < top && result.owners?.contains($0.owner) == true }
-        guard !result.isQuorum(has) else {
+        guard !result.isQuorum({ $0.status?.offset ?? -1 >= top }) else {
             lagging = behind.map(\.owner)
             return
         }
@@ -127,10 +113,7 @@ struct UploadSession {
             .sync(token, claim), goal: .quorum, without: lagging, timeout: UploadSession.timeout)
         guard result.end == .reached else { throw result.error }
         // An owner that was restarted may have lost bytes that were not synced yet.
-        let isSynced = result.isQuorum { reply in
-            if case .upload(let status) = reply.answer { status.offset >= offset } else { false }
-        }
-        guard isSynced else { throw .mediaUnavailable }
+        guard result.isQuorum({ $0.status?.offset ?? -1 >= offset }) else { throw .mediaUnavailable }
         isStored = offset == terms.length
     }
 }

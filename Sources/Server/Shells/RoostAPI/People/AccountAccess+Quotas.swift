@@ -42,10 +42,6 @@ extension AccountAccess {
 
     private func quotas(of name: UserName) async throws(Denial) -> Quotas {
         let value = try await registers.perform(.read(Address(name).part(Quotas.part))).value()
-        do throws(ByteReaderError) {
-            return try Quotas(decoding: value)
-        } catch {
-            throw .internalError
-        }
+        return try coded(Quotas(decoding: value))
     }
 }

@@ -73,11 +73,7 @@ public struct AccountAccess: Sendable {
 
     private func people(in answer: RegisterAnswer, tooMany: Denial) throws(Denial) -> People {
         let value = try answer.value { $0 == PeopleChange.Refusal.full.rawValue ? tooMany : .internalError }
-        do throws(ByteReaderError) {
-            return try People(decoding: value)
-        } catch {
-            throw .internalError
-        }
+        return try coded(People(decoding: value))
     }
 
     // MARK: Handles
@@ -86,12 +82,7 @@ public struct AccountAccess: Sendable {
     package func account(with handle: Handle) async throws(Denial) -> Account? {
         let value = try await registers.perform(.read(handle.address)).value()
         guard !value.isEmpty else { return nil }
-        let holder: HandleHolder
-        do throws(ByteReaderError) {
-            holder = try HandleHolder(decoding: value)
-        } catch {
-            throw .internalError
-        }
+        let holder: HandleHolder = try coded(HandleHolder(decoding: value))
         let account = try await account(named: holder.user)
         return account?.has(handle, holder.id) == true ? account : nil
     }

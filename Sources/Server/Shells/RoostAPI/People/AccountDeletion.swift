@@ -32,27 +32,8 @@ public struct AccountDeletion: Sendable {
         self.departures = departures
     }
 
-    /// The outcome of a deletion.
-    public enum Outcome: Equatable, Sendable {
-        /// The account is deleted, now or earlier.
-        case deleted
-        /// No account ever had this name.
-        case unknownUser
-        /// Some owners could not be reached. The account may be closed; a retry continues the deletion.
-        case unavailable
-    }
-
-    /// Deletes an account.
-    public func delete(_ name: UserName) async -> Outcome {
-        do throws(Denial) {
-            try await end(name)
-            return .deleted
-        } catch {
-            return error == .unknownUser ? .unknownUser : .unavailable
-        }
-    }
-
-    func end(_ name: UserName) async throws(Denial) {
+    /// Deletes an account, unless that is done. After a failure it may be closed, and a retry continues the deletion.
+    package func end(_ name: UserName) async throws(Denial) {
         let account = try await access.change(name, .close)
         guard account.state != .deleted else { return }
         for kind in StoredKind.allCases.sorted(by: { $0.rules.deletion < $1.rules.deletion }) {

@@ -8,7 +8,6 @@ import RoostTyping
 /// `GET /v1/users…`: finds one person by the full name, e-mail address or telephone number. There is no listing.
 struct LookupResources: ClientFeature {
     let access: AccountAccess
-    let limits: RequestLimits
 
     struct Person: ResponseEncodable {
         let user: String
@@ -47,15 +46,11 @@ struct LookupResources: ClientFeature {
     /// `GET /v1/users?email=…` and `GET /v1/users?mobile=…`
     func byHandle(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        try limits.take(.lookup, .account(caller.name))
+        try access.limits.take(.lookup, .account(caller.name))
         let handle: Handle
         switch (request.uri.queryParameters["email"], request.uri.queryParameters["mobile"]) {
-        case (let text?, nil):
-            guard let email = Typed.email(String(text)) else { throw Denial.badEmail }
-            handle = email
-        case (nil, let text?):
-            guard let mobile = Typed.mobile(String(text)) else { throw Denial.badMobile }
-            handle = mobile
+        case (let text?, nil): handle = try Handle(.email, typed: String(text))
+        case (nil, let text?): handle = try Handle(.mobile, typed: String(text))
         default:
             throw Denial.badRequest("give exactly one email or one mobile")
         }
@@ -71,5 +66,13 @@ struct LookupResources: ClientFeature {
             else { throw Denial.unknownUser }
         }
         return try Person(account).response(from: request, context: context)
+    }
+}
+
+extension Handle {
+    /// Reads an address or a number as people type it.
+    init(_ kind: Kind, typed text: String) throws(Denial) {
+        guard let handle = kind == .email ? Typed.email(text) : Typed.mobile(text) else { throw .bad(kind) }
+        self = handle
     }
 }

@@ -9,7 +9,6 @@ struct MailboxResources: ClientFeature {
     let access: AccountAccess
     let groups: GroupAccess
     let mailboxes: any MailboxService
-    let limits: RequestLimits
 
     struct Conversation: Encodable {
         let with: String
@@ -59,7 +58,7 @@ struct MailboxResources: ClientFeature {
     /// `GET /v1/unread`
     func unread(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        try limits.take(.mailbox, .account(caller.name))
+        try access.limits.take(.mailbox, .account(caller.name))
         guard case .unread(let conversations) = await mailboxes.ask(.unread(Address(caller.name))) else {
             throw Denial.unavailable
         }
@@ -72,7 +71,7 @@ struct MailboxResources: ClientFeature {
     /// `GET /v1/messages/{id}`
     func message(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        try limits.take(.mailbox, .account(caller.name))
+        try access.limits.take(.mailbox, .account(caller.name))
         let id = context.pathPart("id")
         guard let name = MessageName(id: id, sender: Address(caller.name)) else { throw Denial.badMessageID }
         if name.to.isGroup { return try await message(name, id: id, inGroupOf: caller, request, context) }
@@ -94,8 +93,8 @@ struct MailboxResources: ClientFeature {
     /// `DELETE /v1/conversations/{name}`
     func erase(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        try limits.take(.mailbox, .account(caller.name))
-        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
+        try access.limits.take(.mailbox, .account(caller.name))
+        let name: UserName = try context.userName()
         // The response does not tell whether the person exists: either way nothing is left of the conversation.
         guard case .erased = await mailboxes.ask(.erase(user: Address(caller.name), other: Address(name))) else {
             throw Denial.unavailable

@@ -10,7 +10,6 @@ import RoostTransport
 struct PeopleResources: ClientFeature {
     let access: AccountAccess
     let mailboxes: any MailboxService
-    let limits: RequestLimits
 
     struct Contacts: ResponseEncodable {
         let contacts: [String]
@@ -47,7 +46,7 @@ struct PeopleResources: ClientFeature {
     func addContact(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let (caller, name) = try await pair(request, context)
         // The response tells whether the user exists, so it counts as a lookup.
-        try limits.take(.lookup, .account(caller.name))
+        try access.limits.take(.lookup, .account(caller.name))
         guard try await access.account(named: name)?.isPerson == true else { throw Denial.unknownUser }
         try await access.change(caller.name, .add(name, .contacts), tooMany: .tooManyContacts)
         return Response(status: .noContent)
@@ -82,7 +81,7 @@ struct PeopleResources: ClientFeature {
         _ request: Request, _ context: ResourceContext
     ) async throws(Denial) -> (AccountAccess.Caller, UserName) {
         let caller = try await access.caller(of: request)
-        guard let name = UserName(context.pathPart("name")) else { throw .badUserName }
+        let name: UserName = try context.userName()
         guard name != caller.name else { throw .badRequest("you cannot add or block yourself") }
         return (caller, name)
     }

@@ -3,13 +3,11 @@ import Hummingbird
 import RoostCore
 import RoostRegisters
 import RoostTransport
-import RoostTyping
 
 /// `/v1/me`: the caller's own profile, and the deletion of its account.
 struct ProfileResources: ClientFeature {
     let access: AccountAccess
     let passwords: PasswordCheck
-    let limits: RequestLimits
     let avatars: AvatarKeeping
     let ending: AccountDeletion
 
@@ -75,8 +73,8 @@ struct ProfileResources: ClientFeature {
     var routes: [Route] {
         [
             Route("/v1/me", [(.get, read), (.patch, edit), (.delete, delete)]),
-            Route("/v1/me/email", [(.put, putEmail), (.delete, dropEmail)]),
-            Route("/v1/me/mobile", [(.put, putMobile), (.delete, dropMobile)]),
+            Route("/v1/me/email", handlers(for: .email)),
+            Route("/v1/me/mobile", handlers(for: .mobile)),
             Route("/v1/me/password", [(.put, putPassword)]),
         ]
     }
@@ -123,29 +121,20 @@ struct ProfileResources: ClientFeature {
 
     // MARK: Handles
 
-    /// `PUT /v1/me/email`
-    func putEmail(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let caller = try await access.caller(of: request)
-        let body = try await RequestBody.decode(NewHandle.self, request, context)
-        guard let text = body.email else { throw Denial.badRequest("email is missing") }
-        guard let handle = Typed.email(text) else { throw Denial.badEmail }
-        return try await put(handle, caller, request, context)
+    /// `/v1/me/email` or `/v1/me/mobile`.
+    private func handlers(for kind: Handle.Kind) -> [(HTTPRequest.Method, Route.Handler)] {
+        [(.put, { try await put(kind, $0, $1) }), (.delete, { request, _ in try await drop(kind, request) })]
     }
 
-    /// `PUT /v1/me/mobile`
-    func putMobile(_ request: Request, _ context: ResourceContext) async throws -> Response {
+    private func put(_ kind: Handle.Kind, _ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         let body = try await RequestBody.decode(NewHandle.self, request, context)
-        guard let text = body.mobile else { throw Denial.badRequest("mobile is missing") }
-        guard let handle = Typed.mobile(text) else { throw Denial.badMobile }
-        return try await put(handle, caller, request, context)
-    }
-
-    private func put(
-        _ handle: Handle, _ caller: AccountAccess.Caller, _ request: Request, _ context: ResourceContext
-    ) async throws -> Response {
+        guard let text = kind == .email ? body.email : body.mobile else {
+            throw Denial.badRequest("\(kind) is missing")
+        }
+        let handle = try Handle(kind, typed: text)
         // The response tells whether the number is taken, so it counts as a lookup.
-        try limits.take(.lookup, .account(caller.name))
+        try access.limits.take(.lookup, .account(caller.name))
         var account = caller.account
         if account.handle(handle.kind) != handle {
             let id = UniqueID(
@@ -153,16 +142,6 @@ struct ProfileResources: ClientFeature {
             account = try await access.reserve(handle, for: caller.name, id: id)
         }
         return try Me(.init(account: account, device: caller.device)).response(from: request, context: context)
-    }
-
-    /// `DELETE /v1/me/email`
-    func dropEmail(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        try await drop(.email, request)
-    }
-
-    /// `DELETE /v1/me/mobile`
-    func dropMobile(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        try await drop(.mobile, request)
     }
 
     private func drop(_ kind: Handle.Kind, _ request: Request) async throws -> Response {

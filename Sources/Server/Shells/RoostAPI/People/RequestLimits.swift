@@ -3,38 +3,20 @@ import RoostServerCore
 import RoostTransport
 import Synchronization
 
-/// Rate limits for requests that are costly for others; `nil` for no limit.
-public struct RequestRates: Equatable, Sendable {
-    /// Account lookups, for each account.
-    public var lookups: Rate?
-    /// Login attempts, for each name and address.
-    public var logins: Rate?
-    /// New accounts, for each address.
-    public var accounts: Rate?
-    /// New groups, for each account.
-    public var groups: Rate?
-    /// Requests for unread messages, message status and joined groups, for each account.
-    public var mailboxes: Rate?
-    /// All requests that can change something, for each account. Each change is synced to three disks, twice.
-    public var changes: Rate?
-    /// Changes of a device chain, for each device. Contacts store the chain for ever.
-    public var chains: Rate?
+/// Rate limits for requests that are costly for others. A kind without a rate has no limit.
+public typealias RequestRates = [RequestLimits.Kind: Rate]
 
-    /// Creates rates without limits.
-    public init() {}
-
+extension RequestRates {
     /// The default limits: enough for a large telephone book, for typing errors, and for an office behind one address.
-    public static let standard = {
-        var rates = RequestRates()
-        rates.lookups = Rate(burst: 500, interval: .seconds(6))
-        rates.logins = Rate(burst: 20, interval: .seconds(6))
-        rates.accounts = Rate(burst: 200, interval: .seconds(6))
-        rates.groups = Rate(burst: 50, interval: .seconds(60))
-        rates.mailboxes = Rate(burst: 120, interval: .milliseconds(500))
-        rates.changes = Rate(burst: 600, interval: .milliseconds(500))
-        rates.chains = Rate(burst: 20, interval: .seconds(24 * 60 * 60 / 20))
-        return rates
-    }()
+    public static let standard: RequestRates = [
+        .lookup: Rate(burst: 500, interval: .seconds(6)),
+        .login: Rate(burst: 20, interval: .seconds(6)),
+        .account: Rate(burst: 200, interval: .seconds(6)),
+        .group: Rate(burst: 50, interval: .seconds(60)),
+        .mailbox: Rate(burst: 120, interval: .milliseconds(500)),
+        .change: Rate(burst: 600, interval: .milliseconds(500)),
+        .chain: Rate(burst: 20, interval: .seconds(24 * 60 * 60 / 20)),
+    ]
 }
 
 /// Counts requests against the limits. Each node counts on its own, in memory. Changes of a chain that are made also
@@ -42,19 +24,19 @@ public struct RequestRates: Equatable, Sendable {
 public final class RequestLimits: Sendable {
     /// The limited kinds of request.
     public enum Kind: String, CaseIterable, Sendable {
-        /// An account lookup.
+        /// Account lookups, for each account.
         case lookup
-        /// A login attempt.
+        /// Login attempts, for each name and address.
         case login
-        /// A new account.
+        /// New accounts, for each address.
         case account
-        /// A new group.
+        /// New groups, for each account.
         case group
-        /// A read of the caller's mailbox or groups.
+        /// Requests for unread messages, message status and joined groups, for each account.
         case mailbox
-        /// A change.
+        /// All requests that can change something, for each account. Each change is synced to three disks, twice.
         case change
-        /// A change of the device chain.
+        /// Changes of a device chain, for each device. Contacts store the chain for ever.
         case chain
     }
 
@@ -78,11 +60,7 @@ public final class RequestLimits: Sendable {
     ///   - rates: the rates.
     ///   - onLimited: called for each refused request, on any thread.
     public init(_ rates: RequestRates = .standard, onLimited: @escaping @Sendable (Kind) -> Void = { _ in }) {
-        let pairs: [(Kind, Rate?)] = [
-            (.lookup, rates.lookups), (.login, rates.logins), (.account, rates.accounts), (.group, rates.groups),
-            (.mailbox, rates.mailboxes), (.change, rates.changes), (.chain, rates.chains),
-        ]
-        counters = Dictionary(uniqueKeysWithValues: pairs.compactMap { kind, rate in rate.map { (kind, Counter($0)) } })
+        counters = rates.mapValues(Counter.init)
         self.onLimited = onLimited
     }
 

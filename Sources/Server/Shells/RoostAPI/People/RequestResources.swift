@@ -3,6 +3,7 @@ import Hummingbird
 import NIOCore
 import RoostCore
 import RoostFrameCodec
+import RoostFrames
 import RoostMessages
 import RoostRegisters
 import RoostServerCore
@@ -13,7 +14,6 @@ struct RequestResources: ClientFeature {
     let access: AccountAccess
     let groups: GroupAccess
     let mailboxes: any MailboxService
-    let limits: RequestLimits
 
     struct Requests: ResponseEncodable {
         let messages: [Sender]
@@ -50,7 +50,7 @@ struct RequestResources: ClientFeature {
     /// `GET /v1/requests`
     func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        try limits.take(.mailbox, .account(caller.name))
+        try access.limits.take(.mailbox, .account(caller.name))
         guard case .requests(let waiting) = await mailboxes.ask(.requests(Address(caller.name))) else {
             throw Denial.unavailable
         }
@@ -93,7 +93,7 @@ struct RequestResources: ClientFeature {
     /// `GET /v1/requests/{from}`
     func show(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        try limits.take(.mailbox, .account(caller.name))
+        try access.limits.take(.mailbox, .account(caller.name))
         let sender = try RequestResources.from(in: context)
         guard sender.kind == .user, try await consent(of: caller).standing(of: sender) == .asking else {
             throw Denial.unknownRequest
@@ -111,7 +111,13 @@ struct RequestResources: ClientFeature {
     private static func answer(
         _ request: MessageRequest, _ messages: [GatewayReply.Fetched.Message]
     ) -> Response {
-        let frames = messages.map { ClientFrameCodec.json(of: $0, from: request.sender, on: request.key) }
+        let frames: [String] = messages.map { message in
+            let frame = ServerFrame.message(
+                .init(
+                    from: request.sender, key: request.key, number: message.number,
+                    content: MessageContent(bytes: message.body), lostFrom: message.lostFrom, sentAt: message.sentAt))
+            return String(decoding: ClientFrameCodec.encode(frame, .json), as: UTF8.self)
+        }
         // A user name needs no JSON escapes.
         let first = frames.joined(separator: ",")
         let json = #"{"from":"\#(request.sender)","messages":\#(request.messages),"first":[\#(first)]}"#
@@ -129,7 +135,7 @@ struct RequestResources: ClientFeature {
                 .response(from: request, context: context)
         }
         switch try await consent(of: caller).standing(of: sender) {
-        case .asking: try await access.change(caller.name, PeopleChange.accept(name, at: groups.now))
+        case .asking: try await access.change(caller.name, PeopleChange.accept(name, at: WallClock.now))
         // The client may have retried the request.
         case .accepted: break
         case .contact, .stranger, .blocked: throw Denial.unknownRequest
@@ -147,7 +153,7 @@ struct RequestResources: ClientFeature {
         }
         // Declining must not revoke an accepted sender by accident: use a block for that.
         guard try await consent(of: caller).standing(of: sender) == .asking else { throw Denial.unknownRequest }
-        let end = groups.now + Limits.declineDuration
+        let end = WallClock.now + Limits.declineDuration
         try await access.change(caller.name, PeopleChange.decline(name, until: end))
         guard case .erased = await mailboxes.ask(.drop(user: Address(caller.name), from: sender)) else {
             throw Denial.outcomeUnknown

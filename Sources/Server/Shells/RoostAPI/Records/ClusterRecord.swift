@@ -31,22 +31,13 @@ private struct StoredRecord<Record: ClusterRecord>: Codable {
 
     static func decode(_ value: [UInt8]) throws(Denial) -> StoredRecord? {
         guard !value.isEmpty else { return nil }
-        do {
-            return try JSONDecoder().decode(StoredRecord.self, from: Data(value))
-        } catch {
-            throw .internalError
-        }
+        return try coded(JSONDecoder().decode(StoredRecord.self, from: Data(value)))
     }
 
     func encode() throws(Denial) -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        let value: [UInt8]
-        do {
-            value = Array(try encoder.encode(self))
-        } catch {
-            throw .internalError
-        }
+        let value: [UInt8] = try coded(Array(encoder.encode(self)))
         guard value.count <= StoredChange.valueBytesMax else { throw .internalError }
         return value
     }

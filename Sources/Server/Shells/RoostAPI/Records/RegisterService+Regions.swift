@@ -30,11 +30,7 @@ extension RegisterService {
     /// The region of a user or a group; `nil` if it exists nowhere. It needs a cluster with regions.
     public func region(of address: Address) async throws(Denial) -> ClusterID? {
         var reader = ByteReader(try await perform(.locate(address)).value())
-        do {
-            return reader.left == 0 ? nil : try reader.readUniqueID()
-        } catch {
-            throw .internalError
-        }
+        return reader.left == 0 ? nil : try coded(reader.readUniqueID())
     }
 
     /// The region of a user or a group, if it is not this one.
@@ -43,12 +39,7 @@ extension RegisterService {
         return otherRegions.contains(home) ? home : nil
     }
 
-    /// The registers of a user's home region, for records about that user. Such records do not follow a move.
-    func home(of user: UserName) async throws(Denial) -> any RegisterService {
-        try await home(of: Address(user))
-    }
-
-    /// The same for a user or a group.
+    /// The registers of the home region of a user or a group, for records about it. These do not follow a move.
     func home(of address: Address) async throws(Denial) -> any RegisterService {
         guard let region = try await foreignRegion(of: address) else { return self }
         return RegionRegisters(all: self, region: region)

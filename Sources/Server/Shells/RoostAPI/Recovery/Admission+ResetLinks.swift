@@ -27,14 +27,14 @@ extension Admission {
         let name: String = account.name.text
         let secret = LinkSecret(random: random)
         let link = Link(secretHash: secret.hash, salt: Data(account.password.salt), expiresAtMs: end)
-        try await registers.home(of: account.name).update(Link.self, key: name) { $0 = link }
+        try await registers.home(of: Address(account.name)).update(Link.self, key: name) { $0 = link }
         let code = "\(name).\(secret.text)"
         return ResetLink(user: name, code: code, link: "\(publicURL)/#reset=\(code)", expiresAtMs: end)
     }
 
     /// Whether the account has a link that still works.
     package func hasResetLink(_ account: Account) async throws -> Bool {
-        let home: any RegisterService = try await registers.home(of: account.name)
+        let home: any RegisterService = try await registers.home(of: Address(account.name))
         guard let link = try await home.record(Link.self, key: account.name.text) else { return false }
         return WallClock.now.milliseconds < link.expiresAtMs && link.salt == Data(account.password.salt)
     }
@@ -43,7 +43,7 @@ extension Admission {
         let code: [UInt8] = LinkSecret.code(in: pasted)
         guard let dot = code.lastIndex(of: UInt8(ascii: ".")), let secret = LinkSecret(code[(dot + 1)...]),
             let name = UserName(String(decoding: code[..<dot], as: UTF8.self)),
-            let link = try await registers.home(of: name).record(Link.self, key: name.text),
+            let link = try await registers.home(of: Address(name)).record(Link.self, key: name.text),
             link.secretHash == secret.hash,
             WallClock.now.milliseconds < link.expiresAtMs, let account = try await access.account(named: name),
             account.isPerson, Data(account.password.salt) == link.salt

@@ -7,11 +7,7 @@ import RoostTransport
 extension RegisterService {
     func chatBackups(of user: UserName) async throws(Denial) -> ChatBackups {
         let value: [UInt8] = try await perform(.read(ChatBackups.address(of: user))).value()
-        do {
-            return try ChatBackups(stored: value)
-        } catch {
-            throw .internalError
-        }
+        return try coded(ChatBackups(stored: value))
     }
 
     /// `change` runs again after a conflict.

@@ -64,14 +64,14 @@ struct SignOnAccess: Sendable {
     }
 
     func noteConnection(of name: UserName, salt: [UInt8]) async throws {
-        try await registers.home(of: name).update(SignOnConnection.self, key: name.text) {
+        try await registers.home(of: Address(name)).update(SignOnConnection.self, key: name.text) {
             $0 = SignOnConnection(salt: Data(salt))
         }
     }
 
     func isConnected(_ account: Account) async throws(Denial) -> Bool {
         let (name, salt): (String, Data) = (account.name.text, Data(account.password.salt))
-        let home: any RegisterService = try await registers.home(of: account.name)
+        let home: any RegisterService = try await registers.home(of: Address(account.name))
         if try await home.record(SignOnConnection.self, key: name)?.salt == salt { return true }
         guard !registers.otherRegions.isEmpty,
             try await !home.perform(.read(Address(account.name).part(HomeMark.part))).value().isEmpty

@@ -92,35 +92,29 @@ package final class RegionCalls: Sendable {
         node address: String, of cluster: ClusterID, _ topic: Topic<Question, Answer>, _ question: Question,
         within time: TimeAmount? = nil
     ) async throws -> Answer {
-        let (body, end): ([UInt8], NIODeadline) = (
-            try topic.question.encode(question), .now() + (time ?? topic.timeout)
-        )
-        return try topic.answer.decode(try await ask(node: address, of: cluster, topic.name, body, by: end))
+        let bytes: [UInt8] = self.question(topic.name, try topic.question.encode(question), for: cluster)
+        let answer: [UInt8] = try await pool.ask(address, bytes, by: .now() + (time ?? topic.timeout))
+        return try topic.answer.decode(try Self.body(of: answer))
     }
 
     private func ask(_ region: Region, _ topic: String, _ body: [UInt8], within time: TimeAmount) async throws
         -> [UInt8]
     {
-        if region.id == own { return try Self.body(of: await reply(to: question(topic, body, for: region.id))) }
+        let bytes: [UInt8] = question(topic, body, for: region.id)
+        if region.id == own { return try Self.body(of: await reply(to: bytes)) }
         let end: NIODeadline = .now() + time * 2
         let first: Int = state.withLock { $0.turns[region.id] } ?? firstTurn
         var refusal = Denial.retry("no address is known")
         for turn in first..<first + region.seeds.count where .now() < end && refusal.isTemporary {
             let seed: String = region.seeds[turn % region.seeds.count]
             do {
-                return try await ask(node: seed, of: region.id, topic, body, by: min(end, .now() + time))
+                return try Self.body(of: try await pool.ask(seed, bytes, by: min(end, .now() + time)))
             } catch {
                 refusal = (error as? RegionCallFailure).map { .retry("\(seed) \($0.text)") } ?? Denial(any: error)
                 state.withLock { $0.turns[region.id] = turn % region.seeds.count + 1 }
             }
         }
         throw Denial(refusal.kind, refusal.codeName, "region \(region.name): \(refusal.text)")
-    }
-
-    private func ask(node address: String, of cluster: ClusterID, _ topic: String, _ body: [UInt8], by end: NIODeadline)
-        async throws -> [UInt8]
-    {
-        try Self.body(of: try await pool.ask(address, question(topic, body, for: cluster), by: end))
     }
 
     /// Runs `work` for all regions at once, and yields the results as they come. It goes on if the reader stops.

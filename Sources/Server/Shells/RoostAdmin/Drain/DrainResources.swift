@@ -78,9 +78,9 @@ struct DrainResources: AdminFeature {
     // MARK: Other nodes
 
     /// Those of the nodes that report a drain, in any phase.
-    static func drained(among nodes: [NodeID], asking questions: NodeQuestions) async throws(Denial) -> Set<
-        NodeID
-    > {
+    static func drained(
+        among nodes: [NodeID], asking questions: NodeQuestions
+    ) async throws(Denial) -> Set<NodeID> {
         var drained: Set<NodeID> = []
         for (id, reply) in await questions.ask(all: nodes, topic, .report) {
             if case .unreadable = reply { throw unreadable }

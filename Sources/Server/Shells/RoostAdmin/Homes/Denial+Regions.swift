@@ -19,7 +19,7 @@ extension Denial {
         Denial(.conflict, "OTHER_REGION", "\(name) is at home in region \(region.name): run the command there")
     }
 
-    init(any error: any Error) {
+    package init(any error: any Error) {
         self =
             switch error {
             case let refusal as Denial: refusal.isForOperators ? refusal : .retry(refusal.text)

@@ -187,7 +187,7 @@ package final class LossLedger: Sendable {
         Loss(key: key, cause: cause, node: node, nodeID: directory.nodeID.description, at: WallClock.now)
     }
 
-    private static func newKey() -> String {
+    static func newKey() -> String {
         String(hexadecimal(UInt64.random(in: 0...UInt64.max)).prefix(8))
     }
 }

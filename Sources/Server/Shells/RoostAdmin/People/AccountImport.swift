@@ -47,9 +47,7 @@ public struct AccountImport: Sendable {
             let texts: [(Handle.Kind, String?)] = [(.email, email), (.mobile, mobile)]
             return try texts.compactMap { kind, text in
                 guard let text else { return nil }
-                guard let handle = Handle(kind, text) else {
-                    throw kind == .email ? Denial.badEmail : Denial.badMobile
-                }
+                guard let handle = Handle(kind, text) else { throw Denial.bad(kind) }
                 return handle
             }
         }

@@ -61,7 +61,7 @@ struct AdmissionAdminResources: AdminFeature {
     }
 
     private func reset(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
+        let name: UserName = try context.userName()
         let terms = try await RoostAPI.RequestBody.decode(Terms.self, request, context, empty: Terms())
         let end: UInt64 = try LinkSecret.end(after: terms.lifetimeS, daysDefault: 1, daysMax: 30)
         guard let account = try await admission.access.account(named: name), account.isPerson else {
@@ -74,7 +74,7 @@ struct AdmissionAdminResources: AdminFeature {
     }
 
     private func release(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        guard let name = UserName(context.pathPart("name")) else { throw Denial.badUserName }
+        let name: UserName = try context.userName()
         let release = NameRelease(name: name, access: admission.access)
         try await release.check()
         guard await !admission.hasOpenLoss(), await !admission.isLost(name) else {

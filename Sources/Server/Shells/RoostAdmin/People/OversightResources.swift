@@ -33,20 +33,6 @@ struct OversightResources: AdminFeature {
     func add(to router: Router<ResourceContext>) {
         router.get("/admin/v1/users", use: users)
         router.post("/admin/v1/import", use: AccountImport(admission: admission).respond)
-        addReports(to: router)
-    }
-
-    private func users(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let cursor: Int = Int(request.uri.queryParameters["cursor"] ?? "0") ?? -1
-        let search: String = request.uri.queryParameters["search"]?.lowercased() ?? ""
-        return try await Response.detached {
-            var page: AccountDirectory.Page = try await directory.page(at: cursor)
-            page.users.removeAll { !$0.contains(search) }
-            return page
-        }
-    }
-
-    private func addReports(to router: Router<ResourceContext>) {
         let store = ReportStore(registers: registers)
         router.get("/admin/v1/reports") { _, _ in
             try await Response.detached { ReportsAnswer(reports: try await store.all()) }
@@ -58,6 +44,16 @@ struct OversightResources: AdminFeature {
                 try await store.close(selected)
                 return ReportsAnswer(reports: selected)
             }
+        }
+    }
+
+    private func users(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let cursor: Int = Int(request.uri.queryParameters["cursor"] ?? "0") ?? -1
+        let search: String = request.uri.queryParameters["search"]?.lowercased() ?? ""
+        return try await Response.detached {
+            var page: AccountDirectory.Page = try await directory.page(at: cursor)
+            page.users.removeAll { !$0.contains(search) }
+            return page
         }
     }
 }

@@ -67,10 +67,10 @@ struct UserAdminResources: AdminFeature {
             case .unavailable, .outcomeUnknown: throw .accountUnavailable
             }
         case .delete:
-            switch await ending.delete(name) {
-            case .deleted: return
-            case .unknownUser: throw UserAdminResources.unknownUser
-            case .unavailable: throw .accountUnavailable
+            do {
+                try await ending.end(name)
+            } catch {
+                throw error == .unknownUser ? UserAdminResources.unknownUser : .accountUnavailable
             }
         }
     }

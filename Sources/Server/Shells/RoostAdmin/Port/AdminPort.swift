@@ -152,7 +152,8 @@ package final class AdminPort: Sendable {
 
     /// Writes the port's address into the data directory, where commands on this machine look for it.
     package func publish(_ settings: NodeSettings, in directory: DataDirectory, _ logger: Logger) {
-        let ports = NodePorts(settings, admin: address)
+        let ports = NodePorts(
+            name: settings.name, admin: address, listen: settings.listen, clients: settings.clientAdvertise)
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         do {
@@ -163,11 +164,5 @@ package final class AdminPort: Sendable {
                 "could not save the admin port's address: commands on this machine need --node and --token-file",
                 metadata: ["error": "\(error)"])
         }
-    }
-}
-
-extension NodePorts {
-    fileprivate init(_ settings: NodeSettings, admin: String) {
-        self.init(name: settings.name, admin: admin, listen: settings.listen, clients: settings.clientAdvertise)
     }
 }

@@ -28,7 +28,7 @@ struct RestoredLosses: AdminFeature {
         var lost = LostData()
         (lost.accounts, lost.files, lost.holdsAllNames) = (gaps.accounts, gaps.files, gaps.hasUnknown)
         let new = Loss(
-            key: String(hexadecimal(UInt64.random(in: 0...UInt64.max)).prefix(8)), cause: "incompleteBackup",
+            key: LossLedger.newKey(), cause: "incompleteBackup",
             node: exchange.control.local.name, nodeID: exchange.control.local.id.description, at: WallClock.now)
         let loss: Loss = exchange.ledger.edit { $0.record(lost, in: new) }
         guard await exchange.ledger.save() else {

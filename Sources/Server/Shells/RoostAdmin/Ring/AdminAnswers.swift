@@ -1,3 +1,4 @@
+import Foundation
 import RoostControl
 import RoostCore
 import RoostOverview
@@ -114,10 +115,7 @@ public struct RingAnswer: Codable, Equatable, Sendable {
     init(_ record: EpochRecord) {
         cluster = record.clusterID.description
         epoch = record.number
-        hash = record.hash.map { byte in
-            let digits = String(byte, radix: 16)
-            return digits.count == 1 ? "0" + digits : digits
-        }.joined()
+        hash = record.hash.map { String(format: "%02x", $0) }.joined()
         members = record.members.map(\.name)
         voters = record.voters.map { voter in record.members.first { $0.id == voter }?.name ?? voter.description }
         slots = record.slots.map { entry in entry.owners.map { record.members[Int($0)].name } }

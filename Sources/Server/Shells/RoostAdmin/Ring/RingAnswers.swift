@@ -126,6 +126,15 @@ struct SafeToStopAnswer: Encodable {
             }
     }
 
+    /// Refuses the stop of the last member that takes clients. `running` names the members that are not away.
+    func considering(drained: [String], running: [String]) -> SafeToStopAnswer {
+        guard safe, let first = drained.min(), Set(running).subtracting(drained) == [node] else { return self }
+        var answer: SafeToStopAnswer = self
+        answer.safe = false
+        answer.reason = "no other node takes clients. First run: roost node undrain \(first)"
+        return answer
+    }
+
     /// A damaged copy counts for no majority, and its repair needs the other owners.
     func considering(repairsIn statuses: [NodeStatus]) -> SafeToStopAnswer {
         guard safe, let other = statuses.first(where: { $0.slotsQuarantined > 0 && $0.name != node }) else {

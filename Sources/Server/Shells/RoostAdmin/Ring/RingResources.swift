@@ -43,23 +43,19 @@ struct RingResources: AdminFeature {
         func bytesPerCopy(_ bytes: (NodeStatus) -> Int) -> Int {
             copies > 0 ? statuses.reduce(0) { $0 + bytes($1) } / copies : 0
         }
-        let known = await control.read { machine in
+        let (change, record, dead) = await control.read { machine in
+            let change: Result<RingChange, Denial>
             do throws(RingRequestError) {
-                let change = try machine.change(for: request)
-                return Result<_, RingRequestError>.success((change, machine.record, machine.deadMembers))
+                change = .success(try machine.change(for: request))
             } catch {
-                return .failure(error)
+                change = .failure(Denial(error))
             }
+            return (change, machine.record, machine.deadMembers)
         }
-        let ground: (change: RingChange, record: EpochRecord?, dead: [NodeID])
-        do throws(RingRequestError) {
-            ground = try known.get()
-        } catch {
-            throw Denial(error)
-        }
-        guard let record = ground.record else { throw .noRing }
+        let wanted: RingChange = try change.get()
+        guard let record else { throw .noRing }
         do throws(RingChangeError) {
-            let plan = try ChangePlan(ground.change, of: record, dead: ground.dead)
+            let plan = try ChangePlan(wanted, of: record, dead: dead)
             return RingPlanAnswer(
                 plan, bytesPerCopy: bytesPerCopy(\.logBytes), mediaBytesPerCopy: bytesPerCopy(\.mediaBytes))
         } catch {

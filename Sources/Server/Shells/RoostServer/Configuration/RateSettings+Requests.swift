@@ -5,14 +5,11 @@ import RoostSettings
 extension RateSettings {
     /// The limits for requests to the HTTP resources.
     var requests: RequestRates {
-        var rates = RequestRates()
-        rates.lookups = RateSettings.perMinute(lookupsPerMinute, burstMinutes: 50)
-        rates.logins = RateSettings.perMinute(loginsPerMinute, burstMinutes: 2)
-        rates.accounts = RateSettings.perMinute(accountsPerMinute, burstMinutes: 20)
-        rates.groups = RateSettings.perMinute(groupsPerMinute, burstMinutes: 10)
-        rates.mailboxes = RequestRates.standard.mailboxes
-        rates.changes = RequestRates.standard.changes
-        rates.chains = RequestRates.standard.chains
+        var rates = RequestRates.standard
+        rates[.lookup] = RateSettings.perMinute(lookupsPerMinute, burstMinutes: 50)
+        rates[.login] = RateSettings.perMinute(loginsPerMinute, burstMinutes: 2)
+        rates[.account] = RateSettings.perMinute(accountsPerMinute, burstMinutes: 20)
+        rates[.group] = RateSettings.perMinute(groupsPerMinute, burstMinutes: 10)
         return rates
     }
 

@@ -84,7 +84,7 @@ import Testing
 
     @Test func `clients behind one proxy each have their own login attempts`() async throws {
         var rates = RequestRates()
-        rates.logins = Rate(burst: 2, interval: .seconds(3600))
+        rates[.login] = Rate(burst: 2, interval: .seconds(3600))
         try await TestServer.run(Self.trusting(), rates: rates) { server in
             _ = try await server.register("ada")
             func logIn(_ password: String, from address: String) async throws -> Int {

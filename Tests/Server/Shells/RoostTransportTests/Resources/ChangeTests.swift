@@ -36,7 +36,7 @@ import Testing
 
     @Test func `all kinds of changes share one rate limit`() async throws {
         var rates = RequestRates.standard
-        rates.changes = Rate(burst: 4, interval: .seconds(3600))
+        rates[.change] = Rate(burst: 4, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let (ada, bob) = (try await server.register("ada"), try await server.register("bob"))
             for path in ["/v1/contacts/bob", "/v1/contacts/eve", "/v1/groups/~00000000000000ff/admins/bob"] {

@@ -168,7 +168,7 @@ import Testing
 
     @Test func `creating groups is rate-limited`() async throws {
         var rates = RequestRates()
-        rates.groups = Rate(burst: 2, interval: .seconds(3600))
+        rates[.group] = Rate(burst: 2, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let ada = try await server.register("ada")
             for _ in 0..<2 { #expect(try await make(server, by: ada).status == 201) }

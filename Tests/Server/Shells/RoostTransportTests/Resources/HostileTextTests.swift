@@ -23,7 +23,7 @@ import Testing
     /// Compares the server's processor time for requests with such a text, and with a harmless one of the same length.
     private func expectNoHash(in request: (TestServer, _ text: String) async throws -> Void) async throws {
         var rates = RequestRates.standard
-        rates.logins = Rate(burst: 100, interval: .seconds(1))
+        rates[.login] = Rate(burst: 100, interval: .seconds(1))
         try await ServerThread.run { thread in
             try await TestServer.run(rates: rates, on: thread) { server in
                 let (harmless, hostile) = ("a" + String(repeating: "ж", count: 7000), Self.marks(7000))

@@ -262,7 +262,7 @@ import Testing
 
     @Test func `many entries in one request count as several changes`() async throws {
         var rates = RequestRates.standard
-        rates.chains = Rate(burst: 16, interval: .seconds(3600))
+        rates[.chain] = Rate(burst: 16, interval: .seconds(3600))
         try await run(rates: rates) { server, tokens in
             let entries = try unsigned(63, after: try vectors.entries()[0])
             #expect(try await put(entries, at: 0, server, tokens[11])["code"] == "BAD_KEYS")
@@ -273,8 +273,8 @@ import Testing
 
     @Test func `changes of a chain and lookups of unknown users' keys are rate-limited`() async throws {
         var rates = RequestRates.standard
-        rates.chains = Rate(burst: 2, interval: .seconds(3600))
-        rates.lookups = Rate(burst: 1, interval: .seconds(3600))
+        rates[.chain] = Rate(burst: 2, interval: .seconds(3600))
+        rates[.lookup] = Rate(burst: 1, interval: .seconds(3600))
         try await run(rates: rates) { server, tokens in
             let entries = try vectors.entries()
             for index in 0..<2 { #expect(try await put([entries[index]], at: index, server, tokens[11]).status == 204) }
@@ -290,7 +290,7 @@ import Testing
     @Test(arguments: ["contact", "sender", "member", "guess"])
     func `beyond the limit of lookups, a user finds only the people whom it knows`(relation: String) async throws {
         var rates = RequestRates.standard
-        rates.lookups = Rate(burst: 1, interval: .seconds(3600))
+        rates[.lookup] = Rate(burst: 1, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let (ada, bob) = (try await server.register("ada"), try await server.register("bob"))
             for token in [ada, bob] {
@@ -317,7 +317,7 @@ import Testing
 
     @Test func `guesses that run at the same time reveal nothing beyond the limit`() async throws {
         var rates = RequestRates.standard
-        rates.lookups = Rate(burst: 1, interval: .seconds(3600))
+        rates[.lookup] = Rate(burst: 1, interval: .seconds(3600))
         try await run(rates: rates) { server, tokens in
             server.registers.pause(at: Address(bob)) {
                 let wrong = try? await server.ask("GET", "/v1/users/eve/keys", token: tokens[0])

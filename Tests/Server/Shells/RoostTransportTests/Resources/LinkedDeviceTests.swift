@@ -91,7 +91,7 @@ import Testing
 
     @Test func `a device that uses up the account's changes can still be removed`() async throws {
         var rates = RequestRates.standard
-        rates.changes = Rate(burst: 3, interval: .seconds(3600))
+        rates[.change] = Rate(burst: 3, interval: .seconds(3600))
         try await run(rates: rates) { server, tokens in
             let entries = try vectors.entries()
             #expect(try await server.append([entries[2]], at: 2, token: tokens[12]).status == 204)
@@ -145,7 +145,7 @@ import Testing
 
     @Test func `another node does not allow more changes of the chain`() async throws {
         var rates = RequestRates.standard
-        rates.chains = Rate(burst: 1, interval: .seconds(3600))
+        rates[.chain] = Rate(burst: 1, interval: .seconds(3600))
         try await run(rates: rates) { [rates] server, tokens in
             let entries = try vectors.entries()
             #expect(try await server.append([entries[2]], at: 2, token: tokens[12]).status == 204)

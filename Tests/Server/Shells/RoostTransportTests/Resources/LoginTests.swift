@@ -11,7 +11,7 @@ import Testing
 
     private static func threeLogins() -> RequestRates {
         var rates = RequestRates.standard
-        rates.logins = Rate(burst: 3, interval: .seconds(3600))
+        rates[.login] = Rate(burst: 3, interval: .seconds(3600))
         return rates
     }
 

@@ -158,7 +158,7 @@ import Testing
     @Test(arguments: [("GET", "/v1/unread"), ("GET", "/v1/messages/bob:1:1:1"), ("DELETE", "/v1/conversations/bob")])
     func `requests need a token, and are rate-limited`(method: String, path: String) async throws {
         var rates = RequestRates()
-        rates.mailboxes = Rate(burst: 2, interval: .seconds(3600))
+        rates[.mailbox] = Rate(burst: 2, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let ada = try await server.register("ada")
             #expect(try await server.ask(method, path).status == 401)

@@ -158,7 +158,7 @@ import Testing
 
     @Test func `lookups are rate-limited for each account`() async throws {
         var rates = RequestRates.standard
-        rates.lookups = Rate(burst: 3, interval: .seconds(3600))
+        rates[.lookup] = Rate(burst: 3, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let (ada, bob) = (try await server.register("ada"), try await server.register("bob"))
             let paths = ["/v1/users/bob", "/v1/users?email=a%40b", "/v1/users/nobody"]
@@ -177,7 +177,7 @@ import Testing
 
     @Test func `login attempts are rate-limited`() async throws {
         var rates = RequestRates.standard
-        rates.logins = Rate(burst: 2, interval: .seconds(3600))
+        rates[.login] = Rate(burst: 2, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let ada = try await server.register("ada")
             let wrong = #"{"name":"ada","password":"wrong horse"}"#

@@ -166,7 +166,7 @@ import Testing
 
     @Test func `guessing names through groups is rate-limited`() async throws {
         var rates = RequestRates()
-        rates.lookups = Rate(burst: 2, interval: .seconds(3600))
+        rates[.lookup] = Rate(burst: 2, interval: .seconds(3600))
         try await TestServer.run(rates: rates) { server in
             let (ada, bob) = (try await server.register("ada"), try await server.register("bob"))
             let group = try await server.ask("POST", "/v1/groups", #"{"name":"x"}"#, token: ada)["group"]
