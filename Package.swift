@@ -398,7 +398,7 @@ let package = Package(
                 "RoostCore", "RoostServerCore", "RoostFrameCodec", "RoostFiles", "RoostRing", "RoostConsensus",
                 "RoostControl", "RoostRegisters", "RoostPeerCodec", "RoostMedia", "RoostTransport", "RoostPush",
                 "RoostFuzzing", "RoostMessages", "RoostAPI", nioCore, nioPosix, nioEmbedded, logging, lifecycle,
-                hummingbird, httpTypes, crypto,
+                hummingbird, crypto,
             ]),
         tests("Commands/RoostBackupTests", ["RoostCore", "RoostBackup"]),
         tests("Commands/RoostOperatorTests", ["RoostOperator"]),

@@ -26,7 +26,9 @@ import Testing
     @Test func `the page of the admin API lists every resource`() throws {
         let page = try Repository.text("Sources/Docs/Run/AdminAPI.md")
         let folders = ["RoostAdmin", "RoostServer"].map { "Sources/Server/Shells/\($0)/" }
+        // `AdminCaller` has the beginnings of paths, and no routes.
         let lines = Repository.sources.filter { folders.contains(where: $0.path.hasPrefix) }
+            .filter { !$0.path.hasSuffix("/AdminCaller.swift") }
             .flatMap { Prose.lines(of: $0.text) }
         let paths = lines.flatMap { $0.split(separator: "\"") }.filter { $0.hasPrefix("/admin/v1/") }
             .map { $0.replacing(/:(\w+)/) { $0.1.uppercased() } }

@@ -5,7 +5,6 @@ import RoostTransport
 
 /// Adds people to groups or invites them first, as their settings demand.
 extension GroupAccess {
-
     /// What happens to a person who is added to a group.
     private enum Entrance: Sendable {
         /// Recorded as a member.
