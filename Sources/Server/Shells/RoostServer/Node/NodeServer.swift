@@ -126,7 +126,7 @@ public struct NodeServer: Sendable {
             random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
         machine.limitSends(
             device: settings.rates.device, account: settings.rates.account,
-            unknownRecipients: settings.rates.requests.lookups)
+            unknownRecipients: settings.rates.requests[.lookup])
         machine.setChangeWindows(settings.conversations.changeWindows)
         machine.setDeviceIdleDays(settings.deviceIdleDays)
         machine.setExpiryTimes(ExpiryClock.read().times)
