@@ -1,4 +1,3 @@
-import Foundation
 import NIOCore
 import RoostCore
 
@@ -31,8 +30,8 @@ final class Attacker {
 
     var isOver: Bool { Task.isCancelled || NIODeadline.now() >= deadline || tally.actions >= Attacker.actionsMax }
 
-    func count(_ answer: String, _ number: Int = 1) {
-        tally.answers[answer, default: 0] += number
+    func count(_ answer: String) {
+        tally.answers[answer, default: 0] += 1
     }
 
     func act(_ number: Int = 1) {
@@ -109,6 +108,24 @@ final class Attacker {
         return nil
     }
 
+    /// Uses one connection after another until the attack is over.
+    func withConnections(receiveBufferBytes: Int? = nil, _ use: (RawSocket) async -> Void) async {
+        while !isOver {
+            guard let socket = await connect(receiveBufferBytes: receiveBufferBytes) else { continue }
+            await use(socket)
+            socket.close()
+        }
+    }
+
+    /// Uses one WebSocket after another until the attack is over.
+    func withWebSockets(window: UInt64 = 0, receiveBufferBytes: Int? = nil, _ use: (RawWebSocket) async -> Void) async {
+        while !isOver {
+            guard let socket = await webSocket(window: window, receiveBufferBytes: receiveBufferBytes) else { continue }
+            await use(socket)
+            socket.socket.close()
+        }
+    }
+
     /// Reads the node's frames and counts its errors. Returns false when the connection is over.
     @discardableResult func listen(to socket: RawWebSocket, milliseconds: Int64 = 1) async -> Bool {
         guard let words = await socket.receive(within: milliseconds) else {
@@ -124,23 +141,19 @@ final class Attacker {
     // MARK: HTTP
 
     /// Encodes a request.
-    func request(
-        _ method: String, _ path: String, _ body: String? = nil, as token: String? = nil, headers: String = ""
-    ) -> String {
+    func request(_ method: String, _ path: String, _ body: String? = nil, headers: String = "") -> String {
         let length = body.map { "Content-Type: application/json\r\nContent-Length: \($0.utf8.count)\r\n" } ?? ""
-        let authorization = (token ?? account?.token).map { "Authorization: Bearer \($0)\r\n" } ?? ""
+        let authorization = account.map { "Authorization: Bearer \($0.token)\r\n" } ?? ""
         return
             "\(method) \(path) HTTP/1.1\r\nHost: \(plan.nodes[0].authority)\r\n\(authorization)\(length)\(headers)\r\n"
             + (body ?? "")
     }
 
     /// Sends a request on a new connection.
-    @discardableResult func ask(
-        _ method: String, _ path: String, _ body: String? = nil, as token: String? = nil
-    ) async -> RawAnswer? {
+    @discardableResult func ask(_ method: String, _ path: String, _ body: String? = nil) async -> RawAnswer? {
         guard let socket = await connect() else { return nil }
         defer { socket.close() }
-        await socket.send(request(method, path, body, as: token))
+        await socket.send(request(method, path, body))
         let answer = await socket.answer()
         count(answer.map { $0.code ?? "\($0.status)" } ?? "no answer")
         return answer
@@ -148,14 +161,12 @@ final class Attacker {
 
     /// Sends one request after another on kept-alive connections until the attack is over.
     func askOnAndOn(_ next: () -> String) async {
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             while !isOver {
                 act()
                 guard await socket.send(next()), let answer = await socket.answer() else { break }
                 count(answer.code ?? "\(answer.status)")
             }
-            socket.close()
         }
     }
 }

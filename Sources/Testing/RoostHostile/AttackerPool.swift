@@ -11,31 +11,24 @@ package enum AttackerPool {
     package static var attacksOfStrangers: Int { Attack.ofStrangers.count }
 
     /// Runs all attackers at once and returns when the last has stopped.
-    package static func run(
-        _ plan: HostilePlan, on group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
-    ) async -> HostileReport {
+    package static func run(_ plan: HostilePlan) async -> HostileReport {
         let deadline = NIODeadline.now() + .seconds(Int64(plan.seconds))
         return await withTaskGroup(of: (String, HostileReport.Tally).self) { tasks in
-            let ofAccounts = chosen(Attack.ofAccounts, plan)
-            let ofStrangers = chosen(Attack.ofStrangers, plan)
             // If there are fewer attackers than attacks, each seed runs different ones.
             let shift = Int(plan.seed % 1000)
-            for (index, account) in plan.accounts.enumerated() where !ofAccounts.isEmpty {
-                let (attack, loop) = (ofAccounts[(index + shift) % ofAccounts.count], group.next())
-                tasks.addTask {
-                    let attacker = Attacker(plan, index: index, account: account, deadline: deadline, loop: loop)
-                    await attack.run(attacker)
-                    return (attack.name, attacker.tally)
+            func start(_ attacks: [Attack], as accounts: [HostilePlan.Account?]) {
+                for (index, account) in accounts.enumerated() where !attacks.isEmpty {
+                    let attack: Attack = attacks[(index + shift) % attacks.count]
+                    let loop: any EventLoop = MultiThreadedEventLoopGroup.singleton.next()
+                    tasks.addTask {
+                        let attacker = Attacker(plan, index: index, account: account, deadline: deadline, loop: loop)
+                        await attack.run(attacker)
+                        return (attack.name, attacker.tally)
+                    }
                 }
             }
-            for index in 0..<plan.strangers where !ofStrangers.isEmpty {
-                let (attack, loop) = (ofStrangers[(index + shift) % ofStrangers.count], group.next())
-                tasks.addTask {
-                    let attacker = Attacker(plan, index: index, account: nil, deadline: deadline, loop: loop)
-                    await attack.run(attacker)
-                    return (attack.name, attacker.tally)
-                }
-            }
+            start(chosen(Attack.ofAccounts, plan), as: plan.accounts)
+            start(chosen(Attack.ofStrangers, plan), as: Array(repeating: nil, count: plan.strangers))
             var report = HostileReport()
             for await (name, tally) in tasks {
                 report.attacks[name, default: .init()].add(tally)

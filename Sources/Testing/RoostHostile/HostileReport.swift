@@ -1,3 +1,5 @@
+import Foundation
+
 /// The attackers' actions and the nodes' answers, for each attack.
 package struct HostileReport: Codable, Sendable {
     /// The counts of one attack.
@@ -25,14 +27,9 @@ package struct HostileReport: Codable, Sendable {
         return attacks.sorted { $0.key < $1.key }.map { name, tally in
             let answers = tally.answers.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(6)
                 .map { "\($0.key) \($0.value)" }
-            return "\(name.padded(to: width))  \(tally.attackers) × \(tally.actions) actions: "
+            return name.padding(toLength: width + 2, withPad: " ", startingAt: 0)
+                + "\(tally.attackers) × \(tally.actions) actions: "
                 + (answers.isEmpty ? "no answer" : answers.joined(separator: ", "))
         }.joined(separator: "\n")
-    }
-}
-
-extension String {
-    fileprivate func padded(to width: Int) -> String {
-        self + String(repeating: " ", count: max(0, width - count))
     }
 }

@@ -14,22 +14,19 @@ extension Attacker {
             }
             writer.socket.close()
         }
-        while !isOver {
-            guard let reader = await webSocket(window: 4_294_967_295, receiveBufferBytes: 4096) else { continue }
+        await withWebSockets(window: 4_294_967_295, receiveBufferBytes: 4096) { reader in
             await reader.socket.setReading(false)
             // Send before the node gives up on a silent client.
             for _ in 0..<60 where !isOver {
                 await pause(1000)
                 guard await reader.send(#"{"ping":{"nonce":"1"}}"#) else { break }
             }
-            reader.socket.close()
         }
     }
 
     /// Reads a little now and then, and acknowledges everything at once.
     func readSlowly() async {
-        while !isOver {
-            guard let socket = await webSocket(window: 256, receiveBufferBytes: 2048) else { continue }
+        await withWebSockets(window: 256, receiveBufferBytes: 2048) { socket in
             await socket.socket.setReading(false)
             for _ in 0..<100 where !isOver {
                 await pause(200)
@@ -37,41 +34,35 @@ extension Attacker {
                 guard await socket.send(Frames.typing(to: victim)), await listen(to: socket) else { break }
                 await socket.socket.setReading(false)
             }
-            socket.socket.close()
         }
     }
 
     /// Sends one byte at a time.
     func writeSlowly() async {
         let frame = RawWebSocket.frame(.text, Array(Frames.send(to: favourite, stream: 3, n: 1).utf8))
-        while !isOver {
-            guard let socket = await webSocket() else { continue }
+        await withWebSockets { socket in
             for byte in frame + frame where !isOver {
                 await pause(20)
                 guard await socket.socket.send([byte]) else { break }
             }
             await listen(to: socket)
-            socket.socket.close()
         }
     }
 
     /// Disconnects in the middle of a frame.
     func cutFrames() async {
-        while !isOver {
-            guard let socket = await webSocket() else { continue }
+        await withWebSockets { socket in
             let frame = RawWebSocket.frame(
                 .text, Array(Frames.send(to: favourite, stream: 4, n: 1, body: Frames.body(random.below(60_000))).utf8))
             await socket.socket.send(Array(frame.prefix(random.below(frame.count))))
             await pause(random.below(20))
-            socket.socket.close()
         }
     }
 
     /// Breaks the rules of RFC 6455: no mask, false lengths, endless fragments, control frames that are too long.
     func breakFraming() async {
         let text = Array(Frames.typing(to: favourite).utf8)
-        while !isOver {
-            guard let socket = await webSocket() else { continue }
+        await withWebSockets { socket in
             switch random.below(7) {
             case 0: await socket.socket.send(RawWebSocket.frame(.text, text, isMasked: false))
             case 1: await socket.socket.send(RawWebSocket.frame(.text, text, claimedBytes: .max))
@@ -88,7 +79,6 @@ extension Attacker {
                 }
             }
             await listen(to: socket, milliseconds: 100)
-            socket.socket.close()
         }
     }
 
@@ -98,11 +88,9 @@ extension Attacker {
             RawWebSocket.frame(.ping, Array(repeating: 1, count: 125))
             + RawWebSocket.frame(.text, Array(#"{"ping":{"nonce":"1"}}"#.utf8))
         let batch = (0..<64).flatMap { _ in pings }
-        while !isOver {
-            guard let socket = await webSocket(receiveBufferBytes: 2048) else { continue }
+        await withWebSockets(receiveBufferBytes: 2048) { socket in
             await socket.socket.setReading(false)
             while !isOver, await socket.socket.send(batch) { act(128) }
-            socket.socket.close()
         }
     }
 
@@ -124,8 +112,7 @@ extension Attacker {
     func reachLimits() async {
         let (body, stream) = (Frames.body(4000), random.next() >> 2)
         var number: UInt64 = 0
-        while !isOver {
-            guard let socket = await webSocket(window: 256) else { continue }
+        await withWebSockets(window: 256) { socket in
             await socket.send(Frames.watch((0..<257).map { _ in victim }))
             await socket.send(Frames.watch(Array(plan.victims.prefix(256))))
             repeat {
@@ -137,7 +124,6 @@ extension Attacker {
                 act(frames.count)
                 guard await socket.send(frames) else { break }
             } while await listen(to: socket, milliseconds: 50) && !isOver
-            socket.socket.close()
         }
     }
 
@@ -145,26 +131,13 @@ extension Attacker {
 
     /// Watches other people each time, because each watched person costs a request to its owners.
     func watchStrangers() async {
-        while !isOver {
-            guard let socket = await webSocket() else { continue }
-            repeat {
-                act()
-                let names = (0..<256).map { _ in random.below(2) == 0 ? victim : "nobody-\(random.next() % 100_000)" }
-                guard await socket.send(Frames.watch(Array(Set(names)))) else { break }
-            } while await listen(to: socket, milliseconds: 100) && !isOver
-            socket.socket.close()
+        await flood(batch: 1, listenMilliseconds: 100) { _ in
+            let names = (0..<256).map { _ in random.below(2) == 0 ? victim : "nobody-\(random.next() % 100_000)" }
+            return Frames.watch(Array(Set(names)))
         }
     }
 
     func typeToStrangers() async {
-        while !isOver {
-            guard let socket = await webSocket() else { continue }
-            repeat {
-                act(16)
-                let frames = (0..<16).map { _ in Frames.typing(to: victim) }
-                guard await socket.send(frames) else { break }
-            } while await listen(to: socket, milliseconds: 10) && !isOver
-            socket.socket.close()
-        }
+        await flood(batch: 16, listenMilliseconds: 10) { _ in Frames.typing(to: victim) }
     }
 }

@@ -3,12 +3,11 @@ import RoostCore
 /// Attacks on other people's mailboxes.
 extension Attacker {
     /// Sends batches of frames from `next`, and reconnects when a connection ends.
-    private func flood(
-        batch: Int = 32, pauseMilliseconds: Int = 0, _ next: (_ number: UInt64) -> String
+    func flood(
+        batch: Int = 32, pauseMilliseconds: Int = 0, listenMilliseconds: Int64 = 1, _ next: (_ number: UInt64) -> String
     ) async {
         var number: UInt64 = 0
-        while !isOver {
-            guard let socket = await webSocket() else { continue }
+        await withWebSockets { socket in
             repeat {
                 var frames: [String] = []
                 for _ in 0..<batch {
@@ -18,8 +17,7 @@ extension Attacker {
                 act(batch)
                 guard await socket.send(frames) else { break }
                 if pauseMilliseconds > 0 { await pause(pauseMilliseconds) }
-            } while await listen(to: socket) && !isOver
-            socket.socket.close()
+            } while await listen(to: socket, milliseconds: listenMilliseconds) && !isOver
         }
     }
 

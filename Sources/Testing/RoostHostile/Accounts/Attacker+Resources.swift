@@ -6,9 +6,9 @@ extension Attacker {
     private struct Made: Decodable { let group: String }
 
     /// Creates a group and returns its address, if the node allowed it.
-    private func makeGroup(of members: [String], as token: String? = nil) async -> String? {
+    private func makeGroup(of members: [String]) async -> String? {
         let names = members.map { "\"\($0)\"" }.joined(separator: ",")
-        guard let answer = await ask("POST", "/v1/groups", #"{"name":"win a prize","members":[\#(names)]}"#, as: token)
+        guard let answer = await ask("POST", "/v1/groups", #"{"name":"win a prize","members":[\#(names)]}"#)
         else { return nil }
         do {
             return try JSONDecoder().decode(Made.self, from: Data(answer.body)).group
@@ -37,16 +37,7 @@ extension Attacker {
         let victims = Array(Set((0..<31).map { _ in victim }))
         guard let group = await insistOnGroup(of: victims) else { return }
         let (body, stream) = (Frames.body(65_000), random.next() >> 2)
-        var number: UInt64 = 0
-        while !isOver {
-            guard let socket = await webSocket() else { continue }
-            repeat {
-                number += 1
-                act()
-                guard await socket.send(Frames.send(to: group, stream: stream, n: number, body: body)) else { break }
-            } while await listen(to: socket) && !isOver
-            socket.socket.close()
-        }
+        await flood(batch: 1) { number in Frames.send(to: group, stream: stream, n: number, body: body) }
     }
 
     private var madeUpGroup: String {

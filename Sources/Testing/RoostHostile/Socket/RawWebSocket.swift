@@ -1,5 +1,4 @@
 import Foundation
-import RoostCore
 
 /// A hand-written client for `roost.v1.json`, which can also send frames that no real client would.
 package final class RawWebSocket {
@@ -7,7 +6,6 @@ package final class RawWebSocket {
     package enum Opcode: UInt8 {
         case continuation = 0
         case text = 1
-        case binary = 2
         case close = 8
         case ping = 9
     }
@@ -15,17 +13,9 @@ package final class RawWebSocket {
     /// The parts of a node's frame that attackers use.
     package struct ReceivedFrame: Decodable {
         package struct Failure: Decodable { package let code: String }
-        package struct Message: Decodable {
-            package let from: String
-            package let device: String
-            package let stream: String
-            package let n: String
-        }
 
         package let error: Failure?
-        package let message: Message?
         package let welcome: Empty?
-        package let drained: Empty?
     }
 
     package struct Empty: Decodable {}
@@ -40,13 +30,13 @@ package final class RawWebSocket {
 
     /// Requests the upgrade. Returns the answer if it is refused, and `nil` if there is none.
     package static func upgrade(
-        _ socket: RawSocket, host: String, token: String?, subprotocol: String = "roost.v1.json"
+        _ socket: RawSocket, host: String, token: String?
     ) async -> (RawWebSocket?, RawAnswer?) {
         let authorization = token.map { "Authorization: Bearer \($0)\r\n" } ?? ""
         await socket.send(
             "GET /v1/connect HTTP/1.1\r\nHost: \(host)\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
                 + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
-                + "Sec-WebSocket-Protocol: \(subprotocol)\r\n\(authorization)\r\n")
+                + "Sec-WebSocket-Protocol: roost.v1.json\r\n\(authorization)\r\n")
         var left: [UInt8] = []
         guard let answer = await socket.answer(&left) else { return (nil, nil) }
         return answer.status == 101 ? (RawWebSocket(socket, left: left), answer) : (nil, answer)

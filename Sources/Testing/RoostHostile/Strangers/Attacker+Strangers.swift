@@ -6,22 +6,18 @@ extension Attacker {
 
     /// Sends one request and keeps the connection open as long as the node allows.
     func sit() async {
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             await socket.send(request("GET", "/livez"))
             count(await socket.answer().map { "\($0.status)" } ?? "no answer")
             while !isOver, await socket.receive(within: 5000) != nil {}
-            socket.close()
         }
     }
 
     func sendNothing() async {
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             while !isOver, let bytes = await socket.receive(within: 5000) {
                 if !bytes.isEmpty { count("said something") }
             }
-            socket.close()
         }
     }
 
@@ -40,27 +36,23 @@ extension Attacker {
     }
 
     func upgradeAndWait() async {
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             let (upgraded, answer) = await RawWebSocket.upgrade(socket, host: plan.nodes[0].authority, token: nil)
             count("upgrade \(answer?.status ?? 0)")
             if let upgraded { while !isOver, await upgraded.receive(within: 5000) != nil {} }
-            socket.close()
         }
     }
 
     // MARK: Requests
 
     func sendHeadSlowly() async {
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             await socket.send("GET /v1/me HTTP/1.1\r\n")
             while !isOver, await socket.send("X-A: b\r\n") {
                 await pause(300)
                 guard let bytes = await socket.receive(within: 1) else { break }
                 if !bytes.isEmpty { count("refused") }
             }
-            socket.close()
         }
     }
 
@@ -70,28 +62,23 @@ extension Attacker {
 
     func sendHugeHead() async {
         let heads = Attacker.hugeHeaders.map { Array(request("GET", "/livez", headers: $0).utf8) }
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             await socket.send(heads[random.below(heads.count)])
             count(await socket.answer().map { "\($0.status)" } ?? "no answer")
-            socket.close()
         }
     }
 
     /// Sends a thousand requests at once and reads no answer.
     func pipeline() async {
         let batch = Array(String(repeating: request("GET", "/livez"), count: 1000).utf8)
-        while !isOver {
-            guard let socket = await connect(receiveBufferBytes: 2048) else { continue }
+        await withConnections(receiveBufferBytes: 2048) { socket in
             await socket.setReading(false)
             while !isOver, await socket.send(batch) { act(1000) }
-            socket.close()
         }
     }
 
     func promiseBody() async {
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             let isChunked = random.below(2) == 0
             await socket.send(
                 "POST /v1/sessions HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
@@ -101,7 +88,6 @@ extension Attacker {
                 guard let bytes = await socket.receive(within: 1) else { break }
                 if !bytes.isEmpty { count("refused") }
             }
-            socket.close()
         }
     }
 
@@ -158,11 +144,9 @@ extension Attacker {
     }
 
     func sendRandomBytes() async {
-        while !isOver {
-            guard let socket = await connect() else { continue }
+        await withConnections { socket in
             await socket.send((0..<random.below(3000)).map { _ in UInt8(random.below(256)) })
             _ = await socket.receive(within: 200)
-            socket.close()
         }
     }
 
