@@ -22,8 +22,7 @@ package struct LoadRun: Sendable {
             nodes: nodes, prefix: "load-" + String(UInt32.random(in: 0 ... .max), radix: 36),
             password: "load-\(UInt64.random(in: 1000 ... .max))")
         let users: [Credentials] = try await accounts.make(options.workload.pairs)
-        let workload: Workload = try await Workload.make(
-            options.workload, nodes: nodes, users: users, seed: options.seed)
+        let workload: Workload = try await Workload(options.workload, nodes: nodes, users: users, seed: options.seed)
         try await workload.start()
         try await wait(for: "all clients to be online") { try await workload.onlineCount() == users.count }
         try await wait(for: "the first message") { try await workload.totals().received > 0 }

@@ -33,7 +33,7 @@ package struct NemesisRun {
         let facilities: Facilities = try await Facilities(
             roost: options.roost, isolated: options.isIsolated, hosts: HostPlan(seed: options.seed))
         let cluster: Cluster = try await Cluster(facilities.plan, nodes: options.nodes)
-        let schedule: Schedule = Schedule(options, cluster: cluster, canChange: facilities.canChange)
+        let schedule: Schedule = Schedule(options, cluster: cluster)
         report.leftOut = facilities.limitations + schedule.leftOut
         do {
             progress("forming a cluster of \(options.nodes)")
@@ -45,7 +45,7 @@ package struct NemesisRun {
             }
             progress("making \(options.workload.pairs) accounts")
             let users = try await WorkloadAccounts(nodes: cluster.addresses).make(options.workload.pairs)
-            let workload = try await Workload.make(
+            let workload = try await Workload(
                 options.workload, nodes: cluster.addresses, users: users, seed: options.seed)
             let files = try FileWorkload(user: users[0], nodes: cluster.addresses, seed: options.seed)
             await files.start()
@@ -125,7 +125,7 @@ package struct NemesisRun {
         try await workload.returnToFirstNode()
         try await wait(for: "all clients to be online") { try await workload.onlineCount() == count }
         try await workload.beginPeriod()
-        try await context.sleep(seconds: context.isBrief ? 0.7 : 2)
+        try await context.stopRequest.sleep(seconds: context.isBrief ? 0.7 : 2)
         let before = try await workload.reading()
         try await countLoads(context.cluster)
         let at = elapsed

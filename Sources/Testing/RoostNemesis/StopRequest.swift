@@ -14,4 +14,13 @@ package final class StopRequest: Sendable {
     package func make() {
         isMadeFlag.store(true, ordering: .relaxed)
     }
+
+    /// Waits. Throws if the run is stopped meanwhile.
+    func sleep(seconds: Double) async throws {
+        let end: ContinuousClock.Instant = .now + .seconds(seconds)
+        while ContinuousClock.now < end {
+            if isMade { throw NemesisError.interrupted }
+            try await Task.sleep(until: min(end, ContinuousClock.now + .milliseconds(100)), clock: .continuous)
+        }
+    }
 }

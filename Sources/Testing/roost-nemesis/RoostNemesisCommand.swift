@@ -108,14 +108,16 @@ struct RoostNemesisCommand: AsyncParsableCommand {
         }
         var run = try NemesisRun(options, stopRequest: stopRequest, progress: progress)
         let report = try await run.run()
-        print(report.text)
-        if let json { try report.write(to: json) }
-        guard report.isFaultless else { throw ExitCode.failure }
+        try finish(report, text: report.text, isFaultless: report.isFaultless, format: [.prettyPrinted, .sortedKeys])
     }
 
-    private func finish(_ report: some Encodable, text: String, isFaultless: Bool) throws {
+    private func finish(
+        _ report: some Encodable, text: String, isFaultless: Bool, format: JSONEncoder.OutputFormatting = []
+    ) throws {
         print(text)
-        if let json { try JSONEncoder().encode(report).write(to: URL(filePath: json)) }
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = format
+        if let json { try encoder.encode(report).write(to: URL(filePath: json)) }
         guard isFaultless else { throw ExitCode.failure }
     }
 

@@ -1,6 +1,7 @@
 import Foundation
 import RoostConnection
 import RoostCore
+import RoostOperator
 import Synchronization
 
 /// Real nodes on this machine, for the nemesis and for tests. Each has its own directory, and may have its own host.
@@ -147,10 +148,6 @@ package final class Cluster: Sendable {
         let accountLoads: Int?
     }
 
-    private struct Ring: Decodable {
-        let slots: [[String]]
-    }
-
     /// The status of all nodes, as the first running one reports it.
     package func status() async throws -> [Status] {
         try await ask("status", as: [Status].self)
@@ -158,7 +155,7 @@ package final class Cluster: Sendable {
 
     /// The names of the owners of each slot.
     package func ring() async throws -> [[String]] {
-        try await ask("ring", as: Ring.self).slots
+        try await ask("ring", as: RingReport.self).slots
     }
 
     /// Whether every node serves, sees all others and has repaired its damaged slots.

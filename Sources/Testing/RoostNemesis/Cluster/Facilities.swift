@@ -5,15 +5,11 @@ struct Facilities {
     private(set) var plan: ClusterPlan
     /// The reasons why there is no network, no wrong clock or no small disk.
     private(set) var limitations: [String] = []
-    /// Whether this `roost` has the commands that change the ring.
-    let canChange: Bool
 
     /// The first nodes have a small disk, if one can be mounted. They are a majority of the owners of some slots.
     static let smallDisks: [Int] = [512, 512]
 
     init(roost: String, isolated: Bool, hosts: HostPlan) async throws {
-        // The program also answers `--help` for an unknown command.
-        canChange = try await Command.run([roost, "--help"]).split(separator: "\n").contains { $0.hasPrefix("  add ") }
         plan = ClusterPlan(roost: roost)
         plan.encryptsLogs = true
         if try await Command.run([roost, "node", "--help"]).contains("--cached-accounts") {

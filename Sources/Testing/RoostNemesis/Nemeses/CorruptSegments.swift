@@ -24,7 +24,7 @@ struct CorruptSegments: Nemesis {
         try await context.workload.hold(held)
         try await context.workload.setBytes(CorruptSegments.bodyBytes)
         let end = ContinuousClock.now + .seconds(CorruptSegments.backlogSecondsMax)
-        while try sealed(node).isEmpty, ContinuousClock.now < end { try await context.sleep(seconds: 0.1) }
+        while try sealed(node).isEmpty, ContinuousClock.now < end { try await context.stopRequest.sleep(seconds: 0.1) }
         try await context.workload.setBytes(nil)
         try await node.kill()
         let segments = try sealed(node).suffix(2)

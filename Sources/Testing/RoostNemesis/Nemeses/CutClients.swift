@@ -12,6 +12,4 @@ struct CutClients: Nemesis {
         }
         return "a third of them, \(times) times"
     }
-
-    mutating func heal(_ context: NemesisContext) async throws {}
 }

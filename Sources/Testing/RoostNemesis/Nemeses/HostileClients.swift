@@ -21,14 +21,6 @@ struct HostileClients: Nemesis {
     mutating func inject(_ context: NemesisContext) async throws -> String {
         let nodes = context.cluster.addresses
         let run = context.random.next() % 1_000_000
-        // Readers add their senders as contacts, because hostile clients use up the share of a mailbox that strangers
-        // have.
-        for (index, user) in context.users.enumerated() {
-            let reader = context.users[(index + 1) % context.users.count]
-            let path = "/v1/contacts/\(user.user)"
-            let answer = try await NodeResources(nodes[index % nodes.count]).request(.PUT, path, token: reader.token)
-            guard answer.isSuccess else { throw answer.refusal(of: path) }
-        }
         for index in 0..<(context.isBrief ? 12 : 40) {
             let user = try await NodeResources(nodes[index % nodes.count]).register(
                 "\(HostileClients.namePrefix)\(run)-\(index)", password: HostileClients.password)
@@ -38,7 +30,7 @@ struct HostileClients: Nemesis {
         }
         if !context.isBrief {
             try await context.workload.setRate(context.users.count * HostileClients.honestRate)
-            try await context.sleep(seconds: HostileClients.calmingSeconds)
+            try await context.stopRequest.sleep(seconds: HostileClients.calmingSeconds)
         }
         var plan = HostilePlan(
             nodes: nodes.map { .init(host: $0.host, port: $0.port) }, accounts: Array(accounts.dropFirst(2)),

@@ -2,12 +2,7 @@ import RoostCore
 
 /// Starts a node and adds it to the ring under load. In one variant another node is killed meanwhile.
 struct Join: Nemesis {
-    let killsAnother: Bool
-    private var victim: ClusterNode?
-
-    init(killsAnother: Bool = false) {
-        self.killsAnother = killsAnother
-    }
+    var killsAnother: Bool = false
 
     var name: String { killsAnother ? "join, and kill -9 of another" : "join of a node" }
 
@@ -15,8 +10,7 @@ struct Join: Nemesis {
         let cluster = context.cluster
         let asked = cluster.nodes[0]
         let node = try await cluster.addNode()
-        try await node.launch()
-        try await node.alive()
+        try await node.start()
         let command = asked.operation(["add", node.name, "--yes"])
         var detail = node.name
         let adding = Task { try await Command.run(command) }
@@ -25,7 +19,6 @@ struct Join: Nemesis {
             let others = cluster.nodes.filter { $0 !== asked && $0 !== node }
             let other = others[context.random.below(others.count)]
             try await other.kill()
-            victim = other
             detail += ", kill -9 of \(other.name)"
             try await context.last(1...4)
             try await other.launch()
@@ -37,6 +30,4 @@ struct Join: Nemesis {
         try await context.workload.setNodes(cluster.addresses)
         return detail
     }
-
-    mutating func heal(_ context: NemesisContext) async throws {}
 }

@@ -25,10 +25,8 @@ struct Leave: Nemesis {
             _ = try await context.cluster.nodes[0].operate(["remove", node.name, "--yes"])
         } catch {
             context.violated("\(error)")
-            try await context.sleep(seconds: Leave.pauseSeconds)
+            try await context.stopRequest.sleep(seconds: Leave.pauseSeconds)
             _ = try await context.cluster.nodes[0].operate(["remove", node.name, "--yes"])
         }
     }
-
-    mutating func heal(_ context: NemesisContext) async throws {}
 }

@@ -24,4 +24,6 @@ extension Nemesis {
     var excusedSeconds: Double { 0 }
 
     func obstacle(in cluster: Cluster) -> String? { nil }
+
+    mutating func heal(_ context: NemesisContext) async throws {}
 }

@@ -11,7 +11,7 @@ final class NemesisContext {
     private(set) var violations: [String] = []
     /// Whether waits are short, for the short form.
     let isBrief: Bool
-    private let stopRequest: StopRequest
+    let stopRequest: StopRequest
 
     init(
         cluster: Cluster, workload: Workload, users: [Credentials], random: SeededRandom, isBrief: Bool,
@@ -49,15 +49,6 @@ final class NemesisContext {
         let most = isBrief ? min(seconds.upperBound, seconds.lowerBound + 1) : seconds.upperBound
         let milliseconds = Int((most - seconds.lowerBound) * 1000)
         let chosen = seconds.lowerBound + Double(random.below(milliseconds + 1)) / 1000
-        try await sleep(seconds: chosen)
-    }
-
-    /// Throws an error if the run is stopped meanwhile.
-    func sleep(seconds: Double) async throws {
-        let end = ContinuousClock.now + .seconds(seconds)
-        while ContinuousClock.now < end {
-            if stopRequest.isMade { throw NemesisError.interrupted }
-            try await Task.sleep(until: min(end, ContinuousClock.now + .milliseconds(100)), clock: .continuous)
-        }
+        try await stopRequest.sleep(seconds: chosen)
     }
 }

@@ -10,10 +10,6 @@ struct Partition: Nemesis {
 
     let shape: Shape
 
-    init(_ shape: Shape) {
-        self.shape = shape
-    }
-
     var name: String { "partition, \(shape.rawValue)" }
 
     func obstacle(in cluster: Cluster) -> String? {

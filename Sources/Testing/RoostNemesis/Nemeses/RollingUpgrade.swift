@@ -2,7 +2,7 @@ import Foundation
 import RoostPrograms
 
 /// Restarts one node after another as the next release, then as the old one, then as the next one again, and raises
-/// the cluster's version. The next release is the same program, which claims one more version.
+/// the cluster's version for good. The next release is the same program, which claims one more version.
 struct RollingUpgrade: Nemesis {
     private struct Status: Decodable {
         let clusterVersion: Int
@@ -37,9 +37,6 @@ struct RollingUpgrade: Nemesis {
         }
         return "version \(version) to \(version + 1), after one way back"
     }
-
-    /// The cluster keeps its new version.
-    mutating func heal(_ context: NemesisContext) async throws {}
 
     /// Follows the steps that the operations page gives.
     private func restart(_ node: ClusterNode, as release: String?, _ context: NemesisContext) async throws {

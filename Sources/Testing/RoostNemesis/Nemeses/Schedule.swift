@@ -10,7 +10,7 @@ struct Schedule {
     /// Nemeses that this machine does not allow, with the reasons.
     let leftOut: [String]
 
-    init(_ options: NemesisOptions, cluster: Cluster, canChange: Bool) {
+    init(_ options: NemesisOptions, cluster: Cluster) {
         self.options = options
         var possible: [any Nemesis] = []
         var leftOut: [String] = []
@@ -23,16 +23,7 @@ struct Schedule {
         }
         nemeses = possible
         let isWanted = options.only.map { "join".contains($0) || "leave".contains($0) } ?? true
-        if options.joinCycles > 0, isWanted {
-            if !canChange {
-                leftOut.append("join and leave: this roost has no `add`")
-                joinsPerRound = 0
-            } else {
-                joinsPerRound = (options.joinCycles + options.rounds - 1) / options.rounds
-            }
-        } else {
-            joinsPerRound = 0
-        }
+        joinsPerRound = isWanted ? (options.joinCycles + options.rounds - 1) / options.rounds : 0
         self.leftOut = leftOut
         roundsLeft = options.rounds
     }
@@ -66,10 +57,10 @@ struct Schedule {
         case .short:
             [
                 KillNode(.owner), KillNode(.readerGateway), KillNode(.all), PauseNode(), CutClients(),
-                Partition(.oneWay), Partition(.alone), HostileClients(),
+                Partition(shape: .oneWay), Partition(shape: .alone), HostileClients(),
             ]
         case .long:
-            KillNode.Role.allCases.map { KillNode($0) } + Partition.Shape.allCases.map { Partition($0) }
+            KillNode.Role.allCases.map { KillNode($0) } + Partition.Shape.allCases.map { Partition(shape: $0) }
                 + [
                     PauseNode(), StopNode(), CutClients(), FullDisk(nodes: 1), FullDisk(nodes: 2), CorruptSegments(),
                     HostileClients(), RollingUpgrade(),

@@ -57,13 +57,13 @@ package struct RegionsRun {
         // A stream has one batch on its way, so a message that follows within a round trip would wait for that.
         try await abroad.setRate(2 * options.workload.pairs)
         try await abroad.start()
-        try await sleep(2)
+        try await stopRequest.sleep(seconds: 2)
         try await abroad.beginPeriod()
-        try await sleep(isLong ? 20 : 2)
+        try await stopRequest.sleep(seconds: isLong ? 20 : 2)
         report.abroad = try await abroad.reading()
         try await abroad.setRate(nil)
         for (_, workload) in loads.dropLast() { try await workload.start() }
-        try await sleep(2)
+        try await stopRequest.sleep(seconds: 2)
     }
 
     @discardableResult
@@ -74,7 +74,7 @@ package struct RegionsRun {
         shape.rate = max(shape.rate / (World.names.count + 2), 1)
         shape.forgetfulEvery = 0
         let users: [Credentials] = try await WorkloadAccounts(nodes: homes, prefix: name).make(shape.pairs)
-        let workload: Workload = try await Workload.make(shape, nodes: gateways, users: users, seed: random.next())
+        let workload: Workload = try await Workload(shape, nodes: gateways, users: users, seed: random.next())
         loads.append((name, workload))
         return workload
     }
@@ -89,7 +89,7 @@ package struct RegionsRun {
         try await beginMoves(world)
         let victims: [ClusterNode] = world.regions.map { $0.nodes[random.below($0.nodes.count)] }
         for node in victims { try await node.kill() }
-        try await sleep(isLong ? 10 : 1)
+        try await stopRequest.sleep(seconds: isLong ? 10 : 1)
         try await recover(from: "kill of \(victims.map(\.name).joined(separator: ", ")) during moves", world)
 
         let seconds: Double = isLong ? 120 : 6
@@ -126,7 +126,7 @@ package struct RegionsRun {
             try await workload.beginPeriod()
             troubles -= try await workload.totals().troubles
         }
-        try await sleep(seconds)
+        try await stopRequest.sleep(seconds: seconds)
         var (stall, p99): (Double, Double) = (0, 0)
         for workload in workloads {
             let reading: WorkloadReading = try await workload.reading()
@@ -154,7 +154,7 @@ package struct RegionsRun {
         progress(line)
         for cluster in world.regions { try await wait(for: "all nodes to serve") { try await cluster.isComplete() } }
         for (_, workload) in loads { try await workload.returnToFirstNode() }
-        try await sleep(isLong ? 5 : 1)
+        try await stopRequest.sleep(seconds: isLong ? 5 : 1)
     }
 
     private func drain(_ world: World) async throws {
@@ -167,12 +167,6 @@ package struct RegionsRun {
                 try await cluster.status().allSatisfy { $0.pendingMessages == 0 }
             }
         }
-    }
-
-    private func sleep(_ seconds: Double) async throws {
-        let end: ContinuousClock.Instant = .now + .seconds(seconds)
-        try await wait(for: "time to pass", seconds: seconds + hangSeconds) { stopRequest.isMade || .now >= end }
-        if stopRequest.isMade { throw NemesisError.interrupted }
     }
 }
 

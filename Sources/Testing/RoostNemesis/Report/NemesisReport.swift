@@ -40,13 +40,6 @@ package struct NemesisReport: Codable, Sendable {
     /// Whether every promise was kept.
     package var isFaultless: Bool { totals.isFaultless && violations.isEmpty && queuesAreEmpty }
 
-    /// Writes the report as JSON.
-    package func write(to path: String) throws {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
-        try encoder.encode(self).write(to: URL(filePath: path))
-    }
-
     /// The report for a person.
     package var text: String {
         var lines = [

@@ -1,30 +1,24 @@
 import NIOCore
 import NIOPosix
 import RoostConnection
-import RoostCore
 
 /// The workload's interface for a run. The workload itself lives on a separate event loop.
 struct Workload: Sendable {
     private let group: MultiThreadedEventLoopGroup
-    private let loop: any EventLoop
     private let state: NIOLoopBound<WorkloadState>
 
     /// Creates the workload without connecting. The clients connect by themselves once it has been started.
-    static func make(
-        _ options: WorkloadOptions, nodes: [NodeAddress], users: [Credentials], seed: UInt64
-    ) async throws -> Workload {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    init(_ options: WorkloadOptions, nodes: [NodeAddress], users: [Credentials], seed: UInt64) async throws {
+        group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let loop = group.next()
-        let state = try await loop.submit {
+        state = try await loop.submit {
             NIOLoopBound(
                 WorkloadState(eventLoop: loop, options: options, nodes: nodes, users: users, seed: seed),
                 eventLoop: loop)
         }.get()
-        return Workload(group: group, loop: loop, state: state)
     }
 
     func start() async throws {
-        let state = state
         try await onLoop { workload in
             workload.eventLoop.scheduleRepeatedTask(
                 initialDelay: .zero, delay: .milliseconds(WorkloadState.tickMilliseconds)
@@ -61,7 +55,7 @@ struct Workload: Sendable {
     func setRate(_ rate: Int?) async throws { try await onLoop { $0.rate = rate ?? $0.options.rate } }
 
     func hold(_ users: [Int]) async throws {
-        try await onLoop { workload in for user in users { workload.clients[user].hold(workload.now) } }
+        try await onLoop { workload in for user in users { workload.clients[user].hold() } }
     }
 
     func release(_ users: [Int]) async throws {
@@ -84,7 +78,6 @@ struct Workload: Sendable {
     private func onLoop<Value: Sendable>(
         _ body: @escaping @Sendable (WorkloadState) -> Value
     ) async throws -> Value {
-        let state = state
-        return try await loop.submit { body(state.value) }.get()
+        try await state.eventLoop.submit { body(state.value) }.get()
     }
 }

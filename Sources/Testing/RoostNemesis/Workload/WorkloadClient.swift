@@ -28,7 +28,7 @@ final class WorkloadClient {
     private(set) var node: NodeAddress?
     private var nodeIndex: Int
     // Events of earlier connections are ignored.
-    private var attemptNumber = 0
+    fileprivate private(set) var attemptNumber = 0
     private var failures: UInt64 = 0
     private var byeWait: TimeSpan?
     private var lastReceivedAt = Instant.zero
@@ -67,7 +67,7 @@ final class WorkloadClient {
     func tick(_ now: Instant) {
         switch link {
         case .offline(let until):
-            if now >= until { connect(now) }
+            if now >= until { connect() }
         case .greeting(let socket):
             // Nothing may be sent before `welcome`, not even a ping.
             if now.since(lastReceivedAt) > WorkloadClient.silenceMax * 2 { socket.abort() }
@@ -122,7 +122,7 @@ final class WorkloadClient {
         }
     }
 
-    func hold(_ now: Instant) {
+    func hold() {
         cut()
         attemptNumber += 1
         link = .held
@@ -137,22 +137,21 @@ final class WorkloadClient {
 
     // MARK: Connections
 
-    private func connect(_ now: Instant) {
+    private func connect() {
         guard !workload.nodes.isEmpty else { return }
         link = .connecting
         attemptNumber += 1
         let address = workload.nodes[nodeIndex % workload.nodes.count]
         node = address
-        let attempt = Attempt(client: self, attemptNumber: attemptNumber)
-        let bound = NIOLoopBound(attempt, eventLoop: workload.eventLoop)
+        let bound = NIOLoopBound(Attempt(of: self), eventLoop: workload.eventLoop)
         ClientSocket.connect(
             .init(address: address, token: credentials.token), on: workload.eventLoop
         ) { socket in
-            bound.value.opened(socket)
+            if let client = bound.value.client { client.opened(socket) } else { socket.abort() }
             return bound.value
         }
         .whenFailure { error in
-            bound.value.failed(error)
+            bound.value.client?.failed(error)
         }
     }
 
@@ -180,11 +179,11 @@ final class WorkloadClient {
 
     fileprivate func wentOffline() {
         guard !isHeld else { return }
+        attemptNumber += 1
         workload.totals.reconnects += 1
         nodeIndex += 1
         let now = workload.now
-        if let wait = byeWait {
-            byeWait = nil
+        if let wait = byeWait.take() {
             link = .offline(until: now + wait)
             return
         }
@@ -311,43 +310,20 @@ final class WorkloadClient {
 
 /// One attempt to connect, and the resulting connection. Its events are ignored once the client has moved on.
 private final class Attempt: ClientSocketDelegate {
-    private let client: WorkloadClient
-    private let attemptNumber: Int
-    private var isOver = false
+    private let owner: WorkloadClient
+    private let number: Int
 
-    init(client: WorkloadClient, attemptNumber: Int) {
-        self.client = client
-        self.attemptNumber = attemptNumber
+    init(of client: WorkloadClient) {
+        owner = client
+        number = client.attemptNumber
     }
 
-    func opened(_ socket: ClientSocket) {
-        guard client.isAlive(attemptNumber) else { return socket.abort() }
-        client.opened(socket)
-    }
+    /// `nil` once it has moved on.
+    var client: WorkloadClient? { owner.attemptNumber == number ? owner : nil }
 
-    func failed(_ error: any Error) {
-        guard !isOver, client.isAlive(attemptNumber) else { return }
-        isOver = true
-        client.failed(error)
-    }
+    func received(_ frame: ServerFrame, on socket: ClientSocket) { client?.received(frame, on: socket) }
 
-    func received(_ frame: ServerFrame, on socket: ClientSocket) {
-        guard client.isAlive(attemptNumber) else { return }
-        client.received(frame, on: socket)
-    }
+    func readCycleEnded(on socket: ClientSocket) { client?.readCycleEnded(on: socket) }
 
-    func readCycleEnded(on socket: ClientSocket) {
-        guard client.isAlive(attemptNumber) else { return }
-        client.readCycleEnded(on: socket)
-    }
-
-    func ended(_ end: SocketEnd, on socket: ClientSocket) {
-        guard !isOver, client.isAlive(attemptNumber) else { return }
-        isOver = true
-        client.wentOffline()
-    }
-}
-
-extension WorkloadClient {
-    fileprivate func isAlive(_ attemptNumber: Int) -> Bool { self.attemptNumber == attemptNumber }
+    func ended(_ end: SocketEnd, on socket: ClientSocket) { client?.wentOffline() }
 }
