@@ -28,14 +28,19 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     /// - Returns: whether the input could be decoded.
     @discardableResult
     public func run(_ input: [UInt8], on fixture: FuzzFixture) -> Bool {
-        switch self {
-        case .peer: FrameSequence(decoding: input).map(fixture.hearPeer) ?? false
-        case .gossip: FrameSequence(decoding: input).map(fixture.hearGossip) ?? false
-        case .client: FrameSequence(decoding: input).map(fixture.hearClient) ?? false
-        case .record: fixture.replay(input)
-        case .ring: fixture.adopt(input)
-        case .register: fixture.change(input)
-        case .segment: SegmentInput.scan(input)
+        do {
+            return switch self {
+            case .peer: try FrameSequence(decoding: input).map(fixture.hearPeer) ?? false
+            case .gossip: FrameSequence(decoding: input).map(fixture.hearGossip) ?? false
+            case .client: try FrameSequence(decoding: input).map(fixture.hearClient) ?? false
+            case .record: try fixture.replay(input)
+            case .ring: try fixture.adopt(input)
+            case .register: fixture.change(input)
+            case .segment: try SegmentInput.scan(input)
+            }
+        } catch {
+            // A decoder has refused the input. A fault of a machine traps instead.
+            return false
         }
     }
 

@@ -1,7 +1,5 @@
 import RoostControl
 import RoostCore
-import RoostFrames
-import RoostMembership
 import RoostMessages
 import RoostNode
 import RoostPeerCodec
@@ -37,24 +35,19 @@ public struct FuzzFixture: Sendable {
 
     /// Runs simulations and captures events of every kind.
     public init(seed: UInt64 = 1) {
-        let recorder = Recorder()
+        var fixture = FuzzFixture(empty: ())
         for shape in [FuzzFixture.cluster, FuzzFixture.singleNode, FuzzFixture.idle] {
             var simulation = Simulation(seed: seed, options: SimulationOptions("\(FuzzFixture.load) \(shape)"))
-            simulation.observer = { recorder.fixture.record($0) }
+            simulation.observer = { fixture.record($0) }
             _ = simulation.run()
-            recorder.fixture.frames.beginRun()
-            recorder.fixture.clients.beginRun()
+            fixture.frames.beginRun()
+            fixture.clients.beginRun()
         }
-        self = recorder.fixture
+        self = fixture
         recordMailboxQueries()
     }
 
     private init(empty _: Void) {}
-
-    /// Collects events while the simulation runs.
-    private final class Recorder {
-        var fixture = FuzzFixture(empty: ())
-    }
 
     private mutating func record(_ event: RecordedEvent) {
         switch event {

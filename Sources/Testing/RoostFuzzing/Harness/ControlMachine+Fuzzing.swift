@@ -1,6 +1,5 @@
 import RoostControl
 import RoostCore
-import RoostFrameCodec
 import RoostMembership
 import RoostPeerCodec
 import RoostRing
@@ -14,11 +13,7 @@ extension ControlMachine: FuzzedMachine {
         case .sendDatagram(let datagram, _):
             let bytes = datagram.encode()
             shell.outputBytes += bytes.count
-            do throws(MembershipError) {
-                _ = try GossipDatagram(decoding: bytes)
-            } catch {
-                fatalError("sent an undecodable datagram: \(error) in \(datagram)")
-            }
+            readBack(datagram) { try GossipDatagram(decoding: bytes) }
         case .send(let peer, let message):
             let bytes = FuzzFixture.encoded(.control(message))
             shell.outputBytes += bytes.count
@@ -26,12 +21,8 @@ extension ControlMachine: FuzzedMachine {
             if shell.echoes() { received(message, from: peer, now: now, into: &actions) }
         case .persist(let record): persisted(record, now: now, into: &actions)
         case .persistVote(let vote, let token):
-            do throws(ByteReaderError) {
-                let read = try EpochVote(decoding: vote.encode())
-                precondition(read == vote, "a vote changed by encoding: \(vote)")
-            } catch {
-                fatalError("wrote an undecodable vote: \(error) in \(vote)")
-            }
+            let read: EpochVote = readBack(vote) { try EpochVote(decoding: vote.encode()) }
+            precondition(read == vote, "a vote changed by encoding: \(vote)")
             votePersisted(token, now: now, into: &actions)
         case .adopt(let record), .removed(let record), .outvoted(let record): _ = RingTable(record)
         case .identityConflict: identityUpheld(now: now, into: &actions)

@@ -59,3 +59,13 @@ struct MachineHarness<Machine: FuzzedMachine> {
         }
     }
 }
+
+/// Decodes a seed, or what a machine has sent or stored, and traps if that fails.
+@discardableResult
+func readBack<Value>(_ written: some Any, _ decode: () throws -> Value) -> Value {
+    do {
+        return try decode()
+    } catch {
+        fatalError("wrote an undecodable \(type(of: written)): \(error) in \(written)")
+    }
+}

@@ -22,47 +22,28 @@ extension ShardMachine: FuzzedMachine {
         let now = shell.now
         switch action {
         case .send(let peer, let message):
-            let message = readBack(message, in: &shell)
+            let message = transmitted(message, in: &shell)
             if peer == node || shell.echoes() { peerSent(message, from: peer, now: now, into: &actions) }
         case .append(let records, _, let token):
-            for record in records { checkReadable(record) }
+            for record in records { readBack(record) { try ReplicaRecord(kind: record.kind, head: record.head) } }
             guard !shell.isLogFailing else { return appendRefused(token, now: now, into: &actions) }
             appended(token, locations: records.map { shell.append($0) }, now: now, into: &actions)
         case .read(let locations, let token):
             read(token, bodies: locations.map { shell.body(at: $0) }, now: now, into: &actions)
-        case .frame(_, let frame): checkReadable(frame, in: &shell)
+        case .frame(_, let frame):
+            let bytes: [UInt8] = ClientFrameCodec.encode(frame, shell.encoding)
+            shell.outputBytes += bytes.count
+            readBack(frame) { try ClientFrameCodec.decodeServerFrame(bytes, shell.encoding) }
         case .close(let session, _): clientClosed(session: session, now: now, into: &actions)
         case .freed, .cleaned, .merged, .restored, .lost, .rewind, .checkLog, .registerAnswer, .mailboxAnswer: break
         }
     }
 
     /// Encodes and decodes the message, as a correct peer would.
-    private func readBack(_ message: PeerMessage, in shell: inout FuzzShell) -> PeerMessage {
+    private func transmitted(_ message: PeerMessage, in shell: inout FuzzShell) -> PeerMessage {
         var writer = ByteWriter()
         PeerMessageCodec.write(message, to: &writer)
         shell.outputBytes += writer.count
-        do throws(ByteReaderError) {
-            return try PeerMessageCodec.read(writer.bytes, in: 0..<writer.count)
-        } catch {
-            fatalError("sent an undecodable message: \(error) in \(message)")
-        }
-    }
-
-    private func checkReadable(_ frame: ServerFrame, in shell: inout FuzzShell) {
-        let bytes = ClientFrameCodec.encode(frame, shell.encoding)
-        shell.outputBytes += bytes.count
-        do throws(WireError) {
-            _ = try ClientFrameCodec.decodeServerFrame(bytes, shell.encoding)
-        } catch {
-            fatalError("sent a client an undecodable frame: \(error) in \(frame)")
-        }
-    }
-
-    private func checkReadable(_ record: LogRecord) {
-        do throws(ByteReaderError) {
-            _ = try ReplicaRecord(kind: record.kind, head: record.head)
-        } catch {
-            fatalError("logged an undecodable record: \(error) in \(record)")
-        }
+        return readBack(message) { try PeerMessageCodec.read(writer.bytes, in: 0..<writer.count) }
     }
 }

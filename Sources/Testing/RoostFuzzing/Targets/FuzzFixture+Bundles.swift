@@ -9,37 +9,35 @@ import RoostSimulator
 /// Runs the records that contain or refer to others.
 extension FuzzFixture {
     /// Runs the head of a bundle, followed by its body.
-    func replayBundle(_ bytes: [UInt8], in ring: EpochRecord, now: Instant) -> Bool {
+    func replayBundle(_ bytes: [UInt8], in ring: EpochRecord, now: Instant) throws -> Bool {
         guard let bundle = FuzzFixture.bundle(in: bytes) else { return false }
         let whole: Address = bundle.head.whole
         let record = ReplicaRecord.bundle(bundle.head).logRecord(
             slot: RingTable(ring).slot(of: whole), body: bundle.body)
-        return start(from: [record], loading: whole, in: ring, now: now)
+        try start(from: [record], loading: whole, in: ring, now: now)
+        return true
     }
 
     /// Runs a byte that chooses a group message, a kind, and the head of a record that may share its body.
-    func replaySharing(_ input: [UInt8]) -> Bool {
+    func replaySharing(_ input: [UInt8]) throws -> Bool {
         guard let sample = records.sample(of: [ReplicaRecord.Kind.fanOut.rawValue], choice: input[0]),
             case .record(_, let first, _, let ring, let now) = sample.event
         else { return false }
         let record = LogRecord(slot: first.slot, kind: input[1], head: Array(input.dropFirst(2)), body: [])
-        return start(from: [first, record], loading: nil, in: ring, now: now)
+        try start(from: [first, record], loading: nil, in: ring, now: now)
+        return true
     }
 
     /// Starts a shard without a cache. The cleaner comes before the evictions, and in a second run after them.
-    private func start(from log: [LogRecord], loading whole: Address?, in ring: EpochRecord, now: Instant) -> Bool {
+    private func start(from log: [LogRecord], loading whole: Address?, in ring: EpochRecord, now: Instant) throws {
         var shard = ShardMachine(node: ring.members[0].id, nodeName: "n", shard: 0, random: SeededRandom(seed: 1))
         shard.setCache(CachePolicy(accountsMax: 0, idleTime: .milliseconds(1)))
         var shell = FuzzShell(now: now)
         let stored: [StoredRecord] = log.map { StoredRecord($0, at: shell.append($0)) }
-        do throws(ByteReaderError) {
-            for (one, location) in zip(log, stored.map(\.location)) {
-                let bytes: Int = one.body.count
-                try shard.preview(slot: one.slot, kind: one.kind, head: one.head, bodyBytes: bytes, at: location)
-                try shard.replay(slot: one.slot, kind: one.kind, head: one.head, bodyBytes: bytes, at: location)
-            }
-        } catch {
-            return false
+        for (one, location) in zip(log, stored.map(\.location)) {
+            let bytes: Int = one.body.count
+            try shard.preview(slot: one.slot, kind: one.kind, head: one.head, bodyBytes: bytes, at: location)
+            try shard.replay(slot: one.slot, kind: one.kind, head: one.head, bodyBytes: bytes, at: location)
         }
         for isLate in [false, true] {
             var harness = MachineHarness(shard, now: now)
@@ -52,13 +50,13 @@ extension FuzzFixture {
             harness.step { $0.clean(segment: stored[0].location.segment, stored, into: &$2) }
             harness.advanceTime()
         }
-        return true
     }
 
     var sharingSeeds: [[UInt8]] {
         records.all.compactMap { choice, sample in
             guard case .record(_, let record, _, _, let now) = sample.event,
-                case .fanOut(var head) = FuzzFixture.decoded(record: record), let guest = Address("guest")
+                case .fanOut(var head) = readBack(record, { try ReplicaRecord(kind: record.kind, head: record.head) }),
+                let guest = Address("guest")
             else { return nil }
             head.recipients = [FanOut.Recipient(slot: record.slot, version: 0, member: guest, since: 1, floor: 0)]
             var shell = FuzzShell(now: now)
@@ -88,14 +86,6 @@ extension FuzzFixture {
         var reader = ByteReader(bytes)
         do throws(ByteReaderError) {
             return CopyPage.Bundle(head: try BundleHead(from: &reader), body: Array(bytes.suffix(reader.left)))
-        } catch {
-            return nil
-        }
-    }
-
-    private static func decoded(record: LogRecord) -> ReplicaRecord? {
-        do throws(ByteReaderError) {
-            return try ReplicaRecord(kind: record.kind, head: record.head)
         } catch {
             return nil
         }

@@ -14,10 +14,9 @@ extension FuzzFixture {
         #"{"query":{"id":1,"to":"p1","stream":1}}"#, #"{"ping":{"nonce":1}}"#,
     ]
 
-    func hearClient(_ sequence: FrameSequence) -> Bool {
-        let decoded = sequence.steps.compactMap { FuzzFixture.decoded($0.frame, $0.options.encoding) }
-        guard decoded.count == sequence.steps.count,
-            let sample = clients.sample(of: FuzzFixture.kind(of: decoded[0]), choice: sequence.moment),
+    func hearClient(_ sequence: FrameSequence) throws -> Bool {
+        let decoded = try sequence.steps.map { try ClientFrameCodec.decodeClientFrame($0.frame, $0.options.encoding) }
+        guard let sample = clients.sample(of: FuzzFixture.kind(of: decoded[0]), choice: sequence.moment),
             case .clientFrame(let shard, let recordedSession, let recorded, let now, let wall) = sample.event
         else { return false }
         var harness = MachineHarness(shard, now: now)
@@ -40,10 +39,9 @@ extension FuzzFixture {
     }
 
     var clientSeeds: [FrameSequence] {
-        var frames = FuzzFixture.fullFrames.compactMap { FuzzFixture.decoded(Array($0.utf8), .json) }.map {
-            (UInt8(20), $0)
+        var frames: [(UInt8, ClientFrame)] = FuzzFixture.fullFrames.map { text in
+            (20, readBack(text) { try ClientFrameCodec.decodeClientFrame(Array(text.utf8), .json) })
         }
-        precondition(frames.count == FuzzFixture.fullFrames.count, "a seed does not match roost.proto")
         for (choice, sample) in clients.all {
             if case .clientFrame(_, _, let frame, _, _) = sample.event { frames.append((choice, frame)) }
         }
@@ -65,14 +63,6 @@ extension FuzzFixture {
         case .ping: [6]
         case .watch: [7]
         case .typing: [8]
-        }
-    }
-
-    private static func decoded(_ bytes: [UInt8], _ encoding: ClientEncoding) -> ClientFrame? {
-        do throws(WireError) {
-            return try ClientFrameCodec.decodeClientFrame(bytes, encoding)
-        } catch {
-            return nil
         }
     }
 }

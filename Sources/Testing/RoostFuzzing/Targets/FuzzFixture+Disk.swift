@@ -11,21 +11,17 @@ import RoostSimulator
 /// Runs inputs that are stored, on disk or in registers.
 extension FuzzFixture {
     /// Runs a byte that chooses the moment, the kind of a log record, and the record's head.
-    func replay(_ input: [UInt8]) -> Bool {
-        if input.dropFirst().first == ReplicaRecord.Kind.sharing.rawValue { return replaySharing(input) }
+    func replay(_ input: [UInt8]) throws -> Bool {
+        if input.dropFirst().first == ReplicaRecord.Kind.sharing.rawValue { return try replaySharing(input) }
         guard let choice = input.first,
             let sample = records.sample(of: Array(input.dropFirst().prefix(1)), choice: choice),
             case .record(var shard, let record, let location, let ring, let now) = sample.event
         else { return false }
         let head = Array(input.dropFirst(2))
-        if record.kind == ReplicaRecord.Kind.bundle.rawValue { return replayBundle(head, in: ring, now: now) }
-        do throws(ByteReaderError) {
-            for _ in 0..<2 {
-                try shard.replay(
-                    slot: record.slot, kind: record.kind, head: head, bodyBytes: record.body.count, at: location)
-            }
-        } catch {
-            return false
+        if record.kind == ReplicaRecord.Kind.bundle.rawValue { return try replayBundle(head, in: ring, now: now) }
+        for _ in 0..<2 {
+            try shard.replay(
+                slot: record.slot, kind: record.kind, head: head, bodyBytes: record.body.count, at: location)
         }
         let table = RingTable(ring)
         var harness = MachineHarness(shard, now: now)
@@ -40,13 +36,8 @@ extension FuzzFixture {
     }
 
     /// Runs a ring record, which a waiting node adopts.
-    func adopt(_ input: [UInt8]) -> Bool {
-        let record: EpochRecord
-        do throws(RingError) {
-            record = try EpochRecord(decoding: input)
-        } catch {
-            return false
-        }
+    func adopt(_ input: [UInt8]) throws -> Bool {
+        let record: EpochRecord = try EpochRecord(decoding: input)
         let table = RingTable(record)
         for slot in record.slotCount.slots.prefix(64) { _ = table.owners(of: slot).isQuorum(0b101) }
         let target = record.target

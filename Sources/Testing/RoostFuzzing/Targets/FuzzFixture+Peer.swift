@@ -12,10 +12,10 @@ import RoostSimulator
 extension FuzzFixture {
     private static let incarnation = NodeIncarnation(boot: 2, process: 1, position: 5)
 
-    func hearPeer(_ sequence: FrameSequence) -> Bool {
+    func hearPeer(_ sequence: FrameSequence) throws -> Bool {
         let first = sequence.steps[0]
-        guard !first.options.contains(.secondFormat) else { return MediaInput.run(sequence) }
-        guard first.frame.first != RegionInput.mark else { return RegionInput.run(sequence) }
+        guard !first.options.contains(.secondFormat) else { return try MediaInput.run(sequence) }
+        guard first.frame.first != RegionInput.mark else { return try RegionInput.run(sequence) }
         let decoded = sequence.steps.compactMap { FuzzFixture.decoded($0.frame) }
         guard decoded.count == sequence.steps.count,
             let sample = frames.sample(of: FuzzFixture.kind(ofPeerFrame: first.frame), choice: sequence.moment),

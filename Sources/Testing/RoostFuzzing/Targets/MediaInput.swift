@@ -10,11 +10,12 @@ struct MediaInput {
     private var uploads = UploadTable(limits: MediaLimits(uploads: 2))
     private var file = StoredFile(length: bodyBytes, digests: SHA256.hash([]), holds: [])
 
-    static func run(_ sequence: FrameSequence) -> Bool {
+    static func run(_ sequence: FrameSequence) throws -> Bool {
         var owner = MediaInput()
         for step in sequence.steps {
-            guard let frame = decoded(step.frame) else { return false }
-            if decoded(head(of: frame)) != frame { fatalError("a frame changed by encoding: \(frame)") }
+            let frame = try MediaFrame(head: step.frame)
+            let read: MediaFrame = readBack(frame) { try MediaFrame(head: head(of: frame)) }
+            if read != frame { fatalError("a frame changed by encoding: \(frame)") }
             guard case .request(let number, let request) = frame else { continue }
             let answer: MediaAnswer
             do throws(MediaRefusal) {
@@ -22,7 +23,7 @@ struct MediaInput {
             } catch {
                 answer = .refused(error)
             }
-            if decoded(head(of: .answer(number, answer))) == nil { fatalError("sent an undecodable answer: \(answer)") }
+            readBack(answer) { try MediaFrame(head: head(of: .answer(number, answer))) }
         }
         _ = owner.uploads.expire(now: now)
         return true
@@ -87,13 +88,5 @@ struct MediaInput {
 
     private static func head(of frame: MediaFrame) -> [UInt8] {
         Array(frame.encode(bodyBytes: 0)[MediaFrame.prefixBytes...])
-    }
-
-    private static func decoded(_ head: [UInt8]) -> MediaFrame? {
-        do throws(ByteReaderError) {
-            return try MediaFrame(head: head)
-        } catch {
-            return nil
-        }
     }
 }

@@ -20,9 +20,8 @@ enum RegionInput {
         (moments.map(\.frame) + [.refusal(.unlinked)]).map { FrameSequence([[mark] + encoded($0)]) }
     }
 
-    static func run(_ sequence: FrameSequence) -> Bool {
-        let frames: [RegionFrame] = sequence.steps.compactMap { decoded(Array($0.frame.dropFirst())) }
-        guard frames.count == sequence.steps.count else { return false }
+    static func run(_ sequence: FrameSequence) throws -> Bool {
+        let frames: [RegionFrame] = try sequence.steps.map { try decoded(Array($0.frame.dropFirst())) }
         for moment in moments {
             var (machine, actions): (RegionLinkMachine, [RegionAction]) = (moment.machine, [])
             for frame in frames + [moment.frame] {
@@ -30,9 +29,7 @@ enum RegionInput {
                 machine.timerFired(now: machine.nextDeadline, into: &actions)
                 _ = machine.states
             }
-            for case .write(_, let frame) in actions where decoded(encoded(frame)) == nil {
-                fatalError("sent an undecodable frame: \(frame)")
-            }
+            for case .write(_, let frame) in actions { readBack(frame) { try decoded(encoded(frame)) } }
         }
         return true
     }
@@ -91,11 +88,7 @@ enum RegionInput {
         return writer.bytes
     }
 
-    private static func decoded(_ bytes: [UInt8]) -> RegionFrame? {
-        do {
-            return try RegionFrame.read(bytes, in: bytes.indices)
-        } catch {
-            return nil
-        }
+    private static func decoded(_ bytes: [UInt8]) throws -> RegionFrame {
+        try RegionFrame.read(bytes, in: bytes.indices)
     }
 }

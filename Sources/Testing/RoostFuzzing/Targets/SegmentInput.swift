@@ -7,24 +7,20 @@ enum SegmentInput {
     private static let name = SegmentName(number: 3, id: UniqueID(high: 5, low: 6))
 
     /// Reads a segment from its footer and indexes, and block by block.
-    static func scan(_ input: [UInt8]) -> Bool {
+    static func scan(_ input: [UInt8]) throws -> Bool {
         var bytes = input
         mend(&bytes)
-        return bytes.withUnsafeBytes { bytes in
-            do throws(LogError) {
-                var blocks: [RecordBlock] = []
-                let scan = try SegmentScan(bytes, of: name, isLast: input.count.isMultiple(of: 2)) { blocks.append($0) }
-                for block in blocks { read(block) }
-                if let header = scan.header, scan.corruptions.isEmpty, scan.validBytes > 0 {
-                    var writer = SegmentWriter(resuming: header, at: scan.validBytes)
-                    for block in blocks { writer.adopt(block) }
-                    writer.seal()
-                }
-                readFooter(bytes)
-                return scan.records > 0
-            } catch {
-                return false
+        return try bytes.withUnsafeBytes { bytes in
+            var blocks: [RecordBlock] = []
+            let scan = try SegmentScan(bytes, of: name, isLast: input.count.isMultiple(of: 2)) { blocks.append($0) }
+            for block in blocks { read(block) }
+            if let header = scan.header, scan.corruptions.isEmpty, scan.validBytes > 0 {
+                var writer = SegmentWriter(resuming: header, at: scan.validBytes)
+                for block in blocks { writer.adopt(block) }
+                writer.seal()
             }
+            readFooter(bytes)
+            return scan.records > 0
         }
     }
 
