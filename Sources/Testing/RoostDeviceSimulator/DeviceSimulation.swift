@@ -56,9 +56,8 @@ public struct DeviceSimulation: Sendable {
 
     /// Runs one seed to its end or to the first broken rule.
     public func run(seed: UInt64, isPrinting: Bool = false) -> (counts: Counts, violation: DeviceViolation?) {
-        var world =
-            usesCluster
-            ? World(seed: seed, nodes: SimulatedCluster(seed: seed, isPrinting: isPrinting)) : World(seed: seed)
+        var world = World(seed: seed)
+        if usesCluster { world.nodes = SimulatedCluster(seed: seed, isPrinting: isPrinting) }
         world.isPrinting = isPrinting
         var faults = DeviceFaults(&world.random)
         mutant?.provoke(with: &faults)

@@ -1,6 +1,4 @@
 import RoostCore
-import RoostDevice
-import RoostEncryption
 
 /// What happens to a person over the years, while others write to them.
 extension World {

@@ -1,6 +1,5 @@
 import RoostCore
 import RoostDevice
-import RoostEncryption
 import RoostSimulator
 
 /// Devices that talk through nodes. A seed decides which of them takes the next step. Devices are named by their index.
@@ -11,7 +10,7 @@ package struct World {
     /// The lifetime of disappearing texts, in seconds.
     static let lifetime: UInt32 = 4
 
-    var nodes: any Nodes
+    var nodes: any Nodes = ModelNodes()
     package var devices: [SimulatedDevice] = []
     var ledger = Ledger()
     var nextConnection = 0
@@ -24,11 +23,6 @@ package struct World {
 
     /// Creates an empty world on the model of the nodes.
     package init(seed: UInt64) {
-        self.init(seed: seed, nodes: ModelNodes())
-    }
-
-    init(seed: UInt64, nodes: any Nodes) {
-        self.nodes = nodes
         random = SeededRandom(seed: seed)
     }
 

@@ -1,5 +1,4 @@
 import ArgumentParser
-import RoostSimulator
 
 /// `roost-sim`: whole clusters in one process, from a seed.
 @main

@@ -108,14 +108,10 @@ extension World {
 
     // MARK: Steps
 
-    /// Passes events to a device and carries out their step.
-    package mutating func pass(to device: Int, _ events: (inout DeviceMachine, DeviceMachine.Time) -> Void) {
-        pass(to: device, events, committed: { _ in })
-    }
-
-    /// `committed` is part of the transaction.
-    mutating func pass(
-        to device: Int, _ events: (inout DeviceMachine, DeviceMachine.Time) -> Void, committed: (inout World) -> Void
+    /// Passes events to a device and carries out their step. `committed` is part of the transaction.
+    package mutating func pass(
+        to device: Int, _ events: (inout DeviceMachine, DeviceMachine.Time) -> Void,
+        committed: (inout World) -> Void = { _ in }
     ) {
         let (known, now) = (devices[device].keys, time(of: device))
         events(&devices[device].machine, now)

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostDevice
 import RoostEncryption
 import RoostFrames
 

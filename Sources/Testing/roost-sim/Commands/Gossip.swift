@@ -34,21 +34,20 @@ struct Gossip: AsyncParsableCommand {
     }
 
     private static func text(_ results: [GossipStudy.Result]) -> String {
-        var table = Table([
+        let head: [String] = [
             "nodes", "loss", "converged", "B/s a node", "busiest", "false alarms/h", "false deaths", "epoch half",
-            "all",
-            "death half", "all",
-        ])
-        for result in results {
-            table.add([
+            "all", "death half", "all",
+        ]
+        let rows: [[String]] = results.map { result in
+            [
                 "\(result.nodes)", "\(result.lossPercent) %", "\(Table.decimals(result.convergenceSeconds, 1)) s",
                 Table.decimals(result.bytesPerNodeSecond, 0), Table.decimals(result.bytesPerNodeSecondMost, 0),
                 Table.decimals(result.falseSuspicionsPerNodeHour, 2), "\(result.falseDeaths)",
                 "\(Table.decimals(result.epochSecondsHalf, 2)) s", "\(Table.decimals(result.epochSecondsAll, 2)) s",
                 "\(Table.decimals(result.deathSecondsHalf, 1)) s", "\(Table.decimals(result.deathSecondsAll, 1)) s",
-            ])
+            ]
         }
-        return table.text
+        return Table.text(head, rows)
     }
 
     private static func json(_ results: [GossipStudy.Result]) -> String {

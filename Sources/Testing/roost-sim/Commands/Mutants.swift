@@ -30,8 +30,7 @@ struct Mutants: AsyncParsableCommand {
     }
 
     private func kill(_ mutant: Mutant) async -> Bool {
-        var runner = SeedRunner(seeds: 1...max(1, seeds), mutant: mutant)
-        runner.jobs = max(1, jobs)
+        let runner = SeedRunner(seeds: 1...max(1, seeds), mutant: mutant, jobs: max(1, jobs))
         var runs: UInt64 = 0
         var noticed: [UInt64] = []
         var rules: [String: Int] = [:]

@@ -35,15 +35,14 @@ struct Placement: ParsableCommand {
             print("[\(lines.joined(separator: ",\n "))]")
             return
         }
-        var table = Table(["members", "moved", "ideal", "most", "least", "max/mean"])
         let shown: Set = [3, 4, 5, 7, 10, 20, 30, 50, 70, 100, 200, 500, 1000]
-        for row in rows where shown.contains(row.members) || row.members == members {
-            table.add([
+        let cells: [[String]] = rows.filter { shown.contains($0.members) || $0.members == members }.map { row in
+            [
                 "\(row.members)", "\(row.moved)", Table.decimals(row.ideal, 1), "\(row.most)", "\(row.least)",
                 Table.decimals(row.maxOverMean, 4),
-            ])
+            ]
         }
-        print(table.text)
+        print(Table.text(["members", "moved", "ideal", "most", "least", "max/mean"], cells))
         let worst = rows.map(\.maxOverMean).max() ?? 0
         let excess = rows.dropFirst().map { Double($0.moved) - $0.ideal }.max() ?? 0
         print(
