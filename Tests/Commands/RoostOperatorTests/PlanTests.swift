@@ -12,7 +12,7 @@ import Testing
             """#
         let plan = try JSONDecoder().decode(RingPlan.self, from: Data(json.utf8))
         #expect(
-            plan.lines(for: .add("n4")) == [
+            plan.lines(for: .add(["n4"])) == [
                 "Add n4 (epoch 7):", "",
                 "NODE  SLOTS NOW  THEN  CHANGE  SHARE NOW    THEN",
                 "n1         1024   768    −256     33.3 %  25.0 %",
@@ -27,7 +27,8 @@ import Testing
 
     @Test(
         arguments: [
-            (.add("n4"), #"{"node":"n4","verb":"add"}"#),
+            (.add(["n4"]), #"{"node":"n4","verb":"add"}"#),
+            (.add(["n4", "n5"]), #"{"node":"n4,n5","verb":"add"}"#),
             (.remove("n4"), #"{"node":"n4","verb":"remove"}"#),
             (.replace("n1", with: "n4"), #"{"node":"n1","verb":"replace","with":"n4"}"#),
             (.forget("n4"), #"{"node":"n4","verb":"forget"}"#),
@@ -42,7 +43,7 @@ import Testing
     @Test func `a joining node that the cluster does not know`() {
         let nodes = [Samples.node("n1"), Samples.node("n2", "unreachable"), Samples.node("n5", "waiting")]
         #expect(
-            JoiningNode(name: "n4", nodes: nodes).missing == """
+            JoiningNode.missing("n4", among: nodes) == """
                 The cluster does not know a node called n4. Waiting now: n5.
                 Start it with nodes of this cluster as its seeds: roost node --name n4 --seeds n1:7401 …
                 """)
@@ -51,7 +52,7 @@ import Testing
     @Test(
         arguments: [
             (.remove("n2"), "NODE_DEAD", "Start it again. If its disk is gone for good: roost forget n2 --node X"),
-            (.add("n4"), "NODE_DEAD", "Start it, then run this command again."),
+            (.add(["n4"]), "NODE_DEAD", "Start it, then run this command again."),
             (.forget("n2"), "NODE_ALIVE", "To move its data away and remove it: roost remove n2 --node X"),
             (
                 .acceptLoss(["n2"]), "NOTHING_LOST",
@@ -63,11 +64,11 @@ import Testing
             ),
         ] as [(RingVerb, String, String)])
     func `a refusal names the next command`(verb: RingVerb, code: String, advice: String) {
-        let refusal = Refusal(code: code, text: "the node's words", verb: verb, suffix: " --node X")
-        #expect("\(refusal)" == "the node's words.\n\(advice)")
+        let refusal = verb.refusal(code: code, text: "the node's words", suffix: " --node X")
+        #expect(refusal == "the node's words.\n\(advice)")
     }
 
     @Test func `an unknown refusal shows the node's text`() {
-        #expect("\(Refusal(code: "NEW_IN_LATER_VERSIONS", text: "no.", verb: .pause))" == "no.")
+        #expect(RingVerb.pause.refusal(code: "NEW_IN_LATER_VERSIONS", text: "no.", suffix: "") == "no.")
     }
 }

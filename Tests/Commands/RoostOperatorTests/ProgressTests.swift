@@ -55,10 +55,10 @@ import Testing
 
     @Test(
         arguments: [
-            (.add("n4"), ["n1": "member", "n4": "joining"], nil),
-            (.add("n4"), ["n1": "member", "n4": "leaving"], nil),
-            (.add("n4"), ["n1": "member", "n4": "member"], .done),
-            (.add("n4"), ["n1": "member"], .calledOff),
+            (.add(["n4"]), ["n1": "member", "n4": "joining"], nil),
+            (.add(["n4"]), ["n1": "member", "n4": "leaving"], nil),
+            (.add(["n4"]), ["n1": "member", "n4": "member"], .done),
+            (.add(["n4"]), ["n1": "member"], .calledOff),
             (.remove("n1"), ["n1": "leaving", "n2": "member"], nil),
             (.remove("n1"), ["n2": "member"], .done),
             (.remove("n1"), ["n2": "member", "n3": "joining"], .done),
@@ -73,17 +73,17 @@ import Testing
             (.replace("n1", with: "n4"), ["n1": "leaving"], .calledOff),
             (.abort, ["n1": "member", "n4": "leaving"], nil),
             (.abort, ["n1": "member"], .done),
-        ] as [(RingVerb, KeyValuePairs<String, String>, ChangeReport.Outcome?)])
+        ] as [(RingVerb, KeyValuePairs<String, String>, ChangeOutcome?)])
     func `a change has ended when it has the members it asked for`(
-        verb: RingVerb, standings: KeyValuePairs<String, String>, end: ChangeReport.Outcome?
+        verb: RingVerb, standings: KeyValuePairs<String, String>, end: ChangeOutcome?
     ) {
-        #expect(ChangeReport.Outcome.of(verb, in: Samples.progress(standings)) == end)
+        #expect(ChangeOutcome.of(verb, in: Samples.progress(standings)) == end)
     }
 
     @Test func `a change has not ended while copies are left to move`() {
         let progress = Samples.progress(planned: 10, left: 1, ["n1": "member", "n4": "member"])
-        #expect(ChangeReport.Outcome.of(.add("n4"), in: progress) == nil)
-        #expect(ChangeReport.Outcome.of(.abort, in: progress) == nil)
+        #expect(ChangeOutcome.of(.add(["n4"]), in: progress) == nil)
+        #expect(ChangeOutcome.of(.abort, in: progress) == nil)
     }
 
     @Test func `JSON output is one object per line`() throws {

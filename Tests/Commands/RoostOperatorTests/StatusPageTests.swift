@@ -50,7 +50,7 @@ import Testing
 
     @Test(arguments: [(["n1"], "one copy"), (["n1", "n2"], "two copies")])
     func `fewer than three copies are not called all`(names: [String], copies: String) {
-        let ring = RingReport(members: names, slots: [names, names])
+        let ring = Samples.fullRing(of: names, slots: 2)
         #expect(advice(names.map { Samples.node($0) }, ring: ring) == ["All 2 slots work, but have only \(copies)."])
     }
 

@@ -23,11 +23,13 @@ import Testing
 
     @Test(arguments: ["", "fast", "M", "-1", "1.2.3", "5 apples", "1e9", "nan", "inf", "٣"])
     func `an invalid amount is refused`(text: String) {
-        #expect(throws: ByteCountError.notAnAmount(text)) { try ByteCount.parse(text) }
+        let error = #expect(throws: InputError.self) { try ByteCount.parse(text) }
+        #expect(error?.description == "“\(text)” is not an amount of bytes: use for example 50M, 1.5G or none")
     }
 
     @Test func `an amount that is too large is refused`() {
-        #expect(throws: ByteCountError.tooLarge("99999999T")) { try ByteCount.parse("99999999T") }
+        let error = #expect(throws: InputError.self) { try ByteCount.parse("99999999T") }
+        #expect(error?.description == "“99999999T” is too large")
     }
 
     @Test(

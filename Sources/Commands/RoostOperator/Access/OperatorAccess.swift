@@ -19,8 +19,12 @@ public struct OperatorAccess: Equatable, Sendable {
     }
 
     /// The admin resources of the node.
-    public var resources: NodeResources {
+    public var resources: NodeResources { resources(answerSeconds: NodeResources.answerSecondsMax) }
+
+    /// The same with another timeout.
+    public func resources(answerSeconds: Int) -> NodeResources {
         var resources = NodeResources(address, token: token)
+        resources.answerSeconds = answerSeconds
         resources.operatorName = ProcessInfo.processInfo.environment["SUDO_USER"] ?? NSUserName()
         return resources
     }
@@ -42,12 +46,9 @@ public struct LocalNode: Equatable, Sendable {
     /// - Throws: ``LocalNodeError``.
     public init(directory: String, root: String = "") throws(LocalNodeError) {
         let place = root + directory
-        let ports: NodePorts
+        let file: Data = try LocalNode.contents(of: "\(place)/\(NodePorts.fileName)")
         do {
-            ports = try JSONDecoder().decode(
-                NodePorts.self, from: try LocalNode.contents(of: "\(place)/\(NodePorts.fileName)"))
-        } catch let error as LocalNodeError {
-            throw error
+            ports = try JSONDecoder().decode(NodePorts.self, from: file)
         } catch {
             throw .unreadable(path: "\(directory)/\(NodePorts.fileName)", reason: "unknown format")
         }
@@ -61,7 +62,6 @@ public struct LocalNode: Equatable, Sendable {
         } catch {
             throw .unreadable(path: "\(directory)/\(NodePorts.fileName)", reason: "\(error)")
         }
-        self.ports = ports
         self.directory = directory
     }
 

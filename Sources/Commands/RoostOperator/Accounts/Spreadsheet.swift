@@ -8,9 +8,9 @@ public enum Spreadsheet {
     private static let specialStarts = Set("=+-@＝＋－＠'".unicodeScalars)
 
     /// The text of a file in UTF-8, UTF-16 or Windows-1252, and whether the encoding is only a guess.
-    static func text(of bytes: [UInt8]) throws(UserSheet.Unreadable) -> (text: String, isGuessed: Bool) {
+    static func text(of bytes: [UInt8]) throws(InputError) -> (text: String, isGuessed: Bool) {
         guard !bytes.starts(with: [0x50, 0x4B, 3, 4]), !bytes.starts(with: [0xD0, 0xCF, 0x11, 0xE0]) else {
-            throw UserSheet.Unreadable("this is a workbook or an archive: save the sheet as CSV")
+            throw InputError("this is a workbook or an archive: save the sheet as CSV")
         }
         let zero: Int? = bytes.prefix(16).firstIndex(of: 0)
         var text: String? = String(validating: bytes, as: UTF8.self)
@@ -23,7 +23,7 @@ public enum Spreadsheet {
             (text, isGuessed) = (String(bytes: bytes, encoding: .windowsCP1252), true)
         }
         guard var text, !text.utf8.contains(0) else {
-            throw UserSheet.Unreadable("this is no text in UTF-8, UTF-16 or Windows-1252: save it as CSV UTF-8")
+            throw InputError("this is no text in UTF-8, UTF-16 or Windows-1252: save it as CSV UTF-8")
         }
         // Files that were joined have several byte order marks, and old programs end a file with Control-Z.
         text.unicodeScalars.removeAll { $0 == "\u{FEFF}" || $0 == "\u{1A}" }

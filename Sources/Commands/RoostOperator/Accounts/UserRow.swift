@@ -18,7 +18,7 @@ public struct UserRow: Encodable, Equatable, Sendable {
     public let disabled: Bool
 
     /// Reads a row. An error quotes no cell, because a shifted row may have its password anywhere.
-    init(_ row: [String], in columns: UserColumns) throws(UserSheet.Unreadable) {
+    init(_ row: [String], in columns: UserColumns) throws(InputError) {
         func cell(_ field: UserColumns.Field) -> String { columns.cell(field, of: row) }
         guard row.dropFirst(columns.headings.count).allSatisfy(\.isEmpty) else {
             throw .init("it has more cells than the header: put a text with a separator into quotation marks")

@@ -3,16 +3,6 @@ import RoostTyping
 
 /// A list of users from a CSV file. Rows are counted from 1, with titles and empty rows.
 public struct UserSheet: Sendable {
-    /// Why a file or a row cannot be used.
-    public struct Unreadable: Error, CustomStringConvertible {
-        /// The cause, and what to do.
-        public let description: String
-
-        init(_ description: String) {
-            self.description = description
-        }
-    }
-
     /// The good rows.
     public private(set) var rows: [(number: Int, user: UserRow)] = []
     /// One sentence for each bad row.
@@ -25,10 +15,10 @@ public struct UserSheet: Sendable {
     private static let headerCharactersMax = 16 * 1024
 
     /// Reads a file. Throws if its rows or columns cannot be told apart.
-    public init(_ bytes: [UInt8]) throws(Unreadable) {
+    public init(_ bytes: [UInt8]) throws(InputError) {
         let (text, isGuessed) = try Spreadsheet.text(of: bytes)
         let (separator, index, columns) = try UserSheet.header(in: String(text.prefix(UserSheet.headerCharactersMax)))
-        if let heading = columns.repeated { throw Unreadable("two columns are called “\(heading)”: remove one") }
+        if let heading = columns.repeated { throw InputError("two columns are called “\(heading)”: remove one") }
         let (all, areAll) = Spreadsheet.rows(of: text, separator: separator)
         guard areAll else { throw UserSheet.wrongQuotes(inRow: all.count + 1) }
         if isGuessed { notes.append("the file is not UTF-8, so it is read as Windows-1252") }
@@ -36,11 +26,11 @@ public struct UserSheet: Sendable {
         var firstRows: [String: Int] = [:]
         for (number, row) in zip(1..., all).dropFirst(index + 1)
         where row != columns.headings && !row.allSatisfy({ $0.allSatisfy(\.isWhitespace) }) {
-            do throws(Unreadable) {
+            do throws(InputError) {
                 let user = try UserRow(row, in: columns)
                 let keys: [String] = [user.name, user.email, user.mobile].compactMap(\.self)
                 for key in keys {
-                    if let first = firstRows[key] { throw Unreadable("\(key) is in row \(first) already") }
+                    if let first = firstRows[key] { throw InputError("\(key) is in row \(first) already") }
                 }
                 for key in keys { firstRows[key] = number }
                 rows.append((number, user))
@@ -52,7 +42,7 @@ public struct UserSheet: Sendable {
     }
 
     /// The first of the rows with the most known headings. A title may be a heading too, such as `User`.
-    private static func header(in start: String) throws(Unreadable) -> (Character, Int, UserColumns) {
+    private static func header(in start: String) throws(InputError) -> (Character, Int, UserColumns) {
         var best: (separator: Character, index: Int, columns: UserColumns)?
         var readable = 0
         for separator in Spreadsheet.separators(of: start) {
@@ -67,11 +57,11 @@ public struct UserSheet: Sendable {
         }
         if let best { return best }
         guard readable >= headerRowsMax else { throw wrongQuotes(inRow: readable + 1) }
-        throw Unreadable("no column is called “user”: begin with a row such as user,password,display name,email,mobile")
+        throw InputError("no column is called “user”: begin with a row such as user,password,display name,email,mobile")
     }
 
-    private static func wrongQuotes(inRow number: Int) -> Unreadable {
-        Unreadable(
+    private static func wrongQuotes(inRow number: Int) -> InputError {
+        InputError(
             "row \(number) has a stray quotation mark: put its cell into quotation marks, and double those inside")
     }
 }

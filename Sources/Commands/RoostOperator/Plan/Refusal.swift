@@ -1,29 +1,12 @@
 /// Why a node refused to change the ring, and what to do next.
-public struct Refusal: Error, Equatable, Sendable, CustomStringConvertible {
-    /// The node's error code.
-    public var code: String
-    /// The node's error text.
-    public var text: String
-    /// The requested change.
-    public var verb: RingVerb
-    /// The options that make suggested commands ask the same node.
-    public var suffix: String
-
-    /// Creates a refusal from a node's answer.
-    public init(code: String, text: String, verb: RingVerb, suffix: String = "") {
-        self.code = code
-        self.text = text
-        self.verb = verb
-        self.suffix = suffix
-    }
-
-    /// What happened and which command to run next.
-    public var description: String {
+extension RingVerb {
+    /// The text of the node's error, and which command to run next. Suggested commands end with `suffix`.
+    public func refusal(code: String, text: String, suffix: String) -> String {
         let what = text.hasSuffix(".") ? text : text + "."
-        return advice.map { "\(what)\n\($0)" } ?? what
+        return advice(after: code, suffix: suffix).map { "\(what)\n\($0)" } ?? what
     }
 
-    private var advice: String? {
+    private func advice(after code: String, suffix: String) -> String? {
         switch code {
         case "NO_RING": "This node is still waiting. Ask a member of the cluster: --node NAME"
         case "NO_SUCH_NODE": "To list all nodes: roost status\(suffix)"
@@ -33,7 +16,7 @@ public struct Refusal: Error, Equatable, Sendable, CustomStringConvertible {
         case "NAME_TAKEN":
             "Start the new node with another --name. If that member has lost its disk: roost replace \(newcomer) \(newcomer)\(suffix)"
         case "NODE_DEAD":
-            verb.joiningNodes.isEmpty
+            joiningNodes.isEmpty
                 ? "Start it again. If its disk is gone for good: roost forget \(subject)\(suffix)"
                 : "Start it, then run this command again."
         case "NODE_ALIVE": "To move its data away and remove it: roost remove \(subject)\(suffix)"
@@ -51,13 +34,14 @@ public struct Refusal: Error, Equatable, Sendable, CustomStringConvertible {
         }
     }
 
-    private var newcomer: String { verb.joiningNodes.count == 1 ? verb.joiningNodes[0] : "NAME" }
+    private var newcomer: String { joiningNodes.count == 1 ? joiningNodes[0] : "NAME" }
 
     private var subject: String {
-        switch verb {
-        case .add(let node), .remove(let node), .forget(let node), .replace(let node, _): node
+        switch self {
+        case .add(let nodes) where nodes.count == 1: nodes[0]
+        case .remove(let node), .forget(let node), .replace(let node, _): node
         case .acceptLoss(let nodes): nodes.first ?? "NODE"
-        case .addAll, .pause, .resume, .limit, .abort: "NODE"
+        case .add, .pause, .resume, .limit, .abort: "NODE"
         }
     }
 }

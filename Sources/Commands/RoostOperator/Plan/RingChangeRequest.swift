@@ -12,8 +12,7 @@ public struct RingChangeRequest: Codable, Equatable, Sendable {
     /// Creates the request for a change.
     public init(_ verb: RingVerb) {
         switch verb {
-        case .add(let node): (self.verb, self.node) = ("add", node)
-        case .addAll(let nodes): (self.verb, self.node) = ("add", nodes.joined(separator: ","))
+        case .add(let nodes): (self.verb, self.node) = ("add", nodes.joined(separator: ","))
         case .remove(let node): (self.verb, self.node) = ("remove", node)
         case .replace(let old, let new): (self.verb, self.node, with) = ("replace", old, new)
         case .forget(let node): (self.verb, self.node) = ("forget", node)

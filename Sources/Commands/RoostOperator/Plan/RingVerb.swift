@@ -1,9 +1,7 @@
 /// A change that an operator requests.
 public enum RingVerb: Equatable, Sendable {
-    /// Add a waiting node.
-    case add(String)
-    /// Add several waiting nodes in one change.
-    case addAll([String])
+    /// Add waiting nodes in one change.
+    case add([String])
     /// Move everything off a member, then remove it.
     case remove(String)
     /// Replace a member by a waiting node.
@@ -24,7 +22,7 @@ public enum RingVerb: Equatable, Sendable {
     /// Whether the change moves data.
     public var movesCopies: Bool {
         switch self {
-        case .add, .addAll, .remove, .replace, .forget, .acceptLoss, .abort: true
+        case .add, .remove, .replace, .forget, .acceptLoss, .abort: true
         case .pause, .resume, .limit: false
         }
     }
@@ -32,8 +30,7 @@ public enum RingVerb: Equatable, Sendable {
     /// The heading of the plan.
     public var title: String {
         switch self {
-        case .add(let node): "Add \(node)"
-        case .addAll(let nodes): "Add \(NameList.text(nodes))"
+        case .add(let nodes): "Add \(NameList.text(nodes))"
         case .remove(let node): "Remove \(node)"
         case .replace(let old, let new): "Replace \(old) by \(new)"
         case .forget(let node): "Forget \(node)"
@@ -49,8 +46,8 @@ public enum RingVerb: Equatable, Sendable {
     /// The text after success. Suggested commands end with `suffix`.
     public func end(suffix: String) -> String {
         switch self {
-        case .add(let node): "\(node) is a member and has its share."
-        case .addAll(let nodes): "\(NameList.text(nodes)) are members and have their shares."
+        case .add(let nodes) where nodes.count == 1: "\(nodes[0]) is a member and has its share."
+        case .add(let nodes): "\(NameList.text(nodes)) are members and have their shares."
         case .remove(let node):
             "\(node) has left. It exits once the others have its files. Only then delete its data directory."
         case .replace(let old, let new) where old == new: "The new \(new) has replaced the old one."

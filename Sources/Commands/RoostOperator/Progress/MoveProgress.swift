@@ -10,14 +10,6 @@ public struct MoveProgress: Codable, Equatable, Sendable {
         public var arriving: Int
         /// Bytes that it has received from other nodes' copies since it started.
         public var bytesPulled: Int
-
-        /// Creates a node's part.
-        public init(node: String, standing: String, arriving: Int, bytesPulled: Int = 0) {
-            self.node = node
-            self.standing = standing
-            self.arriving = arriving
-            self.bytesPulled = bytesPulled
-        }
     }
 
     /// The epoch of the current ring.
@@ -34,19 +26,6 @@ public struct MoveProgress: Codable, Equatable, Sendable {
     public var bytesPerSecondMax: UInt64
     /// All members.
     public var nodes: [Node]
-
-    /// Creates the progress of a move.
-    public init(
-        epoch: UInt64, planned: Int, left: Int, moving: Int, isPaused: Bool, bytesPerSecondMax: UInt64, nodes: [Node]
-    ) {
-        self.epoch = epoch
-        self.planned = planned
-        self.left = left
-        self.moving = moving
-        self.isPaused = isPaused
-        self.bytesPerSecondMax = bytesPerSecondMax
-        self.nodes = nodes
-    }
 }
 
 extension MoveProgress {

@@ -36,27 +36,4 @@ public struct NodeReport: Codable, Equatable, Sendable {
     public var clockAheadMs: Int64?
     /// Whether it has no memory for new accounts; `nil` from an older node.
     public var memoryFull: Bool?
-
-    /// Creates a report.
-    public init(
-        name: String, state: String, standing: String? = nil, zone: String, address: String, clientAddress: String,
-        epoch: UInt64, slots: Int, sessions: Int, pendingMessages: Int, logBytes: Int, mediaBytes: Int? = nil,
-        diskFull: Bool,
-        slotsQuarantined: Int? = nil
-    ) {
-        self.name = name
-        self.state = state
-        self.standing = standing
-        self.zone = zone
-        self.address = address
-        self.clientAddress = clientAddress
-        self.epoch = epoch
-        self.slots = slots
-        self.sessions = sessions
-        self.pendingMessages = pendingMessages
-        self.logBytes = logBytes
-        self.mediaBytes = mediaBytes
-        self.diskFull = diskFull
-        self.slotsQuarantined = slotsQuarantined
-    }
 }

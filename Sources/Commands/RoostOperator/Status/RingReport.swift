@@ -4,10 +4,4 @@ public struct RingReport: Codable, Equatable, Sendable {
     public var members: [String]
     /// The names of the owners of each slot.
     public var slots: [[String]]
-
-    /// Creates a report.
-    public init(members: [String], slots: [[String]]) {
-        self.members = members
-        self.slots = slots
-    }
 }

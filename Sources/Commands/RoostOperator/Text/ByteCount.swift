@@ -27,29 +27,13 @@ public enum ByteCount {
 
     /// Parses an amount: a decimal number with an optional K, M, G or T (powers of 1024), which `B` or `iB` may follow.
     /// `none` is 0.
-    public static func parse(_ text: String) throws(ByteCountError) -> UInt64 {
+    public static func parse(_ text: String) throws(InputError) -> UInt64 {
         let lower = text.lowercased()
         if lower == "none" || lower == "unlimited" { return 0 }
         guard let quantity = Quantity(lower.hasSuffix("/s") ? String(lower.dropLast(2)) : lower),
             let bytes = quantity.unit.isEmpty ? quantity.amount : quantity.bytes
-        else { throw .notAnAmount(text) }
-        guard bytes < Double(1 << 60) else { throw .tooLarge(text) }
+        else { throw InputError("“\(text)” is not an amount of bytes: use for example 50M, 1.5G or none") }
+        guard bytes < Double(1 << 60) else { throw InputError("“\(text)” is too large") }
         return UInt64(bytes)
-    }
-}
-
-/// Why a text is not a valid amount of bytes.
-public enum ByteCountError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// It is not an amount.
-    case notAnAmount(String)
-    /// It is larger than any machine can move.
-    case tooLarge(String)
-
-    /// The error in one sentence.
-    public var description: String {
-        switch self {
-        case .notAnAmount(let text): "“\(text)” is not an amount of bytes: use for example 50M, 1.5G or none"
-        case .tooLarge(let text): "“\(text)” is too large"
-        }
     }
 }

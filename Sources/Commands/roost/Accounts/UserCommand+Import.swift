@@ -74,9 +74,8 @@ extension UserCommand {
         }
 
         private func send(_ sheet: UserSheet, lifetime: UInt32, _ tally: inout ImportTally) async throws {
-            var resources: NodeResources = try await node.find(toChange: true).access.resources
             // A busy node hashes passwords slowly.
-            resources.answerSeconds = 600
+            let resources: NodeResources = try await node.find(toChange: true).access.resources(answerSeconds: 600)
             var rest = sheet.rows[...]
             defer { tally.finish() }
             while let first = rest.first {

@@ -1,6 +1,4 @@
-import Foundation
 import RoostBackup
-import RoostCore
 import RoostOperator
 
 /// One backup, as the commands print it.
@@ -34,7 +32,7 @@ struct BackupReport: Encodable {
 
     init(_ index: BackupIndex, counts: BackupCounts? = nil) {
         number = index.number
-        time = Date(timeIntervalSince1970: TimeInterval(index.time.seconds)).formatted(.iso8601)
+        time = index.time.utcText
         cluster = "\(index.facts.origin)"
         key = index.keyID.map { "\($0)" }
         (bytes, writtenBytes) = (index.bytes, index.writtenBytes)

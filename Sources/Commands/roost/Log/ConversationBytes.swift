@@ -1,7 +1,6 @@
 import RoostCore
 import RoostMessages
 import RoostServerCore
-import RoostStorage
 
 /// What a node's log contains of a conversation between two people: live records, and dead ones that are not cleaned up
 /// yet.

@@ -43,7 +43,7 @@ struct MediaCommand: AsyncParsableCommand {
             let transfers = try access.transfers()
             let upload = try await transfers.prepare(file, name: "", bytesMax: try await transfers.fileBytesMax())
             try await transfers.send(upload, days: days)
-            print(FileName(upload.reference).text)
+            print("\(upload.reference.id)#\(upload.reference.key.text).\(upload.reference.layout.size)")
         }
     }
 
@@ -57,29 +57,14 @@ struct MediaCommand: AsyncParsableCommand {
         var file: String
 
         func run() async throws {
-            guard let name = FileName(name) else {
+            let parts: [String] = name.split { $0 == "#" || $0 == "." }.map(String.init)
+            guard parts.count == 3, let id = FileID(parts[0]), let key = FileKey(text: parts[1]),
+                let layout = Int(parts[2]).flatMap({ FileLayout(size: $0) })
+            else {
                 throw ValidationError("invalid name: use ID#KEY.LENGTH, as printed by `roost media put`")
             }
-            _ = try await access.transfers().load(name.reference, to: .file(file))
+            let reference = SharedFile(id: id, key: key, layout: layout, name: "")
+            _ = try await access.transfers().load(reference, to: .file(file))
         }
     }
-}
-
-/// The name of a stored file for scripts, `ID#KEY.LENGTH`.
-struct FileName {
-    let reference: SharedFile
-
-    init(_ reference: SharedFile) {
-        self.reference = reference
-    }
-
-    init?(_ text: String) {
-        let parts = text.split(whereSeparator: { $0 == "#" || $0 == "." }).map(String.init)
-        guard parts.count == 3, let id = FileID(parts[0]), let key = FileKey(text: parts[1]),
-            let layout = Int(parts[2]).flatMap({ FileLayout(size: $0) })
-        else { return nil }
-        reference = SharedFile(id: id, key: key, layout: layout, name: "")
-    }
-
-    var text: String { "\(reference.id)#\(reference.key.text).\(reference.layout.size)" }
 }

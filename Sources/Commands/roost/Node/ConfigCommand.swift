@@ -17,20 +17,18 @@ struct ConfigCommand: ParsableCommand {
                 changes nothing and prints no secret. After a mistake, the exit code is 64.
                 """)
 
-        static let serviceFile = "/etc/roost/roost.yaml"
-        static let serviceVariables = "/etc/roost/roost.env"
-
         private struct Report: Encodable {
             let settings: [SettingsCheck.Row]
             let mistakes: [String]
             let warnings: [String]
         }
 
-        @Argument(help: "A YAML or JSON file. (default: \(Check.serviceFile), if it exists)", completion: .file())
+        @Argument(
+            help: "A YAML or JSON file. (default: \(HostFiles.standardSettings), if it exists)", completion: .file())
         var file: String?
         @Option(help: "The same as the argument.", completion: .file())
         var config: String?
-        @Option(help: "A file of variables. (default: \(Check.serviceVariables) beside the default file)")
+        @Option(help: "A file of variables. (default: \(HostFiles.standardVariables) beside the default file)")
         var envFile: String?
         @Flag(help: "Print JSON.")
         var json = false
@@ -43,11 +41,11 @@ struct ConfigCommand: ParsableCommand {
         func run() throws {
             // A file that this user may not see is an error, not a reason to show the defaults.
             func present(_ path: String) -> String? { access(path, F_OK) == 0 || errno != ENOENT ? path : nil }
-            let path = file ?? config ?? present(Check.serviceFile)
-            let isService = path == nil || path == Check.serviceFile
+            let path = file ?? config ?? present(HostFiles.standardSettings)
+            let isService = path == nil || path == HostFiles.standardSettings
             let check = SettingsCheck(
                 flags: flags.values, file: path,
-                environmentFile: envFile ?? (isService ? present(Check.serviceVariables) : nil))
+                environmentFile: envFile ?? (isService ? present(HostFiles.standardVariables) : nil))
             if json {
                 try printJSON(Report(settings: check.rows, mistakes: check.mistakes, warnings: check.warnings))
             } else {

@@ -46,7 +46,7 @@ struct DrainCommand: AsyncParsableCommand {
     var json: Bool = false
 
     func run() async throws {
-        let asked: NodeOption = target.asked(under: parent)
+        let asked: NodeOption = parent.asked(target.node)
         let name: String = try await target.report(from: asked).node
         var link: ClusterLink = ClusterLink(try await asked.find().access)
         let plan: DrainPlan = try await link.get(

@@ -9,13 +9,6 @@ struct DrainTarget: ParsableArguments {
     var name: String?
     @OptionGroup var node: NodeOption
 
-    /// The node to ask. `roost node` has a `--data` too, and takes it wherever it stands.
-    func asked(under parent: NodeCommand) -> NodeOption {
-        var asked: NodeOption = node
-        asked.data = node.data ?? parent.flags.values["data"]
-        return asked
-    }
-
     /// The state of the named node's drain.
     func report(from asked: NodeOption) async throws -> DrainReport {
         guard name != nil || asked.data != nil || asked.node != nil else {

@@ -49,6 +49,13 @@ struct NodeCommand: AsyncParsableCommand {
         }
     }
 
+    /// The node that a subcommand asks. `roost node` has a `--data` too, and takes it wherever it stands.
+    func asked(_ node: NodeOption) -> NodeOption {
+        var asked: NodeOption = node
+        asked.data = node.data ?? flags.values["data"]
+        return asked
+    }
+
     /// Ignores a failure: the node must run, and its exit code must reach the supervisor, even if nobody reads this.
     private func report(_ kind: String, _ text: String) {
         let line = "\(kind): \(text.escapedForTerminal)\n"

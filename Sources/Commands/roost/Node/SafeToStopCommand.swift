@@ -1,5 +1,4 @@
 import ArgumentParser
-import RoostConnection
 import RoostOperator
 
 /// `roost node safe-to-stop`
@@ -21,9 +20,7 @@ struct SafeToStopCommand: AsyncParsableCommand {
     var json = false
 
     func run() async throws {
-        // `roost node` has a `--data` too, and takes it wherever it stands.
-        var node = node
-        node.data = node.data ?? parent.flags.values["data"]
+        let node: NodeOption = parent.asked(node)
         let answer = try await node.get("/admin/v1/safe-to-stop?node=\(name.lowercased())", as: SafeToStop.self)
         if json { Output.line(try JSONLine.text("safeToStop", answer)) } else { Output.line(answer.line) }
         guard answer.safe else { throw ExitCode.failure }

@@ -14,7 +14,7 @@ struct UndrainCommand: AsyncParsableCommand {
     var json: Bool = false
 
     func run() async throws {
-        let asked: NodeOption = target.asked(under: parent)
+        let asked: NodeOption = parent.asked(target.node)
         let before: DrainReport = try await target.report(from: asked)
         let after: DrainReport = try await asked.post("/admin/v1/undrain", ["node": before.node], as: DrainReport.self)
         if json { return Output.line(try JSONLine.text("result", after)) }

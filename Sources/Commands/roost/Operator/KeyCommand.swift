@@ -126,7 +126,7 @@ struct KeyCommand: ParsableCommand {
         }
     }
 
-    private static func randomKey() -> MasterKey {
+    static func randomKey() -> MasterKey {
         var generator = SystemRandomNumberGenerator()
         return .random(using: &generator)
     }

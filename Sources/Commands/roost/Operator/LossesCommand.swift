@@ -2,7 +2,6 @@ import ArgumentParser
 import RoostAdmin
 import RoostConnection
 import RoostCore
-import RoostOperator
 import RoostOverview
 import RoostServerCore
 

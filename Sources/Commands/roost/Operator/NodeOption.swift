@@ -28,8 +28,7 @@ struct NodeOption: ParsableArguments {
 
     /// Gets the JSON at a path.
     func get<Answer: Decodable>(_ path: String, as: Answer.Type) async throws -> Answer {
-        let resources = try await find().access.resources
-        return try JSONDecoder().decode(Answer.self, from: Data(try await answered { try await resources.get(path) }))
+        try await answered { try await find().access.resources.get(path) }
     }
 
     /// Posts a change and reads the JSON of the answer.
@@ -37,17 +36,14 @@ struct NodeOption: ParsableArguments {
         _ path: String, _ value: some Encodable, answerSeconds: Int = NodeResources.answerSecondsMax,
         as: Answer.Type
     ) async throws -> Answer {
-        var resources = try await find(toChange: true).access.resources
-        resources.answerSeconds = answerSeconds
-        let chosen = resources
-        return try JSONDecoder().decode(
-            Answer.self, from: Data(try await answered { try await chosen.post(path, value) }))
+        let access: OperatorAccess = try await find(toChange: true).access
+        return try await answered { try await access.resources(answerSeconds: answerSeconds).post(path, value) }
     }
 
-    /// Turns a refused connection into advice: a data directory exists whether or not its node runs.
-    private func answered(_ ask: () async throws -> [UInt8]) async throws -> [UInt8] {
+    /// Reads the JSON. A refused connection becomes advice: a data directory exists whether or not its node runs.
+    private func answered<Answer: Decodable>(_ ask: () async throws -> [UInt8]) async throws -> Answer {
         do {
-            return try await ask()
+            return try JSONDecoder().decode(Answer.self, from: Data(try await ask()))
         } catch ClientError.unreachable(let url, let reason) where data != nil {
             throw Refused(
                 "The node of \(data ?? "this directory") is not running (\(url): \(reason)). Start it: roost node")
@@ -100,9 +96,7 @@ struct NodeOption: ParsableArguments {
         var members: [(node: LocalNode, cluster: String)] = []
         for node in nodes {
             do {
-                var resources: NodeResources = node.access.resources
-                resources.answerSeconds = answerSeconds
-                let ring = try await resources.get("/admin/v1/ring")
+                let ring = try await node.access.resources(answerSeconds: answerSeconds).get("/admin/v1/ring")
                 members.append((node, try JSONDecoder().decode(Ring.self, from: Data(ring)).cluster))
             } catch let error as ClientError where error.isOfOneNode {
                 continue

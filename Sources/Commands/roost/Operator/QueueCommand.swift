@@ -1,7 +1,5 @@
 import ArgumentParser
-import Foundation
 import RoostAdmin
-import RoostCore
 import RoostOperator
 
 /// `roost queue`
@@ -15,28 +13,14 @@ struct QueueCommand: AsyncParsableCommand {
             commandName: "show", abstract: "Show the number, size and age of a user's pending messages, but no text.",
             discussion: "A node shows its own copy. A node without a copy names the nodes that have one.")
 
-        @Argument(help: "The user's name.", transform: UserOptions.folded)
-        var name: String
-        @OptionGroup var node: NodeOption
-        @Flag(help: "Print JSON.")
-        var json = false
-
-        func validate() throws {
-            guard UserName(name) != nil else {
-                throw ValidationError("'\(name)' is not a user name: 1 to 64 of a-z 0-9 . _ -")
-            }
-        }
+        @OptionGroup var user: UserOptions
 
         func run() async throws {
-            let queue = try await node.get("/admin/v1/queue?user=\(name)", as: QueueAnswer.self)
-            if json { return try printJSON(queue) }
+            let queue = try await user.node.get("/admin/v1/queue?user=\(user.name)", as: QueueAnswer.self)
+            if user.json { return try printJSON(queue) }
             print("\(queue.user), copy on \(queue.node)")
             print("  messages  \(queue.messages) in \(queue.streams) streams, \(ByteCount.text(queue.bytes))")
-            if let oldest = queue.oldestSentAtMs {
-                print(
-                    "  oldest    \(Date(timeIntervalSince1970: Double(oldest.milliseconds) / 1000).formatted(.iso8601))"
-                )
-            }
+            if let oldest = queue.oldestSentAtMs { print("  oldest    \(oldest.utcText)") }
             for device in queue.devices { print("  device    \(device.device)  \(device.messages) pending") }
         }
     }

@@ -1,9 +1,7 @@
 import ArgumentParser
 import Foundation
 import RoostAdmin
-import RoostConnection
 import RoostCore
-import RoostOperator
 import RoostTyping
 
 /// Which user an operator's command is about, and the output format.

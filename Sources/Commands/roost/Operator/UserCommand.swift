@@ -1,7 +1,4 @@
 import ArgumentParser
-import Foundation
-import RoostConnection
-import RoostCore
 import RoostOperator
 
 /// `roost user`

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Foundation
 import Glibc
-import RoostConnection
 
 /// Options of every command that changes the ring.
 struct ChangeOptions: ParsableArguments {
@@ -11,11 +10,6 @@ struct ChangeOptions: ParsableArguments {
     var detach = false
     @Flag(help: "Print one JSON object per line: the plan, the progress, the result.")
     var json = false
-
-    /// Asks for confirmation, unless `--yes` is given.
-    func confirm() throws {
-        if !yes { try ChangeOptions.ask() }
-    }
 
     /// Asks for confirmation. Fails without a terminal.
     static func ask() throws {

@@ -27,8 +27,7 @@ struct AddCommand: AsyncParsableCommand {
     func run() async throws {
         let words: [Substring] = ([name] + others).flatMap { $0.split { $0 == "," || $0.isWhitespace } }
         let names: [String] = Set(words.map { $0.lowercased() }).sorted()
-        let verb: RingVerb = names.count > 1 ? .addAll(names) : .add(names.first ?? name)
-        try await RingChanger(node: node, options: options).run(verb)
+        try await RingChanger(node: node, options: options).run(.add(names.isEmpty ? [name] : names))
     }
 }
 

@@ -1,4 +1,3 @@
-import Foundation
 import RoostConnection
 import RoostOperator
 
@@ -28,7 +27,7 @@ struct MoveWatch {
                 answeredAt = .now
                 view.note(progress, atSeconds: (answeredAt - start) / .seconds(1))
                 if let end = ending(progress) { return end }
-                try display.show(view)
+                try display.show(ProgressReport(view), as: view.line)
             } catch let error as ClientError {
                 guard error.isOfOneNode, .now - answeredAt < MoveWatch.timeout else {
                     throw Refused("\(error). The move continues. To watch it from another node: roost rebalance")

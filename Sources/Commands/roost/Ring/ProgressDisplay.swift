@@ -16,12 +16,8 @@ struct ProgressDisplay {
         self.isJSON = isJSON
     }
 
-    mutating func show(_ view: MoveView) throws {
-        try show(ProgressReport(view), as: view.line(barWidth:))
-    }
-
     /// Shows `report` as JSON, or else the line. That gets the width of its bar; 0 for none.
-    mutating func show(_ report: (any Encodable)?, as line: (Int) -> String) throws {
+    mutating func show(_ report: some Encodable, as line: (Int) -> String) throws {
         if isTerminal && !isJSON {
             Output.write("\r\u{1B}[K" + String(line(20).prefix(ProgressDisplay.columns - 1)))
             return
@@ -29,11 +25,7 @@ struct ProgressDisplay {
         let pause = isJSON ? ProgressDisplay.jsonPause : ProgressDisplay.linePause
         if let shown, .now - shown < pause { return }
         shown = .now
-        if isJSON, let report {
-            Output.line(try JSONLine.text("progress", report))
-        } else if !isJSON {
-            Output.line(line(0))
-        }
+        Output.line(try isJSON ? JSONLine.text("progress", report) : line(0))
     }
 
     /// Clears the line that was redrawn.

@@ -1,5 +1,4 @@
 import ArgumentParser
-import RoostConnection
 import RoostOperator
 
 /// `roost rebalance`

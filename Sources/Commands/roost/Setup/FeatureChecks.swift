@@ -50,8 +50,7 @@ struct FeatureChecks {
         -> [Finding]
     {
         do {
-            var resources: NodeResources = try await node.find().access.resources
-            resources.answerSeconds = 5
+            let resources: NodeResources = try await node.find().access.resources(answerSeconds: 5)
             return judge(try JSONDecoder().decode(Answer.self, from: Data(try await resources.get(path))))
         } catch ClientError.refused(_, status: 404, _, _) {
             // The node has an older release.

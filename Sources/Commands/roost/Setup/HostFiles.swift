@@ -6,6 +6,7 @@ import RoostStorage
 /// The settings file of a host, and the files beside it.
 struct HostFiles {
     static let standardSettings = "/etc/roost/roost.yaml"
+    static let standardVariables: String = "/etc/roost/roost.env"
     /// The service's user exists only while it runs, and reads through this group.
     static let group = "roost-keys"
 
@@ -50,10 +51,7 @@ struct HostFiles {
     /// Reads a key file, after creating it if there is none.
     @discardableResult
     func keepOrMakeKey(_ path: String) throws -> Keyring {
-        if !exists(path) {
-            var generator = SystemRandomNumberGenerator()
-            try write(Data(Keyring(MasterKey.random(using: &generator)).encode()), to: path)
-        }
+        if !exists(path) { try write(Data(Keyring(KeyCommand.randomKey()).encode()), to: path) }
         return try KeyFile(path).keyring()
     }
 

@@ -31,9 +31,7 @@ struct NodeService {
     /// Whether the node answers operators, or is still reading its log.
     func isRunning(orStarting: Bool = true) async -> Bool {
         do {
-            var resources: NodeResources = try LocalNode(directory: data).access.resources
-            resources.answerSeconds = 10
-            _ = try await resources.get("/admin/v1/status")
+            _ = try await LocalNode(directory: data).access.resources(answerSeconds: 10).get("/admin/v1/status")
             return true
         } catch ClientError.refused(_, _, code: "STARTING", _) {
             return orStarting
@@ -99,9 +97,7 @@ struct NodeService {
     var mediaOfUnit: String? {
         guard isManaged else { return nil }
         // The unit's file of variables overrides its own.
-        let (file, variables): (String, String) = (
-            ConfigCommand.Check.serviceFile, ConfigCommand.Check.serviceVariables
-        )
+        let (file, variables): (String, String) = (HostFiles.standardSettings, HostFiles.standardVariables)
         let rows: [SettingsCheck.Row] = SettingsCheck(flags: [:], file: file, environmentFile: variables).rows
         if let row = rows.first(where: { $0.name == "media-data" && $0.source.contains(variables) }) {
             return row.value

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostOperator
 import RoostOverview
 
 /// What `roost status`, `doctor` and `setup` take from the overview, because the nodes' statuses do not show it.

@@ -96,9 +96,9 @@ extension SetupCommand {
 
     private func finishJoin(_ settings: NodeSettings, _ service: NodeService) async throws {
         let node: NodeOption = try service.option()
-        let verb: RingVerb = .add(settings.name)
-        let outcome: ChangeReport.Outcome = try await MoveWatch(isJSON: false, suffix: "")
-            .run(ClusterLink(try await node.find().access)) { ChangeReport.Outcome.of(verb, in: $0) }
+        let verb: RingVerb = .add([settings.name])
+        let outcome: ChangeOutcome = try await MoveWatch(isJSON: false, suffix: "")
+            .run(ClusterLink(try await node.find().access)) { ChangeOutcome.of(verb, in: $0) }
         guard outcome == .done else {
             throw Refused("Another change has removed this node: see roost status on a member.")
         }

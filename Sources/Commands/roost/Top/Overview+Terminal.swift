@@ -13,8 +13,7 @@ extension Overview {
     }
 
     static func fetch(through access: OperatorAccess) async throws -> Overview {
-        var resources: NodeResources = access.resources
-        resources.answerSeconds = answerSeconds
+        let resources: NodeResources = access.resources(answerSeconds: answerSeconds)
         do {
             return try JSONDecoder().decode(Overview.self, from: Data(try await resources.get("/admin/v1/overview")))
         } catch ClientError.refused(_, status: 404, _, _) {
