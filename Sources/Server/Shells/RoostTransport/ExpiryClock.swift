@@ -1,4 +1,3 @@
-import NIOCore
 import RoostCore
 import RoostMessages
 import Synchronization
@@ -10,7 +9,7 @@ public enum ExpiryClock {
 
     /// Until this call, it equals the wall clock.
     public static func begin(from memory: ExpiryTimes.Memory?, wait: TimeSpan) {
-        times.withLock { $0 = ExpiryTimes(memory, wait: wait, now: uptime) }
+        times.withLock { $0 = ExpiryTimes(memory, wait: wait, now: .now) }
     }
 
     /// The time. It is never later than the wall clock.
@@ -20,10 +19,8 @@ public enum ExpiryClock {
     public static func read() -> (clock: WallTime, believed: WallTime, times: ExpiryTimes) {
         times.withLock { times in
             let clock: WallTime = WallClock.now
-            let believed: WallTime = times.follow(clock, now: uptime).data
+            let believed: WallTime = times.follow(clock, now: .now).data
             return (clock, believed, times)
         }
     }
-
-    private static var uptime: Instant { Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds) }
 }

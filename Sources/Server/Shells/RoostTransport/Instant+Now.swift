@@ -3,5 +3,5 @@ import RoostCore
 
 extension Instant {
     /// The monotonic clock.
-    package static var now: Instant { Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds) }
+    @inlinable package static var now: Instant { Instant(nanoseconds: NIODeadline.now().uptimeNanoseconds) }
 }

@@ -1,6 +1,7 @@
 import Logging
 import RoostCore
 import RoostNode
+import RoostTransport
 
 /// Keeps `/readyz?caught-up` at 503 until a restarted node has fetched what it has missed.
 struct CatchUpWatch: Sendable {
@@ -21,18 +22,18 @@ struct CatchUpWatch: Sendable {
     private func run(_ shards: [ShardShell]) async throws {
         defer { health.set(arrears: []) }
         var waiting: [ShardShell] = shards
-        var last: (slots: Int, at: Instant) = (0, Clock.now)
+        var last: (slots: Int, at: Instant) = (0, Instant.now)
         while !waiting.isEmpty {
             try await Task.sleep(for: CatchUpWatch.interval)
             var slots: Int = 0
             for shard in waiting {
-                let behind: Int? = try await shard.perform { machine, _ in machine.checkCatchUp(now: Clock.now) }
+                let behind: Int? = try await shard.perform { machine, _ in machine.checkCatchUp(now: .now) }
                 if behind == 0 { waiting.removeAll { $0 === shard } }
                 slots += behind ?? 0
             }
-            if slots != last.slots { last = (slots, Clock.now) }
+            if slots != last.slots { last = (slots, Instant.now) }
             guard slots > 0 else { continue }
-            guard Clock.now.since(last.at) < CatchUpWatch.patience else {
+            guard Instant.now.since(last.at) < CatchUpWatch.patience else {
                 return logger.warning(
                     "this node cannot catch up, and now counts as ready: see roost status before you stop another one",
                     metadata: ["slots": "\(slots)"])

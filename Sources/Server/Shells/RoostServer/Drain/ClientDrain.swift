@@ -3,6 +3,7 @@ import RoostAdmin
 import RoostControl
 import RoostCore
 import RoostNode
+import RoostTransport
 import Synchronization
 
 /// Runs the `DrainMachine` of this node. It touches only clients: the node keeps serving its slots.
@@ -30,14 +31,14 @@ final class ClientDrain: Draining {
     }
 
     /// How far the drain is. It never waits for a shard.
-    var report: DrainReport { DrainReport(node: node, state.withLock { $0.machine }, now: Clock.now) }
+    var report: DrainReport { DrainReport(node: node, state.withLock { $0.machine }, now: .now) }
 
     func begin(_ pace: DrainPace) async throws {
         let clients: Int = try await countClients()
         change { state in
             state.machine.begin(
                 notice: .seconds(UInt64(clamping: pace.noticeS)), over: .seconds(UInt64(clamping: pace.overS)),
-                clients: clients, now: Clock.now)
+                clients: clients, now: .now)
             if state.task == nil { state.task = Task { [self] in try await run() } }
         }
     }
@@ -53,12 +54,12 @@ final class ClientDrain: Draining {
         while true {
             let clients: Int = try await countClients()
             var due: Int = 0
-            change { due = $0.machine.tick(clients: clients, now: Clock.now) }
+            change { due = $0.machine.tick(clients: clients, now: .now) }
             for shard in shards.shuffled() where due > 0 {
                 try Task.checkCancellation()
                 let count: Int = min(due, ClientDrain.portion)
                 let gone: Int = try await shard.perform { machine, actions in
-                    machine.sendAway(count, now: Clock.now, into: &actions)
+                    machine.sendAway(count, now: .now, into: &actions)
                 }
                 due -= gone
                 change { $0.machine.noteDismissed(gone) }

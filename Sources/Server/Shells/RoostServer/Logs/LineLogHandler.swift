@@ -1,6 +1,7 @@
 import Foundation
 import Logging
 import RoostCore
+import RoostTransport
 
 /// Writes one line per event: time, level, message, and the metadata sorted by key.
 struct LineLogHandler: LogHandler {
@@ -27,7 +28,7 @@ struct LineLogHandler: LogHandler {
 
     /// The time in UTC with milliseconds, in the format of RFC 3339.
     private static var timestamp: String {
-        let milliseconds = Clock.wallTime.milliseconds
+        let milliseconds = WallClock.now.milliseconds
         var seconds = time_t(milliseconds / 1000)
         var parts = tm()
         gmtime_r(&seconds, &parts)

@@ -5,6 +5,7 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostS3
+import RoostTransport
 import Synchronization
 
 /// The S3 bucket to which the nodes of a cluster move their files.
@@ -42,7 +43,7 @@ final class MediaBucket: Sendable {
         let exchange = HTTPExchange(for: bucket)
         let hasWarned = Mutex(false)
         let surroundings = S3Client.Surroundings(
-            credentials: credentials, seconds: { Clock.wallTime.seconds },
+            credentials: credentials, seconds: { WallClock.now.seconds },
             foundVersions: {
                 guard !hasWarned.withLock({ Swift.exchange(&$0, with: true) }) else { return }
                 logger.warning(
@@ -145,7 +146,7 @@ final class MediaBucket: Sendable {
             // A node that stops ends its own requests, and a file may be deleted while it is being stored.
             let isExpected = Task.isCancelled || error == .contentGone
             if !isExpected { monitor.failed("s3", "\(error)", isOutage: error.isOutage) }
-            if !isExpected, repeated.withLock({ $0.shouldLog("\(error)", now: Clock.now) }) {
+            if !isExpected, repeated.withLock({ $0.shouldLog("\(error)", now: .now) }) {
                 logger.error(
                     "S3 does not work: files wait on the nodes, and those that have moved cannot be read",
                     metadata: ["reason": "\(error)"])

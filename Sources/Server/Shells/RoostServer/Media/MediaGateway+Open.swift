@@ -18,7 +18,7 @@ extension MediaGateway {
         losses: LossLedger, logger: Logger
     ) throws -> MediaGateway {
         var options = MediaOptions { ExpiryClock.now }
-        options.checkTime = { Clock.wallTime }
+        options.checkTime = { WallClock.now }
         options.directory = directory
         options.limits = settings.limits
         options.freePercentMin = settings.freePercentMin

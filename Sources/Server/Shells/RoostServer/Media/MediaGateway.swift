@@ -90,7 +90,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
             if ring.epoch != self.ring?.epoch { comparisons.withLock { $0.adopt(ring.members.map(\.id) + [node]) } }
             self.ring = ring
             updateLinks()
-            step { calls, actions in calls.adopt(ring, now: Clock.now, into: &actions) }
+            step { calls, actions in calls.adopt(ring, now: .now, into: &actions) }
         }
     }
 
@@ -182,7 +182,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
             let slot = ring?.slotCount.slot(of: file.description) ?? Slot(0)
             calls.start(
                 Request(head: request, body: body), slot: slot, goal: goal, for: caller, without: excluded,
-                preferring: node, timeout: timeout, now: Clock.now, into: &actions)
+                preferring: node, timeout: timeout, now: .now, into: &actions)
         }
         if case .delete = request, result.end == .reached { bucket?.add(.delete(file, expired: nil)) }
         // After a change of the ring, the bytes may still be with the previous owners.
@@ -212,7 +212,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         await call { calls, caller, actions in
             calls.start(
                 Request(head: request, body: body), of: nodes, goal: goal, for: caller, timeout: timeout,
-                now: Clock.now, into: &actions)
+                now: .now, into: &actions)
         }
     }
 
@@ -276,7 +276,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
                     loop.execute { [self] in answered(call.number, by: node, answer, body) }
                 }
             } else if links[owner]?.send(call.number, request.head, request.body) != true {
-                calls.failed(call, at: owner, now: Clock.now, into: &actions)
+                calls.failed(call, at: owner, now: .now, into: &actions)
             }
         }
     }
@@ -286,10 +286,10 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         guard deadline < timerDeadline else { return }
         timer?.cancel()
         timerDeadline = deadline
-        let pause = Int64(clamping: deadline.since(Clock.now).nanoseconds)
+        let pause = Int64(clamping: deadline.since(Instant.now).nanoseconds)
         timer = loop.assumeIsolated().scheduleTask(in: .nanoseconds(pause)) { [self] in
             timerDeadline = .distantFuture
-            step { calls, actions in calls.timerFired(now: Clock.now, into: &actions) }
+            step { calls, actions in calls.timerFired(now: .now, into: &actions) }
         }
     }
 }
@@ -303,14 +303,14 @@ extension MediaGateway: MediaLinkDelegate {
         step { calls, actions in
             calls.answered(
                 CallID(number: number), by: peer, MediaReply(answer, body), isAccepted: answer.isAccepted,
-                now: Clock.now, into: &actions)
+                now: .now, into: &actions)
         }
     }
 
     func lost(_ numbers: [UInt64], to peer: NodeID) {
         step { calls, actions in
             for number in numbers {
-                calls.failed(CallID(number: number), at: peer, now: Clock.now, into: &actions)
+                calls.failed(CallID(number: number), at: peer, now: .now, into: &actions)
             }
         }
     }
@@ -320,7 +320,7 @@ extension MediaGateway: MediaLinkDelegate {
             $0.reopenAll(with: peer)
             $0.reopenAll(with: node)
         }
-        step { calls, actions in calls.reachable(peer, now: Clock.now, into: &actions) }
+        step { calls, actions in calls.reachable(peer, now: .now, into: &actions) }
     }
 }
 
@@ -356,7 +356,7 @@ extension MediaGateway: MediaPortDelegate {
         loop.execute { [self] in
             let host = IPEndpoint(address)?.address.description ?? address
             let text = text.prefix(MediaGateway.textLengthMax)
-            guard repeated.shouldLog("\(host) \(text)", now: Clock.now) else { return }
+            guard repeated.shouldLog("\(host) \(text)", now: .now) else { return }
             logger.warning("media peer \(text)", metadata: ["address": "\(address)"])
         }
     }

@@ -22,10 +22,10 @@ extension MediaKeeper {
             while await sleep(MediaKeeper.schedulePause) {
                 // A copy from another owner would disturb the parts that a restore writes.
                 if await gateway.currentRing()?.restoration?.isUnderWay == true { continue }
-                while let (peer, slots) = gateway.comparisons.withLock({ $0.start(now: Clock.now) }) {
+                while let (peer, slots) = gateway.comparisons.withLock({ $0.start(now: .now) }) {
                     tasks.addTask {
                         let open: Set<Slot> = await settle(slots, with: peer)
-                        gateway.comparisons.withLock { $0.ended(with: peer, open: open, now: Clock.now) }
+                        gateway.comparisons.withLock { $0.ended(with: peer, open: open, now: .now) }
                     }
                 }
             }

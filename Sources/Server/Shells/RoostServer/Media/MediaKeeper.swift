@@ -77,7 +77,7 @@ struct MediaKeeper: Sendable {
 
     private func visit(_ entry: IndexedFile, _ deleted: inout DeletedHolders) async {
         // By the wall clock, so that holds are prolonged while deletions wait after a jump.
-        var needsWork: Bool = entry.dueAt <= Clock.wallTime
+        var needsWork: Bool = entry.dueAt <= WallClock.now
         if let registers = gateway.registers {
             for name in entry.holders where !needsWork { needsWork = await deleted.contains(name, asking: registers) }
         }
@@ -133,10 +133,10 @@ struct MediaKeeper: Sendable {
         guard let registers = gateway.registers else { return }
         var prolonged = await registers.prolonged(
             record, of: file, lifetime: .days(gateway.limits.days),
-            at: Clock.wallTime)
+            at: WallClock.now)
         // During a restore, the lists of the backups may not be there yet.
         if await gateway.currentRing()?.restoration?.stage != .filling {
-            prolonged = await registers.checkingBackups(prolonged, of: file, at: Clock.wallTime)
+            prolonged = await registers.checkingBackups(prolonged, of: file, at: WallClock.now)
         }
         guard prolonged != record else { return }
         store.perform(.copy(file, prolonged)) { _, _ in }

@@ -5,6 +5,7 @@ import RoostCore
 import RoostMembership
 import RoostRing
 import RoostSettings
+import RoostTransport
 
 /// Measures the node's memory, and tells operators and other members when it is full.
 extension ControlShell {
@@ -22,7 +23,7 @@ extension ControlShell {
 
     func hasRoomForAccounts() async -> Bool {
         await withCheckedContinuation { continuation in
-            loop.execute { continuation.resume(returning: self.memory.hasRoom(now: Clock.now)) }
+            loop.execute { continuation.resume(returning: self.memory.hasRoom(now: .now)) }
         }
     }
 

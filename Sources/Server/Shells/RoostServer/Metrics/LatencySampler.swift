@@ -2,6 +2,7 @@ import Metrics
 import RoostCore
 import RoostFrames
 import RoostMessages
+import RoostTransport
 
 /// Times some of one shard's messages: all of them while it is quiet, and a few hundred a second under load.
 struct LatencySampler {
@@ -49,7 +50,7 @@ struct LatencySampler {
             probe.stream == stream || probe.stream == 0, probe.to == to
         else { return }
         probes[place] = nil
-        sentTimes.record(span: Clock.now.since(probe.start))
+        sentTimes.record(span: Instant.now.since(probe.start))
     }
 
     /// After a refusal, the client decides how long the message takes.
@@ -62,7 +63,7 @@ struct LatencySampler {
     mutating func delivered(sentAt: WallTime) {
         deliveriesToSkip -= 1
         guard deliveriesToSkip < 0 else { return }
-        let now: WallTime = Clock.wallTime
+        let now: WallTime = WallClock.now
         deliveriesToSkip = now.since(lastDelivery) < Self.gap ? Self.deliveriesSkipped : 0
         lastDelivery = now
         deliveryTimes.record(span: now.since(sentAt))

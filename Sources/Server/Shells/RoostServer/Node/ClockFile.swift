@@ -102,7 +102,7 @@ final class ClockFile: @unchecked Sendable {
             (isInDoubt, nextWrite) = (jump != nil, .zero)
             log(jump)
         }
-        if Clock.now >= nextWrite { write() }
+        if Instant.now >= nextWrite { write() }
         disk.asyncAfter(deadline: .now() + 1) { self.tick() }
     }
 
@@ -117,7 +117,7 @@ final class ClockFile: @unchecked Sendable {
     }
 
     private func write() {
-        nextWrite = Clock.now + (isInDoubt ? Self.intervalInDoubt : Self.interval)
+        nextWrite = Instant.now + (isInDoubt ? Self.intervalInDoubt : Self.interval)
         do {
             let content = Content(
                 times: ExpiryClock.read().times.memory, wasJumpSeen: Self.wasJumpSeen.load(ordering: .relaxed))

@@ -10,6 +10,7 @@ import RoostRing
 import RoostServerCore
 import RoostSettings
 import RoostStorage
+import RoostTransport
 
 /// A node's data directory in use: the replayed log, and the files beside it.
 struct NodeData {
@@ -37,7 +38,7 @@ struct NodeData {
         let repairs = LogRepairs(slotCount: record?.slotCount ?? .most, losses: losses, logger: logger)
         var options = LogOptions(shardCount: settings.loops, freeBytesMin: settings.freeBytesMin)
         options.syncInterval = settings.syncInterval
-        options.wallTime = { Clock.wallTime }
+        options.wallTime = { WallClock.now }
         options.keyring = key?.keyring
         options.onCorruption = { router.damaged(repairs.damaged($0), delivered: repairs.delivered) }
         options.onSync = Timer(label: "roost_log_sync_seconds").record(span:)

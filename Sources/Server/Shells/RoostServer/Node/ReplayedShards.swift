@@ -7,6 +7,7 @@ import RoostMessages
 import RoostNode
 import RoostServerCore
 import RoostStorage
+import RoostTransport
 
 /// A node's shard machines while it starts. They are rebuilt on all cores, before any event loop has them.
 ///
@@ -62,7 +63,7 @@ final class ReplayedShards {
     /// Without a ring, the shards only record the damage.
     func note(_ damage: [SlotDamage]) {
         var actions: [ShardAction] = []
-        for place in shards.indices { shards[place].machine.slotsDamaged(damage, now: Clock.now, into: &actions) }
+        for place in shards.indices { shards[place].machine.slotsDamaged(damage, now: .now, into: &actions) }
     }
 
     /// Moves each machine into a shell.

@@ -2,6 +2,7 @@ import NIOCore
 import RoostCore
 import RoostMessages
 import RoostOverview
+import RoostTransport
 
 /// Finds a node's fullest mailboxes. It takes each shard's loop for about a millisecond at a time.
 struct MailboxSweep: Sendable {
@@ -26,7 +27,7 @@ struct MailboxSweep: Sendable {
 
     private func advanced(in shard: ShardShell, slots: Int) -> MailboxSweep {
         var sweep: MailboxSweep = self
-        let start: Instant = Clock.now
+        let start: Instant = .now
         while sweep.slot < slots {
             let slot = Slot(sweep.slot)
             sweep.slot += 1
@@ -38,9 +39,9 @@ struct MailboxSweep: Sendable {
                         user: size.user.text, messages: size.messages, bytes: size.bytes, oldestAtMs: size.oldestSentAt)
                 )
             }
-            if Clock.now.since(start) >= Self.portion { break }
+            if Instant.now.since(start) >= Self.portion { break }
         }
-        sweep.work.nanoseconds += Clock.now.since(start).nanoseconds
+        sweep.work.nanoseconds += Instant.now.since(start).nanoseconds
         return sweep
     }
 }

@@ -28,8 +28,8 @@ actor NodeMeter: Service {
     private let drain: ClientDrain
     private let services: [ServiceMonitor]
     private let bucket: MediaBucket?
-    private let start: Instant = Clock.now
-    private var window = ActivityWindow(start: Clock.now)
+    private let start: Instant = .now
+    private var window = ActivityWindow(start: .now)
     private var logForecast = DiskForecast()
     private var mediaForecast = DiskForecast()
     private var mediaDisk: DiskFigures?
@@ -63,13 +63,13 @@ actor NodeMeter: Service {
         var part = NodeContribution()
         part.figures.unreached = await control.unlinkedMembers()
         part.figures.regions = await control.regionFigures()
-        let now: Instant = Clock.now
+        let now: Instant = .now
         part.figures.uptimeMs = now.since(start).nanoseconds / 1_000_000
         part.figures.diskWaitMs = control.log.diskWait.nanoseconds / 1_000_000
         part.figures.pauseMaxMs = Double(LongestTicks.ofProcess.recent.nanoseconds / 1000) / 1000
         part.figures.logCheckedAtMs = control.log.lastCheck
         part.figures.settingMistakes = settings.mistakes.count
-        (part.figures.clockMs, part.figures.clockJump) = (Clock.wallTime, ClockFile.jump)
+        (part.figures.clockMs, part.figures.clockJump) = (WallClock.now, ClockFile.jump)
         let media: MediaHealth = control.mediaHealth
         (part.figures.mediaCheckedAtMs, part.figures.filesInRepair) = (media.checkedAt, media.filesInRepair)
         part.figures.readFailure = (control.log.checkFailure ?? media.checkFailure)?.description
@@ -98,7 +98,7 @@ actor NodeMeter: Service {
         let disk = DiskFigures(
             path: path, freeBytes: space.freeBytes, totalBytes: space.totalBytes,
             reserveBytes: space.totalBytes / 100 * settings.media.freePercentMin)
-        mediaDisk = mediaForecast.completed(disk, now: Clock.now)
+        mediaDisk = mediaForecast.completed(disk, now: .now)
     }
 
     private func readCertificates() async {

@@ -1,6 +1,7 @@
 import RoostAPI
 import RoostOverview
 import RoostS3
+import RoostTransport
 import Synchronization
 
 /// Collects the results of this node's requests to outside services. Safe on any thread.
@@ -22,7 +23,7 @@ final class ServiceMonitor: Sendable {
     var hasOutage: Bool { isDown.load(ordering: .relaxed) }
 
     var states: [String: ServiceHealth.State] {
-        services.withLock { $0 }.mapValues { $0.state(now: Clock.now) }
+        services.withLock { $0 }.mapValues { $0.state(now: .now) }
     }
 
     func succeeded(_ name: String) {
@@ -37,7 +38,7 @@ final class ServiceMonitor: Sendable {
     func failed(_ name: String, _ reason: String, isOutage: Bool = false) {
         isDown.store(isOutage, ordering: .relaxed)
         let text: String = reason.excerpt(bytesMax: Self.reasonBytesMax)
-        update(name) { $0.failed(text, now: Clock.now) }
+        update(name) { $0.failed(text, now: .now) }
     }
 }
 

@@ -9,7 +9,7 @@ package struct HashingSurroundings: Sendable {
         $0.hash($1, salt: $2)
     }
     /// The monotonic clock.
-    package var now: @Sendable () -> Instant = { Clock.now }
+    package var now: @Sendable () -> Instant = { Instant.now }
     /// The processor time of the calling thread.
     package var processorTime: @Sendable () -> Instant = { ThreadClock.now }
     /// Blocks the calling thread.

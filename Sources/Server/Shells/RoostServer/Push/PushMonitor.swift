@@ -4,6 +4,7 @@ import RoostCore
 import RoostOverview
 import RoostPush
 import RoostPushSender
+import RoostTransport
 
 /// Shows operators how pushes end, in metrics and in the log.
 struct PushMonitor {
@@ -72,7 +73,7 @@ struct PushMonitor {
     }
 
     private mutating func warn(_ text: String, of push: Push, outcome: String) {
-        guard filter.shouldLog(server: push.server, outcome: outcome, reason: text, now: Clock.now) else { return }
+        guard filter.shouldLog(server: push.server, outcome: outcome, reason: text, now: .now) else { return }
         logger.warning("\(text)", metadata: ["server": "\(push.server)", "outcome": "\(outcome)"])
     }
 }

@@ -35,7 +35,7 @@ final class PushShell: @unchecked Sendable {
         self.registers = registers
         sender = PushSender(configuration, values: registers, loop: loop)
         machine = PushMachine(
-            services: Set(configuration.services), delay: delay, now: Clock.now,
+            services: Set(configuration.services), delay: delay, now: .now,
             random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
         monitor = PushMonitor(configuration, logger: logger)
         serviceMonitor = monitor.services
@@ -45,7 +45,7 @@ final class PushShell: @unchecked Sendable {
     func receive(_ events: [(user: Address, event: WaitingEvent)], slotCount: SlotCount) {
         loop.execute { [self] in
             self.slotCount = slotCount
-            let (now, wall) = (Clock.now, Clock.wallTime)
+            let (now, wall) = (Instant.now, WallClock.now)
             step { machine, actions in
                 for (user, event) in events {
                     machine.handle(event, of: user, now: now, wallTime: wall, into: &actions)
@@ -63,7 +63,7 @@ final class PushShell: @unchecked Sendable {
         guard !isStopped else { return }
         var actions: [PushAction] = []
         event(&machine, &actions)
-        machine.timerFired(now: Clock.now, into: &actions)
+        machine.timerFired(now: .now, into: &actions)
         for action in actions { carryOut(action) }
         monitor.record(users: machine.userCount)
         guard machine.nextDeadline < timerDeadline else { return }
@@ -83,7 +83,7 @@ final class PushShell: @unchecked Sendable {
         case .send(let push):
             Task {
                 await registers.control.health.gate.opened()
-                let failure = await sender.send(push, wallTime: Clock.wallTime)
+                let failure = await sender.send(push, wallTime: WallClock.now)
                 loop.execute { self.finished(push, failure) }
             }
         case .prune(let user, let gone):
@@ -103,7 +103,7 @@ final class PushShell: @unchecked Sendable {
         step { machine, actions in
             machine.finished(
                 push, failure?.outcome ?? .accepted, answer: failure?.answer, retryAfter: failure?.retryAfter,
-                now: Clock.now, wallTime: Clock.wallTime, into: &actions)
+                now: .now, wallTime: WallClock.now, into: &actions)
         }
     }
 }
@@ -112,7 +112,7 @@ extension PushShell: PushProvider {
     var services: [PushService] { sender.configuration.services }
 
     func publicKey() async throws -> [UInt8] {
-        try await sender.publicKey(wallTime: Clock.wallTime)
+        try await sender.publicKey(wallTime: WallClock.now)
     }
 
     func objection(to subscription: PushSubscription) -> String? {

@@ -4,6 +4,7 @@ import RoostCore
 import RoostMessages
 import RoostRegionLinks
 import RoostRing
+import RoostTransport
 
 /// Counts the traffic of the links between regions, and logs their changes.
 struct RegionMonitor {
@@ -69,7 +70,7 @@ struct RegionMonitor {
 
     mutating func note(_ failure: RegionFailure, detail: String?, in region: ClusterID?) {
         let name: String = region.flatMap { names[$0] } ?? "unknown"
-        guard repeated.shouldLog("\(name) \(failure)", now: Clock.now) else { return }
+        guard repeated.shouldLog("\(name) \(failure)", now: .now) else { return }
         var metadata: Logger.Metadata = ["region": "\(name)", "reason": "\(failure)"]
         if let detail { metadata["detail"] = "\(detail.prefix(200))" }
         logger.warning("a link to a region has failed: see roost status", metadata: metadata)

@@ -49,7 +49,7 @@ final class RegionShell: @unchecked Sendable {
     func adopt(_ record: EpochRecord) {
         loop.execute { [self] in
             monitor.adopt(record.otherRegions)
-            step { $0.ringAdopted(record, now: Clock.now, into: &$1) }
+            step { $0.ringAdopted(record, now: .now, into: &$1) }
             if timer == nil { beatLater() }
         }
     }
@@ -115,9 +115,9 @@ final class RegionShell: @unchecked Sendable {
 
     private func beatLater() {
         guard !isStopped else { return }
-        let pause: TimeSpan = min(machine.nextDeadline.since(Clock.now), RegionLinkMachine.heartbeat)
+        let pause: TimeSpan = min(machine.nextDeadline.since(Instant.now), RegionLinkMachine.heartbeat)
         timer = loop.scheduleTask(in: .nanoseconds(Int64(pause.nanoseconds))) { [self] in
-            step { $0.timerFired(now: Clock.now, into: &$1) }
+            step { $0.timerFired(now: .now, into: &$1) }
             monitor.note(machine.states)
             beatLater()
         }
@@ -177,7 +177,7 @@ extension RegionShell: RegionPortDelegate {
 
     func received(_ frames: [(frame: RegionFrame, bytes: Int)], on connection: RegionConnection) {
         guard let id = connection.id else { return }
-        let now: Instant = Clock.now
+        let now: Instant = .now
         step { machine, actions in
             for (frame, _) in frames { machine.received(frame, on: id, now: now, into: &actions) }
         }

@@ -49,7 +49,7 @@ extension ShardShell {
             case .event(let event):
                 stepInTurn { [self] machine, actions in
                     regions?.outbox.note(event)
-                    event.apply(to: &machine, now: Clock.now, into: &actions)
+                    event.apply(to: &machine, now: .now, into: &actions)
                 }
             }
         }

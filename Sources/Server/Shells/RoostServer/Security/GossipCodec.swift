@@ -1,6 +1,7 @@
 import Logging
 import RoostCore
 import RoostMembership
+import RoostTransport
 
 /// Converts between datagrams and the bytes on the network, which are sealed if the node has a cluster key. It counts
 /// what it drops. It outlives a socket that is opened again, and belongs to the control shell's loop.
@@ -49,7 +50,7 @@ final class GossipCodec {
     private func drop(_ reason: String, _ text: @autoclosure () -> String, _ sender: IPEndpoint) {
         counters.datagramDropped(reason)
         // Once for each reason, not for each sender: anybody can forge the source of a datagram.
-        guard repeated.shouldLog(reason, now: Clock.now) else { return }
+        guard repeated.shouldLog(reason, now: .now) else { return }
         logger.warning("dropped a datagram because \(text())", metadata: ["address": "\(sender)"])
     }
 }

@@ -34,14 +34,14 @@ extension ControlShell {
                 return refuse(.cloned(node: local.name, directory: directory.path, address: suspect))
             }
             guard refusal == nil else { return }
-            step { machine, actions in machine.identityUpheld(now: Clock.now, into: &actions) }
+            step { machine, actions in machine.identityUpheld(now: .now, into: &actions) }
         }
     }
 
     /// Saves what is known about other nodes' restarts, when it is due.
     func saveIncarnations(isLast: Bool = false) {
         guard !isSavingIncarnations || isLast,
-            let bytes = identityGuard.with({ $0.bytesToKeep(now: Clock.now, isLast: isLast) })
+            let bytes = identityGuard.with({ $0.bytesToKeep(now: .now, isLast: isLast) })
         else { return }
         isSavingIncarnations = true
         files.write(KnownIncarnationsFile.name, bytes, for: loop).assumeIsolated().whenComplete { [self] result in

@@ -6,6 +6,7 @@ import RoostMembership
 import RoostNode
 import RoostRing
 import RoostStorage
+import RoostTransport
 
 /// A collection of node statuses in progress. Only used on the control shell's loop.
 final class StatusCollection {
@@ -81,7 +82,7 @@ extension ControlShell {
                     standing: NodeStatus.Standing(of: local.id, in: record), slotsArriving: sum(\.slotsArriving),
                     bytesPulled: sum(\.bytesCopied), slotsQuarantined: sum(\.slotsQuarantined),
                     mediaBytes: mediaUsage.bytes, clusterKeys: keys.keyring?.keys.map(\.id) ?? [],
-                    dataKeys: log.keysInUse, wallTime: Clock.wallTime, usage: usage))
+                    dataKeys: log.keysInUse, wallTime: WallClock.now, usage: usage))
         }
     }
 
@@ -150,10 +151,10 @@ extension ControlShell {
 
     /// Another node has sent its status.
     func received(_ status: NodeStatus, token: UInt64, from peer: NodeID) {
-        memory.reported(isFull: status.usage?.isMemoryFull == true, by: peer, in: machine.record, now: Clock.now)
+        memory.reported(isFull: status.usage?.isMemoryFull == true, by: peer, in: machine.record, now: .now)
         guard let collection = statusCollections[token], status.id == peer else { return }
         var status = status
-        status.clockAheadMilliseconds = Int64(status.wallTime.milliseconds) - Int64(Clock.wallTime.milliseconds)
+        status.clockAheadMilliseconds = Int64(status.wallTime.milliseconds) - Int64(WallClock.now.milliseconds)
         collection.statuses[peer] = status
         if collection.statuses.count == collection.expected { finishStatus(token) }
     }

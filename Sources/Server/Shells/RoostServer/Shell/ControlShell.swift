@@ -114,7 +114,7 @@ final class ControlShell: @unchecked Sendable {
     func start(_ gossip: GossipPort) {
         self.gossip = gossip
         answerStatusQuestions()
-        step { machine, actions in machine.start(now: Clock.now, into: &actions) }
+        step { machine, actions in machine.start(now: .now, into: &actions) }
         keeping = loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { [weak self] _ in
             self?.saveIncarnations()
             self?.watchDisk()
@@ -205,10 +205,10 @@ final class ControlShell: @unchecked Sendable {
         timer?.cancel()
         timerDeadline = deadline
         guard deadline < .distantFuture else { return }
-        let pause = Int64(clamping: deadline.since(Clock.now).nanoseconds)
+        let pause = Int64(clamping: deadline.since(Instant.now).nanoseconds)
         timer = loop.scheduleTask(in: .nanoseconds(pause)) { [self] in
             timerDeadline = .distantFuture
-            step { machine, actions in machine.timerFired(now: Clock.now, into: &actions) }
+            step { machine, actions in machine.timerFired(now: .now, into: &actions) }
         }
     }
 
@@ -224,7 +224,7 @@ final class ControlShell: @unchecked Sendable {
             // A node refuses to start with this ring. So it is written after the handoff, which a restart then resumes.
             hasLeft = true
             loop.execute { [self] in
-                step { machine, actions in machine.persisted(record, now: Clock.now, into: &actions) }
+                step { machine, actions in machine.persisted(record, now: .now, into: &actions) }
             }
         case .persist(let record):
             persist(record)
@@ -284,7 +284,7 @@ final class ControlShell: @unchecked Sendable {
         files.write(RingFile.name, record.encode(), for: loop).assumeIsolated().whenComplete { [self] result in
             switch result {
             case .success:
-                step { machine, actions in machine.persisted(record, now: Clock.now, into: &actions) }
+                step { machine, actions in machine.persisted(record, now: .now, into: &actions) }
             case .failure(let error):
                 logger.critical("cannot write the ring to disk", metadata: ["error": "\(error)"])
                 guard !isDraining else { return }
@@ -297,7 +297,7 @@ final class ControlShell: @unchecked Sendable {
         files.write(VoteFile.name, vote.encode(), for: loop).assumeIsolated().whenComplete { [self] result in
             switch result {
             case .success:
-                step { machine, actions in machine.votePersisted(token, now: Clock.now, into: &actions) }
+                step { machine, actions in machine.votePersisted(token, now: .now, into: &actions) }
             case .failure(let error):
                 // No promise was made, so the others decide without this voter.
                 logger.critical("cannot write a vote to disk", metadata: ["error": "\(error)"])
@@ -387,7 +387,7 @@ final class ControlShell: @unchecked Sendable {
     // MARK: Events
 
     func received(_ datagram: GossipDatagram, from endpoint: IPEndpoint) {
-        step { machine, actions in machine.received(datagram, from: endpoint, now: Clock.now, into: &actions) }
+        step { machine, actions in machine.received(datagram, from: endpoint, now: .now, into: &actions) }
     }
 
     /// A peer's hello arrived, on any loop.
@@ -402,7 +402,7 @@ final class ControlShell: @unchecked Sendable {
             case .fetchRing, .ring, .prepareEpoch, .prepareRescue, .epochPromised, .acceptEpoch, .epochAccepted,
                 .epochConflict,
                 .merged:
-                step { machine, actions in machine.received(message, from: peer, now: Clock.now, into: &actions) }
+                step { machine, actions in machine.received(message, from: peer, now: .now, into: &actions) }
             case .askStatus(let token):
                 sendStatus(token: token, to: [peer])
             case .status(let token, let status):
@@ -415,7 +415,7 @@ final class ControlShell: @unchecked Sendable {
     func slotMerged(slot: Slot, version: SlotVersion) {
         loop.execute { [self] in
             step { machine, actions in
-                machine.slotMerged(slot, version: version, now: Clock.now, into: &actions)
+                machine.slotMerged(slot, version: version, now: .now, into: &actions)
             }
         }
     }
@@ -433,7 +433,7 @@ final class ControlShell: @unchecked Sendable {
                 step { machine, actions in
                     machine.initRequested(
                         token: token, expected: expected, slotCount: slotCount, restoration: restoration,
-                        timeout: timeout, now: Clock.now, into: &actions)
+                        timeout: timeout, now: .now, into: &actions)
                 }
             }
         }
@@ -450,7 +450,7 @@ final class ControlShell: @unchecked Sendable {
                     changeAnswers[token] = { continuation.resume(returning: .success($0)) }
                     logger.notice("a change of the ring was requested", metadata: ["change": "\(request)"])
                     step { machine, actions in
-                        machine.changeRequested(token: token, change, now: Clock.now, into: &actions)
+                        machine.changeRequested(token: token, change, now: .now, into: &actions)
                     }
                 } catch {
                     continuation.resume(returning: .failure(error))
@@ -483,7 +483,7 @@ final class ControlShell: @unchecked Sendable {
         publishHealth()
         fileHandoff?.cancel()
         guard refusal == nil else { return }
-        step { machine, actions in machine.leave(now: Clock.now, into: &actions) }
+        step { machine, actions in machine.leave(now: .now, into: &actions) }
     }
 
     func stop() {

@@ -1,6 +1,7 @@
 import Logging
 import NIOCore
 import NIOPosix
+import RoostTransport
 
 /// Keeps the UDP socket of the gossip protocol open.
 ///
@@ -65,7 +66,7 @@ final class GossipSocket: @unchecked Sendable {
     private func closed() {
         guard !isStopped else { return }
         let text = "a failed send closed the gossip socket: opening it again"
-        if repeated.shouldLog(text, now: Clock.now) { logger.warning("\(text)") }
+        if repeated.shouldLog(text, now: .now) { logger.warning("\(text)") }
         reopen()
     }
 
@@ -77,7 +78,7 @@ final class GossipSocket: @unchecked Sendable {
                 case .success(let gossip):
                     self.control.resume(gossip)
                 case .failure(let error):
-                    if self.repeated.shouldLog("\(error)", now: Clock.now) {
+                    if self.repeated.shouldLog("\(error)", now: .now) {
                         self.logger.warning("cannot open the gossip socket", metadata: ["error": "\(error)"])
                     }
                     self.reopen()

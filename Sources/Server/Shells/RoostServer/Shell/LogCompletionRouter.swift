@@ -3,6 +3,7 @@ import RoostCore
 import RoostNode
 import RoostServerCore
 import RoostStorage
+import RoostTransport
 import Synchronization
 
 /// Passes the log's answers to the shards' loops.
@@ -35,7 +36,7 @@ final class LogCompletionRouter: Sendable {
             shard.loop.execute {
                 shard.stepInTurn { machine, actions in
                     delivered(own)
-                    machine.slotsDamaged(own, now: Clock.now, into: &actions)
+                    machine.slotsDamaged(own, now: .now, into: &actions)
                 }
             }
         }

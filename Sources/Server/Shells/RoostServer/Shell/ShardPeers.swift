@@ -67,7 +67,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         if reason == .noCommonVersion { shard.counters.peerVersionRefused() }
         // The kind of the reason only: its details may differ each time.
         let kind = "\(reason)".prefix { $0 != "(" }
-        guard repeated.shouldLog("\(hello.node) \(kind)", now: Clock.now) else { return }
+        guard repeated.shouldLog("\(hello.node) \(kind)", now: .now) else { return }
         switch reason {
         case .isSelf, .over, .ownDirectoryIsOlder:
             break
@@ -170,7 +170,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
         // An incoming connection has a different port each time, and its peer can influence the text.
         let host = IPEndpoint(address)?.address.description ?? address
         let text = text.prefix(ShardPeers.textLengthMax)
-        guard repeated.shouldLog("\(host) \(text)", now: Clock.now) else { return }
+        guard repeated.shouldLog("\(host) \(text)", now: .now) else { return }
         logger.warning("peer \(text)", metadata: ["address": "\(address)"])
     }
 }

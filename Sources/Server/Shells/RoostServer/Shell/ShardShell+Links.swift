@@ -33,7 +33,7 @@ extension ShardShell {
         let outbox = links[peer]?.outbox
         shareLink(to: peer)
         tellLane { shell, machine, actions in
-            let now = Clock.now
+            let now = Instant.now
             shell.outboxes[peer] = outbox?.forCurrentLoop()
             machine.nodeOffered(capabilities, by: peer)
             if isNewIncarnation { machine.nodeRestarted(peer, now: now, into: &actions) }
@@ -46,7 +46,7 @@ extension ShardShell {
         shareLink(to: peer)
         tellLane { shell, machine, actions in
             shell.outboxes[peer] = nil
-            machine.nodeUnreachable(peer, now: Clock.now, into: &actions)
+            machine.nodeUnreachable(peer, now: .now, into: &actions)
         }
     }
 

@@ -110,7 +110,7 @@ final class ShardShell: @unchecked Sendable {
         node = machine.node
         self.machine = machine
         replayedActions = replayed
-        backlog = LoopBacklog(on: loop) { Clock.now }
+        backlog = LoopBacklog(on: loop) { Instant.now }
         self.loop = loop
         self.log = log
         self.counters = counters
@@ -137,7 +137,7 @@ final class ShardShell: @unchecked Sendable {
 
     /// Passes an event to the machine in its turn.
     func stepInTurn(_ event: @escaping (inout ShardMachine, inout [ShardAction]) -> Void) {
-        guard isStepping || !backlog.isFree(now: Clock.now) else { return step(isUrgent: false, event) }
+        guard isStepping || !backlog.isFree(now: .now) else { return step(isUrgent: false, event) }
         backlog.append { [self] in step(isUrgent: false, event) }
     }
 
@@ -167,10 +167,10 @@ final class ShardShell: @unchecked Sendable {
 
     /// Handles this shard's messages to itself until the slice ends.
     private func takeOwnMessages(atLeast least: Int, _ actions: inout [ShardAction]) {
-        var (now, taken) = (Clock.now, 0)
+        var (now, taken) = (Instant.now, 0)
         while !ownMessages.isEmpty {
             if taken >= least {
-                now = Clock.now
+                now = Instant.now
                 guard backlog.hasTime(now: now) else { return deferOwnMessages() }
             }
             machine.peerSent(ownMessages.removeFirst(), from: node, now: now, into: &actions)
@@ -192,7 +192,7 @@ final class ShardShell: @unchecked Sendable {
     func caughtUp() -> EventLoopFuture<Void> {
         let promise = loop.makePromise(of: Void.self)
         loop.execute { [self] in
-            if backlog.isFree(now: Clock.now) { promise.succeed() } else { backlog.append { promise.succeed() } }
+            if backlog.isFree(now: .now) { promise.succeed() } else { backlog.append { promise.succeed() } }
         }
         return promise.futureResult
     }
@@ -240,7 +240,7 @@ final class ShardShell: @unchecked Sendable {
             let durability: LogDurability = isDurable ? .durable : .lazy
             noteLogged()
             if !log.append(records, durability: durability, shard: shard, token: token, isLast: false) {
-                machine.appendRefused(token, now: Clock.now, into: &actions)
+                machine.appendRefused(token, now: .now, into: &actions)
             }
         case .read(let locations, let token):
             log.read(locations, shard: shard, token: token)
@@ -258,7 +258,7 @@ final class ShardShell: @unchecked Sendable {
         case .rewind(let restoration):
             rewinder?.rewind(from: restoration)
         case .checkLog:
-            log.check { [self] in loop.execute { self.stepInTurn { $0.logChecked(now: Clock.now, into: &$1) } } }
+            log.check { [self] in loop.execute { self.stepInTurn { $0.logChecked(now: .now, into: &$1) } } }
         case .registerAnswer(let token, let answer):
             registerAnswers.removeValue(forKey: token)?(answer)
         case .mailboxAnswer(let token, let answer):
@@ -328,13 +328,13 @@ final class ShardShell: @unchecked Sendable {
         guard deadline < timerDeadline else { return }
         timer?.cancel()
         timerDeadline = deadline
-        let pause = Int64(clamping: deadline.since(Clock.now).nanoseconds)
+        let pause = Int64(clamping: deadline.since(Instant.now).nanoseconds)
         timer = loop.scheduleTask(in: .nanoseconds(pause)) { [self] in
             // No other timer is set while this one waits for its turn.
             timerDeadline = .zero
             stepInTurn { [self] machine, actions in
                 timerDeadline = .distantFuture
-                machine.timerFired(now: Clock.now, wallTime: Clock.wallTime, into: &actions)
+                machine.timerFired(now: .now, wallTime: WallClock.now, into: &actions)
             }
         }
     }
@@ -343,17 +343,17 @@ final class ShardShell: @unchecked Sendable {
 
     /// Handles a message from a peer, or from another shard of this node.
     func receive(_ message: PeerMessage, from peer: NodeID) {
-        let now = Clock.now
+        let now = Instant.now
         // Only a message that waits pays for an escaping closure.
         guard backlog.isFree(now: now) else {
-            return stepInTurn { $0.peerSent(message, from: peer, now: Clock.now, into: &$1) }
+            return stepInTurn { $0.peerSent(message, from: peer, now: .now, into: &$1) }
         }
         step(isUrgent: false) { $0.peerSent(message, from: peer, now: now, into: &$1) }
     }
 
     /// Passes a newly adopted ring to the machine.
     func adopt(_ ring: RingTable) {
-        step { machine, actions in machine.ringAdopted(ring, now: Clock.now, into: &actions) }
+        step { machine, actions in machine.ringAdopted(ring, now: .now, into: &actions) }
     }
 
     /// The numbers for `roost status`.
@@ -361,9 +361,9 @@ final class ShardShell: @unchecked Sendable {
 
     /// Counting walks all cached accounts, so these numbers stay for 2,000 times as long as it took, at most a minute.
     var recentCounts: ShardMachine.Counts {
-        let start: Instant = Clock.now
+        let start: Instant = .now
         if start >= lastCounts.validUntil {
-            lastCounts = (counts, start + min(Clock.now.since(start) * 2000, .seconds(60)))
+            lastCounts = (counts, start + min(Instant.now.since(start) * 2000, .seconds(60)))
         }
         lastCounts.counts.sessions = clients.count
         return lastCounts.counts
@@ -377,7 +377,7 @@ final class ShardShell: @unchecked Sendable {
     /// Asks all clients to reconnect elsewhere, then closes their connections.
     func drain(reason: String, spreadMilliseconds: UInt32) {
         step { machine, actions in
-            machine.drain(reason: reason, spreadMilliseconds: spreadMilliseconds, now: Clock.now, into: &actions)
+            machine.drain(reason: reason, spreadMilliseconds: spreadMilliseconds, now: .now, into: &actions)
         }
     }
 
@@ -399,11 +399,11 @@ final class ShardShell: @unchecked Sendable {
     /// Handles answers of the log.
     func logAnswered(_ completions: [LogCompletion]) {
         for completion in completions {
-            let now = Clock.now
+            let now = Instant.now
             if backlog.isFree(now: now) {
                 step(isUrgent: false) { $0.logAnswered(completion, now: now, into: &$1) }
             } else {
-                stepInTurn { $0.logAnswered(completion, now: Clock.now, into: &$1) }
+                stepInTurn { $0.logAnswered(completion, now: .now, into: &$1) }
             }
         }
     }
@@ -419,7 +419,7 @@ final class ShardShell: @unchecked Sendable {
         nextAccountToken += 1
         registerAnswers[token] = answer
         step { machine, actions in
-            machine.registerRequested(request, token: token, now: Clock.now, into: &actions)
+            machine.registerRequested(request, token: token, now: .now, into: &actions)
         }
     }
 
@@ -429,7 +429,7 @@ final class ShardShell: @unchecked Sendable {
         nextAccountToken += 1
         mailboxAnswers[token] = answer
         step { machine, actions in
-            machine.mailboxRequested(request, token: token, now: Clock.now, into: &actions)
+            machine.mailboxRequested(request, token: token, now: .now, into: &actions)
         }
     }
 
@@ -449,7 +449,7 @@ final class ShardShell: @unchecked Sendable {
         case .sent(let to, let stream, let upTo, _):
             latencies.confirmed(to: to, stream: stream, upTo: upTo, of: token)
         case .drained:
-            clients[token]?.liveSince = Clock.wallTime
+            clients[token]?.liveSince = WallClock.now
         case .error(let error):
             latencies.forget(token)
             if error.code.isClientsFault { client.connection.causedWork(Limits.refusedFrameWork) }
@@ -516,10 +516,10 @@ final class ShardShell: @unchecked Sendable {
         inbox.removeAll(keepingCapacity: true)
         for batch in batches {
             step { machine, actions in
-                let now = Clock.now
+                let now = Instant.now
                 latencies.received(batch.frames, from: batch.session, now: now)
                 machine.clientSent(
-                    batch.frames, session: batch.session, now: now, wallTime: Clock.wallTime,
+                    batch.frames, session: batch.session, now: now, wallTime: WallClock.now,
                     into: &actions)
                 guard let refusal = batch.refusal else { return }
                 machine.clientSentMalformed(refusal, session: batch.session, now: now, into: &actions)
@@ -532,7 +532,7 @@ extension ShardShell: ClientPortDelegate {
     func opened(_ connection: ClientConnection, encoding: ClientEncoding, bearerToken: String?) {
         counters.connectionOpened()
         step { machine, _ in
-            let token = machine.clientOpened(bearerToken: bearerToken, now: Clock.now)
+            let token = machine.clientOpened(bearerToken: bearerToken, now: .now)
             clients[token] = Client(connection: connection, encoding: encoding)
             connection.label = token.rawValue
         }
@@ -555,7 +555,7 @@ extension ShardShell: ClientPortDelegate {
 
     func readCycleEnded(_ connection: ClientConnection) {
         if inbox.isEmpty, !isStepping {
-            machine.clientWasActive(session: GatewayToken(connection.label), now: Clock.now)
+            machine.clientWasActive(session: GatewayToken(connection.label), now: .now)
         }
         takeInbox()
     }
@@ -572,7 +572,7 @@ extension ShardShell: ClientPortDelegate {
         clients[token]?.excess = nil
         loop.execute { [self] in
             guard clients[token]?.connection.isWritable == true else { return }
-            step { machine, actions in machine.clientResumed(session: token, now: Clock.now, into: &actions) }
+            step { machine, actions in machine.clientResumed(session: token, now: .now, into: &actions) }
         }
     }
 
@@ -592,7 +592,7 @@ extension ShardShell: ClientPortDelegate {
         latencies.forget(token)
         // A failed write can close the socket during a step; the session ends after that step.
         loop.execute { [self] in
-            stepInTurn { machine, actions in machine.clientClosed(session: token, now: Clock.now, into: &actions) }
+            stepInTurn { machine, actions in machine.clientClosed(session: token, now: .now, into: &actions) }
         }
     }
 }

@@ -1,6 +1,7 @@
 import RoostControl
 import RoostCore
 import RoostStorage
+import RoostTransport
 import Synchronization
 
 /// The node's `IdentityGuard`, shared by the links of all event loops.
@@ -19,7 +20,7 @@ final class SharedIdentityGuard: Sendable {
         machine = Mutex(
             IdentityGuard(
                 node: node, own: own, isLogDamaged: log.report.isEndUnknown, memory: memory, offer: offer,
-                now: Clock.now))
+                now: .now))
     }
 
     /// The position up to which the log is on stable storage.

@@ -2,6 +2,7 @@ import Glibc
 import Logging
 import NIOCore
 import NIOPosix
+import RoostTransport
 import Synchronization
 
 /// Reports a node's health to systemd, or to another supervisor that sets `NOTIFY_SOCKET`.
@@ -71,7 +72,7 @@ final class SupervisorNotifier: Sendable {
                 // After a failure the machine stays as it was, so the next report repeats the news.
                 state.machine = machine
             } catch {
-                if state.repeated.shouldLog("\(error)", now: Clock.now) { SupervisorNotifier.warn(of: error, logger) }
+                if state.repeated.shouldLog("\(error)", now: .now) { SupervisorNotifier.warn(of: error, logger) }
             }
         }
     }

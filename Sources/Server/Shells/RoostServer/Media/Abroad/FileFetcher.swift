@@ -3,6 +3,7 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostRing
+import RoostTransport
 
 /// Copies files from other regions to their owners in this one. Callers who want the same file share one copy.
 actor FileFetcher {
@@ -37,7 +38,7 @@ actor FileFetcher {
     @concurrent private nonisolated func copy(_ file: FileID, from source: ForeignFiles.Source) async throws {
         // Another copy may have ended while the caller looked for the source.
         guard await !abroad.local.has(file) else { return }
-        let record: StoredFile = source.record.copy(at: Clock.wallTime)
+        let record: StoredFile = source.record.copy(at: WallClock.now)
         var reads: [Task<[UInt8], any Error>] = []
         for part in 0..<record.partCount {
             for next in part + reads.count..<min(part + Self.partsAhead, record.partCount) {

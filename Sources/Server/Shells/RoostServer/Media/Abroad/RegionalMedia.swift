@@ -8,6 +8,7 @@ import RoostFiles
 import RoostMedia
 import RoostMembership
 import RoostRing
+import RoostTransport
 import Synchronization
 
 /// The files of all regions. A file's id names no region, so one that is missing here is looked for in all others.
@@ -91,7 +92,7 @@ final class RegionalMedia: MediaService {
             if sources.count >= Self.sourcesMax { sources.remove(at: sources.startIndex) }
             sources[file] = isCopied ? nil : source.region
         }
-        return source.record.copy(at: Clock.wallTime)
+        return source.record.copy(at: WallClock.now)
     }
 
     private func copy(_ file: FileID, from source: ForeignFiles.Source) async throws {

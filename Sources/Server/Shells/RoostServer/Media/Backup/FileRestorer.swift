@@ -20,7 +20,7 @@ struct FileRestorer: Sendable {
         if let registers = media.registers {
             // The hold of a picture may have run out while the backup lay around.
             record = await registers.prolonged(
-                record, of: part.file, lifetime: .days(media.limits.days), at: Clock.wallTime)
+                record, of: part.file, lifetime: .days(media.limits.days), at: WallClock.now)
         }
         return try await store(part, as: record)
     }
