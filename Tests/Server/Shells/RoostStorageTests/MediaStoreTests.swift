@@ -331,20 +331,14 @@ import Testing
     {
         let store = try open()
         _ = await upload(Self.bytes, to: store)
-        func openFile() async -> OpenFile? {
-            await withCheckedContinuation { done in store.open(Self.id(Self.bytes)) { done.resume(returning: $0) } }
-        }
-        func load(_ range: Range<Int>, of file: OpenFile) async -> Bool {
-            await withCheckedContinuation { done in store.load(range, of: file) { done.resume(returning: $0) } }
-        }
-        let file = try #require(await openFile())
-        #expect(await load(0..<Self.bytes.count, of: file))
-        #expect(await !load(Self.bytes.count - 1..<Self.bytes.count + 1, of: file))
+        let file = try #require(await store.open(Self.id(Self.bytes)))
+        #expect(await store.load(0..<Self.bytes.count, of: file))
+        #expect(await !store.load(Self.bytes.count - 1..<Self.bytes.count + 1, of: file))
         var others: [OpenFile] = []
-        while others.count < 100, let other = await openFile() { others.append(other) }
+        while others.count < 100, let other = await store.open(Self.id(Self.bytes)) { others.append(other) }
         #expect(others.count == MediaOptions { 0 }.openFilesMax - 1)
         store.close(file)
-        others.append(try #require(await openFile()))
+        others.append(try #require(await store.open(Self.id(Self.bytes))))
         for other in others { store.close(other) }
         store.close()
     }
@@ -452,9 +446,7 @@ import Testing
 extension MediaStore {
     /// Sends a request and waits for the answer.
     func ask(_ request: MediaRequest, _ body: [UInt8] = []) async -> MediaAnswer {
-        await withCheckedContinuation { continuation in
-            perform(request, body: ByteBuffer(bytes: body)) { answer, _ in continuation.resume(returning: answer) }
-        }
+        await result(of: request, body: ByteBuffer(bytes: body)).answer
     }
 
     func damagedParts(of file: FileID) async -> Set<Int>? {
@@ -462,10 +454,6 @@ extension MediaStore {
         _ = await examine(file, at: &pace)
         guard let fault = fault(of: file) else { return [] }
         return fault.parts
-    }
-
-    fileprivate func digest(of file: FileID) async -> [UInt8]? {
-        await withCheckedContinuation { continuation in digest(file) { continuation.resume(returning: $0) } }
     }
 
     fileprivate func files(in folder: Int) async -> [MediaListing] {
@@ -477,16 +465,12 @@ extension MediaStore {
     }
 
     func put(_ part: Int, _ bytes: [UInt8], _ file: FileID, _ record: StoredFile) async -> MediaAnswer {
-        await withCheckedContinuation { continuation in
-            put(part: part, ByteBuffer(bytes: bytes), of: file, record) { continuation.resume(returning: $0) }
-        }
+        await put(part: part, ByteBuffer(bytes: bytes), of: file, record)
     }
 
     /// The bytes that a request returns.
     fileprivate func read(_ request: MediaRequest) async -> [UInt8] {
-        await withCheckedContinuation { continuation in
-            perform(request) { _, body in continuation.resume(returning: Array(body.readableBytesView)) }
-        }
+        Array(await result(of: request).body.readableBytesView)
     }
 }
 

@@ -41,11 +41,7 @@ struct FileHandoff {
                     "waiting for other nodes to copy files: keep this node running",
                     metadata: ["files": "\(pending.count)", "unreadable-folders": "\(unread.count)"])
             }
-            do {
-                try await Task.sleep(for: FileHandoff.retryInterval)
-            } catch {
-                return false
-            }
+            guard await Task.rest(for: FileHandoff.retryInterval) else { return false }
         }
     }
 

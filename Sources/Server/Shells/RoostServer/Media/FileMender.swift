@@ -38,7 +38,7 @@ struct FileMender: Sendable {
     func run() async {
         var open: Set<FileID> = []
         var (retryAt, retryPause): (ContinuousClock.Instant, Duration) = (.now, Self.pause)
-        while await keeper.sleep(Self.pause) {
+        while await Task.rest(for: Self.pause) {
             // A copy from another owner would disturb the parts that a restore writes.
             guard let ring = await gateway.currentRing(), ring.restoration?.isUnderWay != true else { continue }
             var due: Set<FileID> = store.withFaults { $0.takeDue() }
@@ -151,7 +151,7 @@ struct FileMender: Sendable {
             let result: Outcome = await fetch(part: part, of: listing, from: sources, isInBucket: isInBucket)
             if outcome != .lost, result != .whole { outcome = result }
             // At most half of the time, so that users' requests come first.
-            guard await keeper.sleep(.now - start) else { return .open }
+            guard await Task.rest(for: .now - start) else { return .open }
         }
         if outcome == .whole { gateway.bucket?.add(.move(file)) }
         return outcome
@@ -177,9 +177,7 @@ struct FileMender: Sendable {
 
     /// Returns `nil` for wrong bytes.
     private func put(_ part: Int, _ bytes: ByteBuffer, of listing: MediaListing) async -> Outcome? {
-        let answer: MediaAnswer = await withCheckedContinuation { continuation in
-            store.put(part: part, bytes, of: listing.file, listing.record) { continuation.resume(returning: $0) }
-        }
+        let answer: MediaAnswer = await store.put(part: part, bytes, of: listing.file, listing.record)
         if answer == .refused(.wrongHash) { return nil }
         return answer.isAccepted ? .whole : .open
     }

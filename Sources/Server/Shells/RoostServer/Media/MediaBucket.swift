@@ -5,6 +5,7 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostS3
+import RoostStorage
 import RoostTransport
 import Synchronization
 
@@ -90,8 +91,18 @@ final class MediaBucket: Sendable {
         if monitor.hasOutage { await check() }
     }
 
-    func put(_ file: FileID, _ content: S3Content) async throws(S3Failure) {
+    /// Stores a file from this node's disk, unless the bucket has it. Returns false if it is missing or damaged here.
+    func take(_ file: FileID, length: Int, from store: MediaStore) async throws(S3Failure) -> Bool {
+        guard try await self.length(of: file) != length else { return true }
+        guard let hash = await store.digest(of: file) else { return false }
+        let content = S3Content(length: length, hash: hash) { offset in
+            let request: MediaRequest = .read(file, offset: offset, count: MediaRequest.bodyBytesMax)
+            let bytes: ByteBuffer = await store.result(of: request).body
+            guard bytes.readableBytes > 0 else { throw S3Failure.contentGone }
+            return bytes
+        }
         try await use("put") { () throws(S3Failure) in try await client.put(key(of: file), content) }
+        return true
     }
 
     /// Reads a range of a file; `nil` if the bucket does not have it.

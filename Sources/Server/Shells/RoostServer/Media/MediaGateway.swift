@@ -145,14 +145,9 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     var usage: MediaUsage { store.usage }
 
     func open(_ file: FileID) async -> FileOnDisk? {
-        let open = await withCheckedContinuation { continuation in
-            store.open(file) { continuation.resume(returning: $0) }
-        }
-        guard let open else { return nil }
+        guard let open = await store.open(file) else { return nil }
         return FileOnDisk(descriptor: open.descriptor) { [store] range in
-            await withCheckedContinuation { continuation in
-                store.load(range, of: open) { continuation.resume(returning: $0) }
-            }
+            await store.load(range, of: open)
         } release: { [store] in
             store.close(open)
         }

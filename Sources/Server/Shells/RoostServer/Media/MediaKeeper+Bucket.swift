@@ -27,7 +27,7 @@ extension MediaKeeper {
         await withTaskGroup(of: Void.self) { tasks in
             var running = 0
             for await (job, start) in bucket.jobs {
-                guard await sleep(start - .now) else { return }
+                guard await Task.rest(for: start - .now) else { return }
                 if running == MediaKeeper.jobsMax {
                     await tasks.next()
                     running -= 1
@@ -97,14 +97,7 @@ extension MediaKeeper {
 
     /// The record of a file that somebody keeps.
     func record(of file: FileID) async -> StoredFile? {
-        await withCheckedContinuation { continuation in
-            store.perform(.find(file)) { answer, _ in
-                if case .file(let record) = answer {
-                    continuation.resume(returning: record)
-                } else {
-                    continuation.resume(returning: nil)
-                }
-            }
-        }
+        guard case .file(let record) = await store.result(of: .find(file)).answer else { return nil }
+        return record
     }
 }

@@ -19,7 +19,7 @@ extension MediaKeeper {
     /// Follows the `ComparisonSchedule` until the task is cancelled.
     func compareWhenDue() async {
         await withDiscardingTaskGroup { tasks in
-            while await sleep(MediaKeeper.schedulePause) {
+            while await Task.rest(for: MediaKeeper.schedulePause) {
                 // A copy from another owner would disturb the parts that a restore writes.
                 if await gateway.currentRing()?.restoration?.isUnderWay == true { continue }
                 while let (peer, slots) = gateway.comparisons.withLock({ $0.start(now: .now) }) {
@@ -137,7 +137,7 @@ extension MediaKeeper {
             let answer: MediaAnswer? = await ask(request, of: peer)
             guard answer == .refused(.busy) else { return answer }
             let factor: Int = 1 << min(attempt, 5)
-            guard await sleep(MediaKeeper.busyPause * factor) else { break }
+            guard await Task.rest(for: MediaKeeper.busyPause * factor) else { break }
         }
         return nil
     }

@@ -28,7 +28,8 @@ extension MediaKeeper {
     private func fetch(_ file: FileID) async {
         defer { gateway.missing.withLock { $0.remove(file) } }
         while let (source, record) = gateway.missing.withLock({ $0.nextSource(of: file) }) {
-            guard await isMissing(file, record) else { return }
+            // It may have been uploaded or deleted since its offer.
+            guard await store.result(of: .copy(file, record)).answer == .refused(.gone) else { return }
             if await gateway.bucket?.has(file, length: record.length) == true { return store.adopt(file, record) }
             if await copyParts(of: file, record, from: source) {
                 // If the first owner missed the upload, the file would otherwise wait for a round: up to an hour.
@@ -43,31 +44,16 @@ extension MediaKeeper {
     private func copyParts(of file: FileID, _ record: StoredFile, from source: NodeID) async -> Bool {
         for part in 0..<record.partCount {
             let start = ContinuousClock.now
-            guard let answer = await copy(part, of: file, record, from: source) else { return false }
+            guard let bytes = await gateway.read(record.range(ofPart: part), of: file, from: source) else {
+                return false
+            }
+            let answer: MediaAnswer = await store.put(part: part, bytes, of: file, record)
+            guard answer.isAccepted else { return false }
             if answer == .done { return true }
             // At most half of the time, so that users' requests come first.
-            guard await sleep(.now - start) else { return false }
+            guard await Task.rest(for: .now - start) else { return false }
         }
         return true
     }
 
-    /// Whether a file is still missing. It may have been uploaded or deleted since its offer.
-    private func isMissing(_ file: FileID, _ record: StoredFile) async -> Bool {
-        await withCheckedContinuation { continuation in
-            store.perform(.copy(file, record)) { answer, _ in
-                continuation.resume(returning: answer == .refused(.gone))
-            }
-        }
-    }
-
-    /// Copies one part. Returns `nil` if that is impossible now.
-    private func copy(
-        _ part: Int, of file: FileID, _ record: StoredFile, from source: NodeID
-    ) async -> MediaAnswer? {
-        guard let whole = await gateway.read(record.range(ofPart: part), of: file, from: source) else { return nil }
-        let answer = await withCheckedContinuation { continuation in
-            store.put(part: part, whole, of: file, record) { continuation.resume(returning: $0) }
-        }
-        return answer.isAccepted ? answer : nil
-    }
 }

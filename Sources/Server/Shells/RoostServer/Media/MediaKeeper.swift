@@ -62,7 +62,7 @@ struct MediaKeeper: Sendable {
                 for entry in entries(in: start..<start + MediaKeeper.placesInStep) where !Task.isCancelled {
                     await visit(entry, &deleted)
                 }
-                guard await sleep(round == 0 ? MediaKeeper.shortPause : MediaKeeper.pause) else { return }
+                guard await Task.rest(for: round == 0 ? MediaKeeper.shortPause : MediaKeeper.pause) else { return }
             }
             await store.survey()
         }
@@ -84,16 +84,6 @@ struct MediaKeeper: Sendable {
         guard needsWork, let listing = await store.listing(of: entry.file) else { return }
         guard await !endHolds(in: listing, of: &deleted) else { return }
         await tend(listing)
-    }
-
-    /// Returns false if the node stops.
-    func sleep(_ time: Duration) async -> Bool {
-        do {
-            try await Task.sleep(for: time)
-            return true
-        } catch {
-            return false
-        }
     }
 
     /// Ends the holds of deleted accounts, here and at the other owners. Returns whether there were any.
@@ -146,7 +136,7 @@ struct MediaKeeper: Sendable {
     /// Offers new files soon: an owner that was slow or away during the upload has no copy yet.
     private func offerUploaded() async {
         for await upload in uploaded {
-            guard await sleep(upload.at + MediaKeeper.uploadPause - .now) else { return }
+            guard await Task.rest(for: upload.at + MediaKeeper.uploadPause - .now) else { return }
             let file = upload.file
             gateway.bucket?.add(.move(file))
             if let record = await record(of: file) { await announce(file, record) }

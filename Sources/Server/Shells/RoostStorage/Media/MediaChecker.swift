@@ -25,7 +25,7 @@ public struct MediaChecker: Sendable {
         await withTaskGroup(of: Void.self) { tasks in
             tasks.addTask { await watch() }
             var pause: TimeSpan = Self.firstDelay
-            while await MediaStore.sleep(pause) {
+            while await Task.rest(for: .nanoseconds(pause.nanoseconds)) {
                 let start: Instant = MonotonicClock.now
                 pause = await pass() ? (start + Self.interval).since(MonotonicClock.now) : Self.retryPause
             }
@@ -76,7 +76,7 @@ public struct MediaChecker: Sendable {
         let shelf: MediaShelf = store.shelf
         var pace = CheckPace.slow
         var first: Int = 0
-        while await MediaStore.sleep(Self.glancePause) {
+        while await Task.rest(for: .nanoseconds(Self.glancePause.nanoseconds)) {
             let end: Instant = MonotonicClock.now + Self.glancePause
             while MonotonicClock.now < end, let file = shelf.takeRead() {
                 _ = await store.examine(file, at: &pace, fromDisk: false)

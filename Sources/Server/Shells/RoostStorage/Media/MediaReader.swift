@@ -5,29 +5,14 @@ import RoostMedia
 import Synchronization
 
 /// A thread that reads media.
-final class MediaReader {
-    private let shelf: MediaShelf
+struct MediaReader {
+    let shelf: MediaShelf
 
-    init(_ shelf: MediaShelf) {
-        self.shelf = shelf
-    }
-
-    func carryOut(_ work: MediaJob.Work) {
-        switch work {
-        case .request(let request, _, let reply):
-            do throws(MediaRefusal) {
-                let (answer, body) = try carryOut(request)
-                reply(answer, body)
-            } catch {
-                reply(.refused(error), ByteBuffer())
-            }
-        case .open(let file, let reply): reply(open(file))
-        case .load(let range, let file, let reply): reply(load(range, of: file))
-        case .list(let index, let reply): reply(list(index))
-        case .run(let step): step()
-        case .digest(let file, let reply): reply(digest(of: file))
-        case .inspect, .put, .endCopy, .remove, .adopt, .release, .resume, .end:
-            preconditionFailure("\(work) is for a thread that writes")
+    func answer(to request: MediaRequest) -> (MediaAnswer, ByteBuffer) {
+        do throws(MediaRefusal) {
+            return try carryOut(request)
+        } catch {
+            return (.refused(error), ByteBuffer())
         }
     }
 
@@ -92,7 +77,7 @@ final class MediaReader {
         }
     }
 
-    private func open(_ file: FileID) -> OpenFile? {
+    func open(_ file: FileID) -> OpenFile? {
         let path = shelf.folder.path(of: file)
         guard shelf.fault(of: file) == nil, shelf.folder.files.exists(path), shelf.mayOpenFile() else { return nil }
         shelf.noteRead(of: file)
@@ -105,38 +90,21 @@ final class MediaReader {
     }
 
     /// Returns whether the file has all these bytes.
-    private func load(_ range: Range<Int>, of file: OpenFile) -> Bool {
-        do throws(MediaRefusal) {
-            return try shelf.disk { () throws(StorageError) in try shelf.folder.files.cache(file, range) }
-        } catch {
-            return false
-        }
-    }
-
-    private func list(_ index: Int) -> [[FileID]] {
-        do throws(MediaRefusal) {
-            return [try shelf.listing(index)]
-        } catch {
-            return []
-        }
+    func load(_ range: Range<Int>, of file: OpenFile) throws(MediaRefusal) -> Bool {
+        try shelf.disk { () throws(StorageError) in try shelf.folder.files.cache(file, range) }
     }
 
     /// The SHA-256 of a whole file; `nil` if it is missing or damaged.
-    private func digest(of file: FileID) -> [UInt8]? {
+    func digest(of file: FileID) throws(MediaRefusal) -> [UInt8]? {
         var hasher = SHA256.Hasher()
-        do throws(MediaRefusal) {
-            guard let record = try shelf.record(of: file) else { return nil }
-            for part in 0..<record.partCount {
-                let bytes = try read(shelf.folder.path(of: file), at: part * FileID.partBytes, FileID.partBytes)
-                guard record.isPart(part, bytes.readableBytesView) else {
-                    shelf.noteRead(of: file, isSuspect: true)
-                    return nil
-                }
-                bytes.withUnsafeReadableBytes { hasher.update($0) }
+        guard let record = try shelf.record(of: file) else { return nil }
+        for part in 0..<record.partCount {
+            let bytes = try read(shelf.folder.path(of: file), at: part * FileID.partBytes, FileID.partBytes)
+            guard record.isPart(part, bytes.readableBytesView) else {
+                shelf.noteRead(of: file, isSuspect: true)
+                return nil
             }
-        } catch {
-            // A failure of the disk is logged. The file is tried again later.
-            return nil
+            bytes.withUnsafeReadableBytes { hasher.update($0) }
         }
         return hasher.digest()
     }

@@ -108,34 +108,22 @@ extension MediaStore {
 
     /// Runs `body` on a thread of the store, and then rests. Returns `nil` after a failure, which is logged.
     @discardableResult
-    func step<Value: Sendable>(
-        on queue: CommandQueue<MediaJob>, reading bytes: Int = 0, at pace: inout CheckPace,
+    func step<Worker, Value: Sendable>(
+        on thread: MediaThread<Worker>, reading bytes: Int = 0, at pace: inout CheckPace,
         _ body: @escaping @Sendable () throws(MediaRefusal) -> Value
     ) async -> Value? {
-        let done: [(value: Value?, work: TimeSpan)] = await results(from: queue) { reply in
-            .run {
-                let before = Instant(clock: CLOCK_THREAD_CPUTIME_ID)
-                let value: Value?
-                do throws(MediaRefusal) {
-                    value = try body()
-                } catch {
-                    value = nil
-                }
-                reply([(value: value, work: Instant(clock: CLOCK_THREAD_CPUTIME_ID).since(before))])
+        let done: (value: Value?, work: TimeSpan)? = await thread.resultWhenFree { _ in
+            let before = Instant(clock: CLOCK_THREAD_CPUTIME_ID)
+            let value: Value?
+            do throws(MediaRefusal) {
+                value = try body()
+            } catch {
+                value = nil
             }
+            return (value, Instant(clock: CLOCK_THREAD_CPUTIME_ID).since(before))
         }
-        guard let (value, work) = done.first else { return nil }
+        guard let (value, work) = done else { return nil }
         let rest: TimeSpan = pace.rest(afterReading: bytes, work: work, now: MonotonicClock.now)
-        return await MediaStore.sleep(rest) ? value : nil
-    }
-
-    /// Returns false if the task is cancelled.
-    static func sleep(_ span: TimeSpan) async -> Bool {
-        do {
-            if span.nanoseconds > 0 { try await Task.sleep(nanoseconds: span.nanoseconds) }
-            return !Task.isCancelled
-        } catch {
-            return false
-        }
+        return await Task.rest(for: .nanoseconds(rest.nanoseconds)) ? value : nil
     }
 }

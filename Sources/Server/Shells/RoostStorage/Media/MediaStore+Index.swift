@@ -31,41 +31,21 @@ extension MediaStore {
 
     /// The files in one of the 256 folders; `nil` if it cannot be read.
     public func files(inFolder index: Int) async -> [FileID]? {
-        let listings: [[FileID]] = await results(from: checker) { .list(index, $0) }
-        return listings.first
+        await checker.resultWhenFree { try $0.shelf.listing(index) }
     }
 
     /// Reads the record of a file, and corrects the index. Returns `nil` if there is none that can be read.
     public func listing(of file: FileID) async -> MediaListing? {
-        let listings: [MediaListing] = await results(from: writer(of: file)) { .inspect([file], $0) }
-        return listings.first
+        await writer(of: file).resultWhenFree { $0.inspect(file) }
     }
 
     func inspect(_ files: [FileID]) async {
-        for queue in writers {
-            let own: [FileID] = files.filter { writer(of: $0) === queue }
+        for thread in writers {
+            let own: [FileID] = files.filter { writer(of: $0) === thread }
             for start in stride(from: 0, to: own.count, by: MediaStore.recordsInJob) {
                 let portion = Array(own[start...].prefix(MediaStore.recordsInJob))
-                let _: [MediaListing] = await results(from: queue) { .inspect(portion, $0) }
+                _ = await thread.resultWhenFree { writer in portion.map { writer.inspect($0) } }
             }
         }
-    }
-
-    func results<Element: Sendable>(
-        from queue: CommandQueue<MediaJob>, _ work: (@escaping @Sendable ([Element]) -> Void) -> MediaJob.Work
-    ) async -> [Element] {
-        while !Task.isCancelled {
-            let results: [Element]? = await withCheckedContinuation { continuation in
-                let job: MediaJob.Work = work { continuation.resume(returning: $0) }
-                if !push(job, to: queue) { continuation.resume(returning: nil) }
-            }
-            if let results { return results }
-            do {
-                try await Task.sleep(for: .milliseconds(100))
-            } catch {
-                break
-            }
-        }
-        return []
     }
 }

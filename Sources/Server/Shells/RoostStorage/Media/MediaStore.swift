@@ -14,17 +14,12 @@ public final class MediaStore: Sendable {
 
     /// Two threads write, so that one upload's sync does not stop all others. Two read, and one checks files.
     private static let threadsOfEachKind = 2
-    /// Bytes that may wait for one thread. Beyond this, requests are refused.
-    private static let waitingBytesMax = 16 * 1024 * 1024
-    /// The cost of a job without bytes, so that their number is limited too.
-    private static let jobBytes = 1024
 
     let shelf: MediaShelf
-    let writers: [CommandQueue<MediaJob>]
-    private let readers: [CommandQueue<MediaJob>]
+    let writers: [MediaThread<MediaWriter>]
+    private let readers: [MediaThread<MediaReader>]
     /// For work that takes long and is not urgent.
-    let checker: CommandQueue<MediaJob>
-    private let threads: [SystemThread]
+    let checker: MediaThread<MediaReader>
 
     /// Opens the media in a directory and starts the threads. The directory is created with the first upload.
     /// - Parameters:
@@ -51,23 +46,17 @@ public final class MediaStore: Sendable {
         }
         let store = try MediaStore(shelf)
         for upload in uploads where upload.written == upload.terms.length {
-            store.push(.resume(upload.token), to: store.writer(of: upload.token.file))
+            store.writer(of: upload.token.file).push { try $0.resume(upload.token) }
         }
         return store
     }
 
     private init(_ shelf: MediaShelf) throws(StorageError) {
-        func queue() -> CommandQueue<MediaJob> {
-            CommandQueue(deferralMax: TimeSpan(nanoseconds: 0), bytesMax: MediaStore.waitingBytesMax)
-        }
+        let places: Range<Int> = 0..<MediaStore.threadsOfEachKind
         self.shelf = shelf
-        writers = (0..<MediaStore.threadsOfEachKind).map { _ in queue() }
-        readers = (0..<MediaStore.threadsOfEachKind).map { _ in queue() }
-        checker = queue()
-        var threads: [SystemThread] = []
-        for queue in writers { threads.append(try SystemThread { queue.run(MediaWriter(shelf).carryOut) }) }
-        for queue in readers + [checker] { threads.append(try SystemThread { queue.run(MediaReader(shelf).carryOut) }) }
-        self.threads = threads
+        writers = try places.map { _ throws(StorageError) in try MediaThread { MediaWriter(shelf) } }
+        readers = try places.map { _ throws(StorageError) in try MediaThread { MediaReader(shelf: shelf) } }
+        checker = try MediaThread { MediaReader(shelf: shelf) }
     }
 
     /// Carries out a request.
@@ -76,42 +65,44 @@ public final class MediaStore: Sendable {
     ///   - body: the bytes to write; empty for most requests.
     ///   - reply: called once, with the answer.
     public func perform(_ request: MediaRequest, body: ByteBuffer = ByteBuffer(), reply: @escaping Reply) {
-        let queues = request.isRead ? readers : writers
-        let queue = queues[Int(request.file?.bytes[1] ?? 0) % queues.count]
-        var reply: Reply = reply
-        if case .find(let file) = request {
-            reply = { [self, reply] answer, bytes in
+        let isTaken: Bool
+        if request.isRead {
+            isTaken = reader(of: request.file).push(bytes: body.readableBytes) { [self] reader in
+                let (answer, bytes): (MediaAnswer, ByteBuffer) = reader.answer(to: request)
                 // Only the file's writer can tell damage from a change that is under way.
-                if answer == .refused(.failed), fault(of: file) == nil {
-                    push(.inspect([file]) { _ in }, to: writer(of: file))
+                if case .find(let file) = request, answer == .refused(.failed), fault(of: file) == nil {
+                    writer(of: file).push { $0.inspect(file) }
                 }
                 reply(answer, bytes)
             }
+        } else {
+            isTaken = writer(of: request.file).push(bytes: body.readableBytes) {
+                reply($0.answer(to: request, body), ByteBuffer())
+            }
         }
-        if !push(.request(request, body, reply), to: queue, bytes: body.readableBytes) {
-            reply(.refused(.busy), ByteBuffer())
-        }
+        if !isTaken { reply(.refused(.busy), ByteBuffer()) }
+    }
+
+    /// Carries out a request, and waits for its answer.
+    public func result(
+        of request: MediaRequest, body: ByteBuffer = ByteBuffer()
+    ) async -> (answer: MediaAnswer, body: ByteBuffer) {
+        await withCheckedContinuation { waiter in perform(request, body: body) { waiter.resume(returning: ($0, $1)) } }
     }
 
     /// Opens a file, so that its bytes can be sent from the system's cache. The file stays readable if it is deleted.
-    /// - Parameters:
-    ///   - file: the file.
-    ///   - reply: called once, with `nil` if the file is not on this disk, or if too many are open. Pass the open file
-    ///     to ``close(_:)``.
-    public func open(_ file: FileID, reply: @escaping @Sendable (OpenFile?) -> Void) {
-        if !push(.open(file, reply), to: readers[Int(file.bytes[1]) % readers.count]) { reply(nil) }
+    /// Returns `nil` if it is not on this disk, or if too many are open. Pass the open file to ``close(_:)``.
+    public func open(_ file: FileID) async -> OpenFile? {
+        await reader(of: file).result { $0.open(file) }
     }
 
-    /// Reads bytes of an open file into the system's cache, so that sending them does not wait for the disk.
-    /// - Parameters:
-    ///   - range: the bytes.
-    ///   - file: the open file.
-    ///   - reply: called once: whether the file has all these bytes.
-    public func load(_ range: Range<Int>, of file: OpenFile, reply: @escaping @Sendable (Bool) -> Void) {
-        if !push(.load(range, file, reply), to: readers[Int(file.descriptor) % readers.count]) { reply(false) }
+    /// Reads bytes of an open file into the system's cache, so that sending them does not wait for the disk. Returns
+    /// whether the file has all these bytes.
+    public func load(_ range: Range<Int>, of file: OpenFile) async -> Bool {
+        await readers[Int(file.descriptor) % readers.count].result { try $0.load(range, of: file) } ?? false
     }
 
-    /// Closes a file that was opened with ``open(_:reply:)``.
+    /// Closes a file that was opened with ``open(_:)``.
     public func close(_ file: OpenFile) {
         shelf.folder.files.close(file)
         shelf.closedFile()
@@ -119,8 +110,8 @@ public final class MediaStore: Sendable {
 
     /// Finishes the waiting requests, then ends the threads.
     public func close() {
-        for queue in writers + readers + [checker] { queue.close() }
-        for thread in threads { thread.join() }
+        for thread in writers { thread.close() }
+        for thread in readers + [checker] { thread.close() }
     }
 
     // MARK: Upkeep
@@ -128,23 +119,21 @@ public final class MediaStore: Sendable {
     /// The files on this disk. It is complete after the first ``survey()``.
     public var usage: MediaUsage { shelf.usage }
 
-    /// Reads a file, compares it with its hashes, and calculates the hash of all bytes.
-    /// - Parameters:
-    ///   - file: the file.
-    ///   - reply: called once, with the SHA-256; `nil` if the file is missing or damaged.
-    public func digest(_ file: FileID, reply: @escaping @Sendable ([UInt8]?) -> Void) {
-        if !push(.digest(file, reply), to: checker) { reply(nil) }
+    /// Reads a file and compares it with its hashes. Returns the SHA-256 of all bytes; `nil` if the file is missing or
+    /// damaged.
+    public func digest(of file: FileID) async -> [UInt8]? {
+        await checker.result { try $0.digest(of: file) }
     }
 
     /// Takes over another owner's record of a file whose bytes are in an object store, or wait for their repair.
     public func adopt(_ file: FileID, _ record: StoredFile) {
-        push(.adopt(file, record), to: writer(of: file))
+        writer(of: file).push { try $0.adopt(record, of: file) }
     }
 
     /// Deletes the bytes of a file that an object store has, too. The record stays. If it is no longer the listed one,
     /// the bytes stay as well: somebody may have uploaded them again.
     public func release(_ file: FileID, listedAs record: StoredFile) {
-        push(.release(file, record), to: writer(of: file))
+        writer(of: file).push { try $0.release(file, record) }
     }
 
     /// Writes one part of a file that another owner has sent. The parts of a missing file must come in order.
@@ -153,42 +142,37 @@ public final class MediaStore: Sendable {
     ///   - bytes: the part. Wrong bytes are refused.
     ///   - file: the file.
     ///   - record: the file's record at the other owner.
-    ///   - reply: called once: `done` if the file is complete, `bytes` if it needs more parts.
-    public func put(
-        part: Int, _ bytes: ByteBuffer, of file: FileID, _ record: StoredFile,
-        reply: @escaping @Sendable (MediaAnswer) -> Void
-    ) {
-        if !push(.put(part, bytes, file, record, reply), to: writer(of: file), bytes: bytes.readableBytes) {
-            reply(.refused(.busy))
-        }
+    /// - Returns: `done` if the file is complete, `bytes` if it needs more parts.
+    public func put(part: Int, _ bytes: ByteBuffer, of file: FileID, _ record: StoredFile) async -> MediaAnswer {
+        await writer(of: file).result(bytes: bytes.readableBytes) { writer in
+            writer.answer { () throws(MediaRefusal) in try writer.put(part, bytes, of: file, record) }
+        } ?? .refused(.busy)
     }
 
     /// Deletes the parts of a missing file, because no further ones come.
     public func endCopy(of file: FileID) {
-        push(.endCopy(file), to: writer(of: file))
+        writer(of: file).push { try $0.endCopy(of: file) }
     }
 
     /// Deletes a file and its record, because it has expired or other nodes own it now. If the record is no longer the
     /// listed one, the file stays: somebody may have uploaded it again.
     public func remove(_ file: FileID, listedAs record: StoredFile) {
-        push(.remove(file, record), to: writer(of: file))
+        writer(of: file).push { try $0.remove(file, record) }
     }
 
     /// Ends the uploads whose time is over.
     public func expireUploads() {
         let now = shelf.now
         let over = shelf.withTable { $0.expire(now: now) }
-        if !over.isEmpty { push(.end(over), to: writers[0]) }
+        if !over.isEmpty { writers[0].push { $0.end(over) } }
     }
 
-    func writer(of file: FileID) -> CommandQueue<MediaJob> {
-        writers[Int(file.bytes[1]) % writers.count]
+    func writer(of file: FileID?) -> MediaThread<MediaWriter> {
+        writers[Int(file?.bytes[1] ?? 0) % writers.count]
     }
 
-    @discardableResult
-    func push(_ work: MediaJob.Work, to queue: CommandQueue<MediaJob>, bytes: Int = 0) -> Bool {
-        let bytes = bytes + MediaStore.jobBytes
-        return queue.push(MediaJob(work: work, bytes: bytes), .urgent, bytes: bytes)
+    private func reader(of file: FileID?) -> MediaThread<MediaReader> {
+        readers[Int(file?.bytes[1] ?? 0) % readers.count]
     }
 }
 

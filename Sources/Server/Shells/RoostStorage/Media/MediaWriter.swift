@@ -26,37 +26,12 @@ final class MediaWriter {
         self.shelf = shelf
     }
 
-    func carryOut(_ work: MediaJob.Work) {
-        switch work {
-        case .request(let request, let body, let reply):
-            reply(answer { () throws(MediaRefusal) in try carryOut(request, body) }, ByteBuffer())
-        case .put(let part, let bytes, let file, let record, let reply):
-            reply(answer { () throws(MediaRefusal) in try put(part, bytes, of: file, record) })
-        case .inspect(let files, let reply):
-            reply(files.compactMap { inspect($0, hasWritten: false) })
-        case .remove(let file, let record):
-            _ = answer { () throws(MediaRefusal) in try remove(file, record) }
-        case .endCopy(let file):
-            _ = answer { () throws(MediaRefusal) in
-                try shelf.disk { () throws(StorageError) in try folder.delete(folder.copy(of: file)) }
-                return .done
-            }
-        case .adopt(let file, let record):
-            _ = answer { () throws(MediaRefusal) in try adopt(record, of: file) }
-        case .release(let file, let record):
-            _ = answer { () throws(MediaRefusal) in try release(file, record) }
-        case .resume(let token):
-            _ = answer { () throws(MediaRefusal) in try resume(token) }
-        case .end(let tokens):
-            for token in tokens { _ = answer { () throws(MediaRefusal) in try end(token) } }
-        case .run(let step): step()
-        case .open, .load, .list, .digest:
-            preconditionFailure("\(work) is for a thread that reads")
-        }
+    func answer(to request: MediaRequest, _ body: ByteBuffer) -> MediaAnswer {
+        answer { () throws(MediaRefusal) in try carryOut(request, body) }
     }
 
     /// The answer, or the refusal. Failures of the disk are logged where they happen.
-    private func answer(_ body: () throws(MediaRefusal) -> MediaAnswer) -> MediaAnswer {
+    func answer(_ body: () throws(MediaRefusal) -> MediaAnswer) -> MediaAnswer {
         do throws(MediaRefusal) {
             return try body()
         } catch {
@@ -196,11 +171,11 @@ final class MediaWriter {
     }
 
     /// Without the bytes, the record would show a loss once the upload has ended.
-    private func resume(_ token: UploadToken) throws(MediaRefusal) -> MediaAnswer {
+    func resume(_ token: UploadToken) throws(MediaRefusal) {
         guard !files.exists(folder.path(of: token.file)), let terms = shelf.withTable({ $0.upload(token)?.terms }),
             try shelf.record(of: token.file)?.holders(at: shelf.now).contains(terms.account) == true
-        else { return .done }
-        return try commit(token)
+        else { return }
+        _ = try commit(token)
     }
 
     private func sync(_ token: UploadToken, _ upload: OwnedUpload) throws(MediaRefusal) {
@@ -217,9 +192,9 @@ final class MediaWriter {
         try update(token) { known throws(MediaRefusal) in known.synced(upTo: upload.written) }
     }
 
-    private func end(_ token: UploadToken) throws(MediaRefusal) -> MediaAnswer {
-        try delete(token)
-        return .done
+    /// Deletes the files of these uploads. A failure does not keep the others.
+    func end(_ tokens: [UploadToken]) {
+        for token in tokens { _ = Result { try delete(token) } }
     }
 
     private func delete(_ token: UploadToken) throws(MediaRefusal) {
@@ -261,7 +236,7 @@ final class MediaWriter {
 
     private func inspector(_ file: FileID) -> FileInspector { FileInspector(shelf: shelf, file: file) }
 
-    private func inspect(_ file: FileID, hasWritten: Bool) -> MediaListing? {
+    func inspect(_ file: FileID, hasWritten: Bool = false) -> MediaListing? {
         do throws(MediaRefusal) {
             return try inspector(file).inspect(hasWritten: hasWritten)
         } catch {
@@ -341,7 +316,7 @@ final class MediaWriter {
         return .done
     }
 
-    private func adopt(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> MediaAnswer {
+    func adopt(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> MediaAnswer {
         try save(try merged(other, of: file), of: file)
         return .done
     }
@@ -356,7 +331,7 @@ final class MediaWriter {
 
     /// Writes a part that another owner has sent: into the file if it is here, otherwise into a copy that becomes the
     /// file with its last part.
-    private func put(
+    func put(
         _ part: Int, _ bytes: ByteBuffer, of file: FileID, _ other: StoredFile
     ) throws(MediaRefusal) -> MediaAnswer {
         let record = try merged(other, of: file)
@@ -393,18 +368,20 @@ final class MediaWriter {
         return .done
     }
 
-    private func remove(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) -> MediaAnswer {
-        if try inspector(file).inspect()?.record == record { try inspector(file).delete() }
-        return .done
+    func endCopy(of file: FileID) throws(MediaRefusal) {
+        try shelf.disk { () throws(StorageError) in try folder.delete(folder.copy(of: file)) }
     }
 
-    private func release(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) -> MediaAnswer {
-        guard try shelf.record(of: file) == record else { return .done }
+    func remove(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) {
+        if try inspector(file).inspect()?.record == record { try inspector(file).delete() }
+    }
+
+    func release(_ file: FileID, _ record: StoredFile) throws(MediaRefusal) {
+        guard try shelf.record(of: file) == record else { return }
         try change(file) { () throws(StorageError) in
             try folder.delete(folder.path(of: file))
             inspector(file).setFault(nil)
         }
-        return .done
     }
 
     /// Writes a record, and deletes the bytes if nobody keeps the file.

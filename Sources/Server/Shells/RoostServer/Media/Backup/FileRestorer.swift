@@ -38,11 +38,8 @@ struct FileRestorer: Sendable {
     /// Collects the file on this node's disk and moves it at once, because a bucket may hold more than all disks.
     private func write(_ part: RestoredPart, _ record: StoredFile, to bucket: MediaBucket) async throws -> Int {
         let file: FileID = part.file
-        let answer: MediaAnswer = await withCheckedContinuation { continuation in
-            media.store.perform(.restore(file, record, part: part.index), body: ByteBuffer(bytes: part.bytes)) {
-                answer, _ in continuation.resume(returning: answer)
-            }
-        }
+        let request: MediaRequest = .restore(file, record, part: part.index)
+        let answer: MediaAnswer = await media.store.result(of: request, body: ByteBuffer(bytes: part.bytes)).answer
         if answer == .bytes { return part.index + 1 }
         guard answer == .done else { return try restart(after: [answer]) }
         do {
