@@ -49,6 +49,16 @@ public enum StorageError: Error, Equatable, Sendable {
     }
 }
 
+/// Runs a read. Returns `nil` if the stored bytes are gone, and throws any other error.
+func unlessLost<Value>(_ read: () throws(StorageError) -> Value?) throws(StorageError) -> Value? {
+    do throws(StorageError) {
+        return try read()
+    } catch {
+        guard error.isLossOfBytes else { throw error }
+        return nil
+    }
+}
+
 extension StorageError: CustomStringConvertible {
     private static let remedy = """
         restore the file, or replace this node with one that has an empty data directory. If it is the only node, move \

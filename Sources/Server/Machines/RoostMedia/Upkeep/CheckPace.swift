@@ -23,8 +23,4 @@ public struct CheckPace: Sendable {
         paidUntil = max(paidUntil, now) + max(forDisk, work * restFactor)
         return paidUntil.since(now + Self.savedMax)
     }
-
-    private init(restFactor: UInt64, bytesPerSecond: Int) {
-        (self.restFactor, self.bytesPerSecond) = (restFactor, bytesPerSecond)
-    }
 }

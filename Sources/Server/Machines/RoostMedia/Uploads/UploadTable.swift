@@ -90,11 +90,6 @@ public struct UploadTable: Sendable {
         return .new(replacing: replaced)
     }
 
-    /// Adds an upload that was found on disk.
-    public mutating func restore(_ token: UploadToken, _ upload: OwnedUpload) {
-        add(token, upload)
-    }
-
     /// Adds an upload whose file is stored.
     public mutating func restore(finished token: UploadToken, _ terms: UploadTerms) {
         finished[token] = terms
@@ -136,7 +131,8 @@ public struct UploadTable: Sendable {
         return over.sorted { $0.description < $1.description }
     }
 
-    private mutating func add(_ token: UploadToken, _ upload: OwnedUpload) {
+    /// Adds an upload without a check of the limits, such as one that was found on disk.
+    public mutating func add(_ token: UploadToken, _ upload: OwnedUpload) {
         uploads[token] = upload
         var use = use(of: upload.terms.account, now: upload.touchedAt)
         use.bytes += upload.terms.length

@@ -53,10 +53,9 @@ struct ControlFile {
         writer.writeFixed(UInt32(content.count))
         writer.writeFixed(checksum(of: content))
         writer.writeRaw(content)
-        let bytes = writer.bytes
         let temporary = path + ".new"
         try files.withFile(temporary, .replace) { file throws(StorageError) in
-            try bytes.reading { bytes throws(StorageError) in try files.write(file, at: 0, bytes) }
+            try files.write(file, at: 0, writer.bytes)
             try files.syncData(file)
         }
         try files.rename(temporary, to: path)

@@ -71,14 +71,9 @@ package struct KeptFiles: Sendable {
     }
 
     private func copy(_ path: String, to target: String) throws(StorageError) -> Bool {
-        let source: OpenFile
-        do throws(StorageError) {
-            source = try files.open(path, .read)
-        } catch {
-            guard error.isLossOfBytes else { throw error }
-            // The disk gives nothing of it that could be kept.
-            return true
-        }
+        let source: OpenFile? = try unlessLost { () throws(StorageError) in try files.open(path, .read) }
+        // The disk gives nothing of it that could be kept.
+        guard let source else { return true }
         defer { files.close(source) }
         let (length, space): (Int, DiskSpace) = (try files.size(of: source), try files.space(at: folder))
         guard space.freeBytes - length > space.totalBytes / 5 else { return false }
@@ -103,15 +98,11 @@ package struct KeptFiles: Sendable {
     ) throws(StorageError) {
         for start in stride(from: range.lowerBound, to: range.upperBound, by: step) {
             let piece: Range<Int> = start..<min(start + step, range.upperBound)
-            let bytes: [UInt8]
-            do throws(StorageError) {
-                bytes = try files.read(source, in: piece)
-            } catch {
-                guard error.isLossOfBytes else { throw error }
-                if step > Self.pageBytes { try transfer(piece, from: source, to: copy, step: Self.pageBytes) }
-                continue
+            if let bytes = try unlessLost({ () throws(StorageError) in try files.read(source, in: piece) }) {
+                try files.write(copy, at: start, bytes)
+            } else if step > Self.pageBytes {
+                try transfer(piece, from: source, to: copy, step: Self.pageBytes)
             }
-            try bytes.reading { bytes throws(StorageError) in try files.write(copy, at: start, bytes) }
         }
     }
 

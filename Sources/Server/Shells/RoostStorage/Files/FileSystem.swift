@@ -104,6 +104,21 @@ extension FileSystem {
         return bytes
     }
 
+    /// Reads a small file; `nil` if it is missing, or the disk has lost its bytes.
+    func contentsUnlessLost(at path: String) throws(StorageError) -> [UInt8]? {
+        try unlessLost { () throws(StorageError) in
+            try withFile(path, .read) { file throws(StorageError) in
+                try read(file, in: 0..<min(try size(of: file), ControlFile.bytesMax))
+            }
+        }
+    }
+
+    func write(_ file: OpenFile, at offset: Int, _ bytes: [UInt8]) throws(StorageError) {
+        try bytes.withUnsafeBufferPointer { bytes throws(StorageError) in
+            try write(file, at: offset, UnsafeRawBufferPointer(bytes))
+        }
+    }
+
     /// Deletes a file, unless somebody else has.
     func deleteIfPresent(_ path: String) throws(StorageError) {
         do throws(StorageError) {
@@ -120,21 +135,5 @@ extension FileSystem {
         let file = try open(path, mode)
         defer { close(file) }
         return try body(file)
-    }
-}
-
-extension [UInt8] {
-    /// Passes the bytes to `body` in place, with a typed error.
-    func reading<Result, Failure: Error>(
-        _ body: (UnsafeRawBufferPointer) throws(Failure) -> Result
-    ) throws(Failure) -> Result {
-        let outcome: Swift.Result<Result, Failure> = withUnsafeBytes { bytes in
-            do throws(Failure) {
-                return .success(try body(bytes))
-            } catch {
-                return .failure(error)
-            }
-        }
-        return try outcome.get()
     }
 }

@@ -25,15 +25,7 @@ struct LogLengths {
 
     /// Reads the note of a data directory. It is empty if the file is missing or damaged.
     static func read(in directory: String, _ files: any FileSystem) throws(StorageError) -> LogLengths {
-        let bytes: [UInt8]
-        do throws(StorageError) {
-            bytes = try files.withFile(path(in: directory), .read) { file throws(StorageError) in
-                try files.read(file, in: 0..<min(try files.size(of: file), ControlFile.bytesMax))
-            }
-        } catch {
-            guard error.isLossOfBytes else { throw error }
-            return LogLengths()
-        }
+        guard let bytes = try files.contentsUnlessLost(at: path(in: directory)) else { return LogLengths() }
         do throws(ByteReaderError) {
             return try decode(bytes)
         } catch {
@@ -148,7 +140,7 @@ final class LogLengthsWriter {
     private func write(_ bytes: [UInt8]) {
         guard let file else { return }
         do throws(StorageError) {
-            try bytes.reading { bytes throws(StorageError) in try files.write(file, at: 0, bytes) }
+            try files.write(file, at: 0, bytes)
             isFailing = false
         } catch {
             failed(error)

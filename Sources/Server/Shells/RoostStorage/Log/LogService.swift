@@ -40,7 +40,7 @@ public final class LogService: Sendable {
         replay: (ReplayedRecord) throws -> Void,
         completions: @escaping @Sendable (_ shard: Int, [LogCompletion]) -> Void
     ) throws(StorageError) -> LogService {
-        try recover(directory, options, logger, completions) { log throws(StorageError) in try log.run(replay) }
+        try LogService(directory, options, logger, completions) { log throws(StorageError) in try log.run(replay) }
     }
 
     /// Opens the log like ``open(_:options:logger:replay:completions:)``, but replays it into shards on all cores.
@@ -49,42 +49,30 @@ public final class LogService: Sendable {
         completions: @escaping @Sendable (_ shard: Int, [LogCompletion]) -> Void
     ) throws(StorageError) -> LogService {
         precondition(shards.count == options.shardCount, "\(shards.count) shards for a log of \(options.shardCount)")
-        return try recover(directory, options, logger, completions) { log throws(StorageError) in
+        return try LogService(directory, options, logger, completions) { log throws(StorageError) in
             try log.run(into: &shards)
         }
     }
 
-    private static func recover(
+    private init(
         _ directory: DataDirectory, _ options: LogOptions, _ logger: Logger,
         _ completions: @escaping @Sendable (Int, [LogCompletion]) -> Void,
         replay: (LogReplay) throws(StorageError) -> LogReplay.Unreadable
-    ) throws(StorageError) -> LogService {
-        let recovery = try LogRecovery(directory, options: options, replay: replay)
+    ) throws(StorageError) {
+        let recovered: RecoveredLog = try LogRecovery(directory, options: options, replay: replay).log
         try directory.recordStart(logger)
         try DataDirectory.makeLogFolder(in: directory.path, directory.files)
-        return try LogService(
-            path: directory.logPath, directory: directory, recovered: recovery.log, options: options, logger: logger,
-            completions: completions)
-    }
-
-    private init(
-        path: String, directory: DataDirectory, recovered: RecoveredLog, options: LogOptions, logger: Logger,
-        completions: @escaping @Sendable (Int, [LogCompletion]) -> Void
-    ) throws(StorageError) {
         let writing = CommandQueue<LogCommand>(deferralMax: options.lazyWriteDelay, bytesMax: Limits.logQueueBytesMax)
         let checking = CommandQueue<LogChecker.Request>(deferralMax: LogChecker.gatherSpan, bytesMax: 0)
         let reading = ReaderPool(
             log: writing, checker: checking,
-            reader: LogReader(directory: path, segments: recovered.segments, files: directory.files),
+            reader: LogReader(directory: directory.logPath, segments: recovered.segments, files: directory.files),
             segments: recovered.segments, options: options, logger: logger, deliver: completions)
         let status = LogStatus()
         let keys = LogKeys(options.keyring, segments: recovered.segments)
         let writer = try LogWriterThread(
-            dataDirectory: directory.path,
-            startReserve: SpaceReserve(
-                directory: directory.path, bytes: DataDirectory.startReserveBytes, files: directory.files),
-            node: directory.nodeID, recovered: recovered, files: directory.files, options: options,
-            logger: logger, status: status, keys: keys, queue: writing, reading: reading, deliver: completions)
+            directory, recovered: recovered, options: options, logger: logger, status: status, keys: keys,
+            queue: writing, reading: reading, deliver: completions)
         let checker = LogChecker(
             directory: directory, reading: reading, queue: checking, status: status, options: options, logger: logger)
         self.checking = checking

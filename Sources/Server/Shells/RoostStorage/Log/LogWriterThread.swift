@@ -67,16 +67,15 @@ final class LogWriterThread {
     private static let retryPauseMicroseconds: UInt32 = 100_000
 
     init(
-        dataDirectory: String, startReserve: SpaceReserve, node: NodeID, recovered: RecoveredLog, files: any FileSystem,
-        options: LogOptions, logger: Logger, status: LogStatus, keys: LogKeys, queue: CommandQueue<LogCommand>,
-        reading: ReaderPool, deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
+        _ data: DataDirectory, recovered: RecoveredLog, options: LogOptions, logger: Logger, status: LogStatus,
+        keys: LogKeys, queue: CommandQueue<LogCommand>, reading: ReaderPool,
+        deliver: @escaping @Sendable (Int, [LogCompletion]) -> Void
     ) throws(StorageError) {
-        let directory: String = DataDirectory.logPath(in: dataDirectory)
-        self.directory = directory
-        self.dataDirectory = dataDirectory
-        self.startReserve = startReserve
-        self.node = node
-        self.files = files
+        directory = data.logPath
+        dataDirectory = data.path
+        node = data.nodeID
+        files = data.files
+        startReserve = SpaceReserve(directory: dataDirectory, bytes: DataDirectory.startReserveBytes, files: files)
         self.options = options
         self.logger = logger
         self.status = status
@@ -86,7 +85,7 @@ final class LogWriterThread {
         self.deliver = deliver
         completions = Array(repeating: [], count: options.shardCount)
         pacer = SyncPacer(interval: options.syncInterval)
-        table = SegmentTable(recovered.segments)
+        table = SegmentTable(states: recovered.segments)
         list = SegmentList(directory: directory, files: files)
         lengths = LogLengthsWriter(directory: dataDirectory, files: files) { error in
             logger.warning("cannot note the lengths of the log", metadata: ["error": "\(error)"])

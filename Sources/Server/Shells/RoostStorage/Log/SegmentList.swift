@@ -16,16 +16,7 @@ struct SegmentList {
 
     /// Reads the listed numbers. Returns none if the file is missing or damaged.
     func read() throws(StorageError) -> [UInt32] {
-        do throws(StorageError) {
-            guard let bytes = try file.read() else { return [] }
-            return try decode(bytes)
-        } catch {
-            guard error.isLossOfBytes else { throw error }
-            return []
-        }
-    }
-
-    private func decode(_ bytes: [UInt8]) throws(StorageError) -> [UInt32] {
+        guard let bytes = try unlessLost({ () throws(StorageError) in try file.read() }) else { return [] }
         var reader = ByteReader(bytes)
         var numbers: [UInt32] = []
         do throws(ByteReaderError) {
@@ -37,7 +28,7 @@ struct SegmentList {
             }
             try reader.finish()
         } catch {
-            throw .controlFileDamaged(path: file.path)
+            return []
         }
         return numbers
     }

@@ -33,10 +33,6 @@ struct SegmentState {
 struct SegmentTable {
     private(set) var states: [SegmentState] = []
 
-    init(_ states: [SegmentState]) {
-        self.states = states
-    }
-
     var fileBytes: Int { states.reduce(0) { $0 + $1.extent.bytes } }
 
     var usages: [CleanerPolicy.Usage] {

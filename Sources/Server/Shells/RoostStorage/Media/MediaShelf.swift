@@ -48,7 +48,7 @@ final class MediaShelf: Sendable {
         for upload in uploads {
             if let written = upload.written {
                 let now = options.wallTime()
-                table.restore(upload.token, OwnedUpload(terms: upload.terms, written: written, now: now))
+                table.add(upload.token, OwnedUpload(terms: upload.terms, written: written, now: now))
             } else {
                 table.restore(finished: upload.token, upload.terms)
             }
@@ -81,9 +81,8 @@ final class MediaShelf: Sendable {
 
     /// The files on this disk.
     var usage: MediaUsage {
-        var usage = withIndex { MediaUsage(files: $0.storedFiles, bytes: $0.storedBytes) }
-        usage.uploads = withTable { $0.count }
-        return usage
+        let uploads: Int = withTable { $0.count }
+        return withIndex { MediaUsage(files: $0.storedFiles, bytes: $0.storedBytes, uploads: uploads) }
     }
 
     /// Reads the index. Keep `body` short.
@@ -162,16 +161,13 @@ final class MediaShelf: Sendable {
     /// Reads one part of a file and compares it with its hash.
     func isWhole(_ part: Int, of listing: MediaListing, dropsCache: Bool = false) throws(MediaRefusal) -> Bool {
         try disk { () throws(StorageError) in
-            do throws(StorageError) {
-                return try folder.files.withFile(folder.path(of: listing.file), .read) { open throws(StorageError) in
+            try unlessLost { () throws(StorageError) in
+                try folder.files.withFile(folder.path(of: listing.file), .read) { open throws(StorageError) in
                     if dropsCache { open.dropFromCache() }
                     let bytes: [UInt8] = try folder.files.read(open, in: listing.record.range(ofPart: part))
                     return listing.record.isPart(part, bytes)
                 }
-            } catch {
-                guard error.isLossOfBytes else { throw error }
-                return false
-            }
+            } ?? false
         }
     }
 
@@ -224,10 +220,7 @@ final class MediaShelf: Sendable {
             do throws(StorageError) {
                 return try folder.record(of: file, fromDisk: isCheck)
             } catch {
-                switch error {
-                case .controlFileDamaged, .controlFileTooLong: break
-                default: guard error.isLossOfBytes else { throw error }
-                }
+                guard error.isLossOfBytes else { throw error }
                 logger.error("the record of a file is damaged", metadata: ["path": "\(folder.recordPath(of: file))"])
                 return nil
             }

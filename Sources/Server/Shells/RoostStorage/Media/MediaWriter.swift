@@ -143,18 +143,11 @@ final class MediaWriter {
     ) throws(MediaRefusal) {
         try shelf.disk { () throws(StorageError) in
             try files.withFile(folder.part(of: token), .update) { file throws(StorageError) in
-                var failure: StorageError?
-                body.withUnsafeReadableBytes { all in
+                try body.readableBytesSpan.withUnsafeBytes { all throws(StorageError) in
                     let bytes = UnsafeRawBufferPointer(rebasing: all[skipped...])
-                    do throws(StorageError) {
-                        try files.write(file, at: offset, bytes)
-                    } catch {
-                        failure = error
-                        return
-                    }
+                    try files.write(file, at: offset, bytes)
                     hash(bytes, of: token, at: offset)
                 }
-                if let failure { throw failure }
             }
         }
     }
@@ -351,9 +344,8 @@ final class MediaWriter {
             guard written == offset else { throw .wrongOffset(has: written) }
         }
         try shelf.disk { () throws(StorageError) in
-            let bytes = Array(bytes.readableBytesView)
             try files.withFile(isRepair ? path : copy, .update) { file throws(StorageError) in
-                try bytes.reading { bytes throws(StorageError) in try files.write(file, at: offset, bytes) }
+                try files.write(file, at: offset, Array(buffer: bytes))
                 try files.syncData(file)
             }
         }

@@ -38,16 +38,7 @@ struct RecordCopies: Sendable {
 
     /// `nil` if the copy is missing or damaged.
     func record(of file: FileID) throws(StorageError) -> StoredFile? {
-        guard has(file) else { return nil }
-        let bytes: [UInt8]
-        do throws(StorageError) {
-            bytes = try files.withFile(folder.recordPath(of: file), .read) { open throws(StorageError) in
-                try files.read(open, in: 0..<min(try files.size(of: open), ControlFile.bytesMax))
-            }
-        } catch {
-            guard error.isLossOfBytes else { throw error }
-            return nil
-        }
+        guard has(file), let bytes = try files.contentsUnlessLost(at: folder.recordPath(of: file)) else { return nil }
         do throws(ByteReaderError) {
             var reader = ByteReader(bytes)
             let checksum: UInt32 = try reader.readUInt32()
@@ -84,7 +75,7 @@ struct RecordCopies: Sendable {
     private func write(_ bytes: [UInt8], to path: String, of file: FileID) throws(StorageError) {
         try files.makeDirectory(folder.directory(of: file))
         try files.withFile(path, .replace) { open throws(StorageError) in
-            try bytes.reading { bytes throws(StorageError) in try files.write(open, at: 0, bytes) }
+            try files.write(open, at: 0, bytes)
         }
     }
 }

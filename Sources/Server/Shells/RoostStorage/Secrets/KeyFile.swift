@@ -118,7 +118,7 @@ public struct KeyFile: Equatable, Sendable {
             unlink(name)
         }
         do throws(StorageError) {
-            try keyring.encode().reading { bytes throws(StorageError) in try files.write(temporary, at: 0, bytes) }
+            try files.write(temporary, at: 0, keyring.encode())
             try files.syncData(temporary)
             try publish(temporary)
             try files.syncDirectory(parentDirectory(of: target) ?? ".")

@@ -24,12 +24,7 @@ struct SegmentFile {
         self.name = name
         self.key = key
         self.files = files
-        do throws(StorageError) {
-            file = try files.open(directory + "/" + name.fileName, .read)
-        } catch {
-            guard error.isLossOfBytes else { throw error }
-            file = nil
-        }
+        file = try unlessLost { () throws(StorageError) in try files.open(directory + "/" + name.fileName, .read) }
     }
 
     var exists: Bool { file != nil }
@@ -199,7 +194,8 @@ struct SegmentFile {
         _ bytes: [UInt8], _ body: (UnsafeRawBufferPointer) throws(LogError) -> Result
     ) throws(StorageError) -> Result {
         do throws(LogError) {
-            return try bytes.reading(body)
+            return try bytes.withUnsafeBufferPointer { bytes throws(LogError) in try body(UnsafeRawBufferPointer(bytes))
+            }
         } catch {
             throw .log(name, error)
         }

@@ -148,7 +148,7 @@ struct LogRecovery {
         if survey.tornBytes > 0 { try cut(file, to: length) }
         guard !survey.ending.isEmpty else { return length }
         do throws(StorageError) {
-            try survey.ending.reading { bytes throws(StorageError) in try files.write(file, at: length, bytes) }
+            try files.write(file, at: length, survey.ending)
             try files.syncData(file)
         } catch .noSpace {
             try cut(file, to: length)
