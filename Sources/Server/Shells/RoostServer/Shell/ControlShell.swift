@@ -196,7 +196,7 @@ final class ControlShell: @unchecked Sendable {
     /// Sends a message about the cluster over the first shard's links. It is lost while the link is down.
     func send(_ message: ControlMessage, to peer: NodeID) {
         let shard = shards[LinkLanes(shardCount: shards.count).host(of: 0, to: peer)]
-        shard.loop.execute { _ = shard.send(message, to: peer) }
+        shard.loop.execute { shard.links[peer]?.sendNow(message) }
     }
 
     private func schedule() {

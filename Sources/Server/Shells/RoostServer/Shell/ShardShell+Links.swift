@@ -59,14 +59,6 @@ extension ShardShell {
         }
     }
 
-    /// Sends a message about the cluster over a link of this loop. Returns `false` while the link is down.
-    func send(_ message: ControlMessage, to peer: NodeID) -> Bool {
-        guard let link = links[peer], link.isUp else { return false }
-        link.send(message)
-        link.flush()
-        return true
-    }
-
     /// Closes the links of this loop, which other shards use too.
     func closeLinks() {
         for link in links.values { link.close() }

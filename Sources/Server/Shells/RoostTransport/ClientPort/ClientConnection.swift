@@ -70,14 +70,8 @@ public final class ClientConnection {
 
     /// Sent bytes that the kernel has not taken yet.
     public var outboundBytes: Int {
-        guard let context else { return 0 }
-        do {
-            let buffered = try context.channel.syncOptions?.getOption(.bufferedWritableBytes)
-            return (buffered ?? 0) + (outgoing?.readableBytes ?? 0)
-        } catch {
-            // Only a closed channel refuses the option, and a closed channel buffers nothing.
-            return 0
-        }
+        guard let buffered = context?.bufferedBytes else { return 0 }
+        return buffered + (outgoing?.readableBytes ?? 0)
     }
 
     /// Queues a message. It is written at the end of this event-loop tick, or earlier by ``flush()``.
@@ -91,16 +85,7 @@ public final class ClientConnection {
 
     /// Queues a message. It is written at the end of this event-loop tick, or earlier by ``flush()``.
     public func send(_ payload: ByteBuffer) {
-        guard isOpen else { return }
-        var buffer = takeOutgoing()
-        buffer.writeWebSocketHead(opcode, payloadBytes: payload.readableBytes)
-        buffer.writeImmutableBuffer(payload)
-        keep(buffer)
-    }
-
-    /// Sends a ping. The client's pong arrives as a read cycle without messages.
-    public func ping() {
-        sendControl(.ping, ByteBuffer())
+        send(opcode, payload)
     }
 
     /// Writes all queued frames now.
@@ -167,7 +152,7 @@ public final class ClientConnection {
     /// Answers a ping, unless the client does not read what it is sent: one more pong would not help.
     func answerPing(_ payload: ByteBuffer) {
         guard isWritable else { return }
-        sendControl(.pong, payload)
+        send(.pong, payload)
     }
 
     /// The client has sent its close frame.
@@ -232,7 +217,7 @@ public final class ClientConnection {
         if isFull { flush() }
     }
 
-    private func sendControl(_ opcode: WebSocketOpcode, _ payload: ByteBuffer) {
+    private func send(_ opcode: WebSocketOpcode, _ payload: ByteBuffer) {
         guard isOpen else { return }
         var buffer = takeOutgoing()
         buffer.writeWebSocketHead(opcode, payloadBytes: payload.readableBytes)
@@ -248,16 +233,7 @@ public final class ClientConnection {
 
     private func adjustReading() {
         guard let context, isOpen else { return }
-        setReading(!isPausedByShare && isWritable, context)
-    }
-
-    private func setReading(_ isReading: Bool, _ context: ChannelHandlerContext) {
-        do {
-            try context.channel.syncOptions?.setOption(.autoRead, value: isReading)
-        } catch {
-            // Only a closed channel refuses the option, and then there is nothing to read.
-            context.close(promise: nil)
-        }
+        context.set(.autoRead, to: !isPausedByShare && isWritable)
     }
 
     private func end(_ reason: ClientCloseReason, code: UInt16?, text: String) {
@@ -266,7 +242,7 @@ public final class ClientConnection {
         buffer.writeWebSocketClose(code: code, text: text)
         outgoing = buffer
         state = .closing(reason, thrownAway: 0)
-        setReading(true, context)
+        context.set(.autoRead, to: true)
 
         // The client must read the close frame before the socket closes. Closing with unread bytes resets the
         // connection, and the reset overtakes the frame. So shut the sending half first and discard what still arrives.

@@ -59,7 +59,7 @@ final class IncomingMediaHandler: ChannelInboundHandler {
     /// Starts the deadline for the hello.
     func channelActive(context: ChannelHandlerContext) {
         let outbound = IncomingMediaHandler.outboundBytesMax
-        set(.writeBufferWaterMark, .init(low: outbound / 2, high: outbound), context)
+        context.set(.writeBufferWaterMark, to: .init(low: outbound / 2, high: outbound))
         let isolated = NIOLoopBound(self, eventLoop: context.eventLoop)
         let channel = context.channel
         context.eventLoop.scheduleTask(in: IncomingMediaHandler.helloDeadline) {
@@ -130,16 +130,7 @@ final class IncomingMediaHandler: ChannelInboundHandler {
         let mayRead = requests < IncomingMediaHandler.requestsMax && context.channel.isWritable
         guard mayRead != isReading else { return }
         isReading = mayRead
-        set(.autoRead, mayRead, context)
-    }
-
-    private func set<Option: ChannelOption>(_ option: Option, _ value: Option.Value, _ context: ChannelHandlerContext) {
-        do {
-            try context.channel.syncOptions?.setOption(option, value: value)
-        } catch {
-            // Only a closed channel refuses the option.
-            context.close(promise: nil)
-        }
+        context.set(.autoRead, to: mayRead)
     }
 
     private func violated(_ text: String, _ context: ChannelHandlerContext) {

@@ -82,10 +82,3 @@ struct MediaFrameDecoder {
         (0..<4).reduce(0) { $0 | Int(start[offset + $1]) << (8 * $1) }
     }
 }
-
-extension MediaFrame {
-    /// Appends the frame to a buffer. The body follows separately.
-    func write(to buffer: inout ByteBuffer, bodyBytes: Int) {
-        buffer.writeBytes(encode(bodyBytes: bodyBytes))
-    }
-}

@@ -100,37 +100,27 @@ public final class MediaLink {
         guard case .dialling = state else { return }
         guard let endpoint = redialling.next(of: endpoints) else { return lostConnection() }
         let isolated = NIOLoopBound(self, eventLoop: loop)
-        ClientBootstrap(group: loop)
-            .connectTimeout(Redialling.timeout)
-            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .channelOption(
-                .writeBufferWaterMark,
-                value: .init(low: MediaLink.outboundBytesMax / 2, high: MediaLink.outboundBytesMax)
-            )
-            .channelOption(
-                .recvAllocator,
-                value: AdaptiveRecvByteBufferAllocator(minimum: 1024, initial: 4096, maximum: 256 * 1024)
-            )
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    let link = isolated.value
-                    try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(sending: MediaHello.magic))
-                    // The link for messages meets the same certificate, and reports what is wrong with it.
-                    try link.delegate.tls?.secure(channel, .dialling(link.peer)) { _, _ in }
-                    try channel.pipeline.syncOperations.addHandler(OutgoingMediaHandler(link: link))
-                }
-            }
-            .connect(to: SocketAddress(endpoint))
-            .whenFailure { _ in isolated.value.lostConnection() }
+        Redialling.bootstrap(on: loop) { channel in
+            let link = isolated.value
+            try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(sending: MediaHello.magic))
+            // The link for messages meets the same certificate, and reports what is wrong with it.
+            try link.delegate.tls?.secure(channel, .dialling(link.peer)) { _, _ in }
+            try channel.pipeline.syncOperations.addHandler(OutgoingMediaHandler(link: link))
+        }
+        .channelOption(.writeBufferWaterMark, value: .init(low: Self.outboundBytesMax / 2, high: Self.outboundBytesMax))
+        .channelOption(
+            .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 1024, initial: 4096, maximum: 256 * 1024)
+        )
+        .connect(to: SocketAddress(endpoint))
+        .whenFailure { _ in isolated.value.lostConnection() }
     }
 
     // MARK: Calls from the handler
 
     func connected(_ channel: any Channel) {
         guard case .dialling = state else { return channel.close(promise: nil) }
-        var buffer = ByteBuffer()
-        MediaFrame.hello(delegate.mediaHello(to: peer)).write(to: &buffer, bodyBytes: 0)
-        channel.writeAndFlush(buffer, promise: nil)
+        let hello: [UInt8] = MediaFrame.hello(delegate.mediaHello(to: peer)).encode(bodyBytes: 0)
+        channel.writeAndFlush(ByteBuffer(bytes: hello), promise: nil)
         state = .up(channel)
         redialling.connected()
         receivedAt = .now()
@@ -150,8 +140,7 @@ public final class MediaLink {
         if case .over = state { return }
         state = .down
         watch?.cancel()
-        let isolated = NIOLoopBound(self, eventLoop: loop)
-        loop.scheduleTask(in: redialling.nextPause()) { isolated.value.dial() }
+        loop.assumeIsolated().scheduleTask(in: redialling.nextPause()) { self.dial() }
         reportLost()
     }
 
@@ -165,8 +154,7 @@ public final class MediaLink {
     private func beat() {
         guard case .up(let channel) = state else { return }
         if !waiting.isEmpty, .now() - receivedAt > MediaLink.silenceMax { return channel.close(promise: nil) }
-        let isolated = NIOLoopBound(self, eventLoop: loop)
-        watch = loop.scheduleTask(in: .seconds(1)) { isolated.value.beat() }
+        watch = loop.assumeIsolated().scheduleTask(in: .seconds(1)) { self.beat() }
     }
 }
 

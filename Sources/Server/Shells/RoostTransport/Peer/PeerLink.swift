@@ -34,7 +34,6 @@ public final class PeerLink {
     public let address: String
     private let loop: any EventLoop
     private unowned let delegate: any PeerPortDelegate
-    private let names: PeerNames
     private var state = State.down
     private var redialling = Redialling()
     /// Whether the delegate knows that the link is down.
@@ -55,10 +54,9 @@ public final class PeerLink {
     /// Creates the link and starts to connect. Each of its `senders` adds to the bytes that may wait.
     public init(
         to peer: NodeID, at address: String, on loop: any EventLoop, delegate: any PeerPortDelegate,
-        names: PeerNames = .system, senders: Int = 1
+        senders: Int = 1
     ) {
         outboundBytesMax = senders * Limits.peerOutboundBytesMax
-        self.names = names
         self.peer = peer
         self.address = address
         self.loop = loop
@@ -71,37 +69,27 @@ public final class PeerLink {
         if case .up = state { true } else { false }
     }
 
-    /// Queues a message for the next ``flush()``; it is dropped while the link is down.
-    public func send(_ message: PeerMessage) {
-        send(.message(message))
-    }
-
-    /// Queues a message for the next ``flush()``; it is dropped while the link is down.
-    public func send(_ message: ControlMessage) {
-        send(.control(message))
+    /// Writes a message about the cluster; it is dropped while the link is down.
+    public func sendNow(_ message: ControlMessage) {
+        write(.control(message))
     }
 
     /// Writes a question or an answer. Returns `false` if the link is down, or the peer would close it at this frame.
     public func sendNow(_ question: QuestionFrame) -> Bool {
         guard isUp, takesQuestions else { return false }
-        send(PeerFrame.question(question))
-        flush()
+        write(.question(question))
         return true
     }
 
-    private func send(_ frame: PeerFrame) {
+    /// Writes a frame after all queued ones.
+    private func write(_ frame: PeerFrame) {
         outbox?.send(frame: frame, scratch: &scratch)
-    }
-
-    /// Writes all queued messages. A peer that stops reading is disconnected, so that its queue cannot grow without
-    /// limit.
-    public func flush() {
         outbox?.flush()
     }
 
     /// Writes the queued messages and closes the link for good.
     public func close() {
-        flush()
+        outbox?.flush()
         if case .up(let channel) = state { channel.close(promise: nil) }
         state = .over
         outbox.take()?.close()
@@ -114,7 +102,8 @@ public final class PeerLink {
         guard case .down = state else { return }
         state = .dialling
         let isolated = NIOLoopBound(self, eventLoop: loop)
-        names.endpoints(of: address, refreshedAfter: Redialling.nameAgeMax, on: loop).whenSuccess { endpoints in
+        PeerNames.system.endpoints(of: address, refreshedAfter: Redialling.nameAgeMax, on: loop).whenSuccess {
+            endpoints in
             isolated.value.dial(endpoints)
         }
     }
@@ -122,21 +111,13 @@ public final class PeerLink {
     private func dial(_ endpoints: [IPEndpoint]) {
         guard case .dialling = state else { return }
         guard let endpoint = redialling.next(of: endpoints) else { return lost() }
-        let bootstrap = ClientBootstrap(group: loop)
-            .connectTimeout(Redialling.timeout)
-            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .channelOption(
-                .writeBufferWaterMark,
-                value: .init(low: outboundBytesMax / 2, high: outboundBytesMax)
-            )
         let isolated = NIOLoopBound(self, eventLoop: loop)
-        bootstrap.channelInitializer { channel in
-            channel.eventLoop.makeCompletedFuture {
-                let link = isolated.value
-                try link.delegate.tls?.secure(channel, .dialling(link.peer), refused: link.delegate.peerMisbehaved)
-                try channel.pipeline.syncOperations.addHandler(OutgoingLinkHandler(link: link))
-            }
+        Redialling.bootstrap(on: loop) { channel in
+            let link = isolated.value
+            try link.delegate.tls?.secure(channel, .dialling(link.peer), refused: link.delegate.peerMisbehaved)
+            try channel.pipeline.syncOperations.addHandler(OutgoingLinkHandler(link: link))
         }
+        .channelOption(.writeBufferWaterMark, value: .init(low: outboundBytesMax / 2, high: outboundBytesMax))
         .connect(to: SocketAddress(endpoint))
         .whenFailure { error in
             isolated.value.failure = LinkFailure(connecting: error)
@@ -167,11 +148,7 @@ public final class PeerLink {
         switch frame {
         case .hello(let hello):
             guard case .dialling = state else { return }
-            guard hello.node == peer else {
-                delegate.peerMisbehaved(address, "is node \(hello.node), not \(peer)")
-                channel.close(promise: nil)
-                return
-            }
+            guard hello.node == peer else { return violated("is node \(hello.node), not \(peer)", on: channel) }
             guard delegate.validate(hello) == .accepted else {
                 channel.close(promise: nil)
                 return
@@ -205,8 +182,7 @@ public final class PeerLink {
         state = .down
         outbox.take()?.close()
         heartbeatTask?.cancel()
-        let isolated = NIOLoopBound(self, eventLoop: loop)
-        loop.scheduleTask(in: redialling.nextPause()) { isolated.value.dial() }
+        loop.assumeIsolated().scheduleTask(in: redialling.nextPause()) { self.dial() }
         delegate.linkFailed(to: peer, exchange(&failure, with: .other))
         guard !isKnownDown else { return }
         isKnownDown = true
@@ -216,15 +192,11 @@ public final class PeerLink {
     private func beat() {
         guard case .up(let channel) = state else { return }
         guard silentHeartbeats < PeerLink.silentHeartbeatsMax else {
-            delegate.peerMisbehaved(address, "is silent: link reset")
-            channel.close(promise: nil)
-            return
+            return violated("is silent: link reset", on: channel)
         }
         silentHeartbeats += 1
-        send(.ping(nonce: UInt64(silentHeartbeats), position: delegate.durablePosition))
-        flush()
-        let isolated = NIOLoopBound(self, eventLoop: loop)
-        heartbeatTask = loop.scheduleTask(in: PeerLink.heartbeat) { isolated.value.beat() }
+        write(.ping(nonce: UInt64(silentHeartbeats), position: delegate.durablePosition))
+        heartbeatTask = loop.assumeIsolated().scheduleTask(in: PeerLink.heartbeat) { self.beat() }
     }
 }
 

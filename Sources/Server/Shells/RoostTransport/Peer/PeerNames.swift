@@ -22,11 +22,6 @@ public final class PeerNames: Sendable {
         var waiting: [EventLoopPromise<[IPEndpoint]>] = []
     }
 
-    private enum Step {
-        case done
-        case lookUp(host: String, port: Int)
-    }
-
     /// The shared cache of this process.
     public static let system = PeerNames(lookUp: PeerNames.askSystem)
 
@@ -62,7 +57,7 @@ public final class PeerNames: Sendable {
         guard let (host, port) = HostPort.split(address) else { return loop.makeSucceededFuture([]) }
         let answer = loop.makePromise(of: [IPEndpoint].self)
         let now = NIODeadline.now()
-        let step = entries.withLock { entries -> Step in
+        let isDue: Bool = entries.withLock { entries in
             if entries[address] == nil, entries.count >= PeerNames.entriesMax {
                 entries = entries.filter { $0.value.isAsking }
             }
@@ -73,12 +68,12 @@ public final class PeerNames: Sendable {
             } else {
                 answer.succeed(entry.endpoints)
             }
-            guard !entry.isAsking, entry.endpoints.isEmpty || now - entry.askedAt >= age else { return .done }
+            guard !entry.isAsking, entry.endpoints.isEmpty || now - entry.askedAt >= age else { return false }
             entry.isAsking = true
             entry.askedAt = now
-            return .lookUp(host: host, port: port)
+            return true
         }
-        if case .lookUp(let host, let port) = step {
+        if isDue {
             PeerNames.threads.submit { [self] state in
                 found(state == .active ? lookUp(host, port) : [], of: address)
             }

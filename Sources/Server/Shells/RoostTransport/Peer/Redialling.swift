@@ -1,4 +1,5 @@
 import NIOCore
+import NIOPosix
 import RoostCore
 
 /// How a link to another node connects again: where to, and after which pause.
@@ -13,6 +14,16 @@ struct Redialling {
     private var pause = Redialling.pauseMillisecondsMin
     /// Failed attempts since the last connection. A name may have several endpoints; each gets its turn.
     private var failedDials = 0
+
+    /// Makes connections to other nodes. `addHandlers` fills the pipeline of each.
+    static func bootstrap(
+        on loop: any EventLoop, addHandlers: @escaping @Sendable (any Channel) throws -> Void
+    ) -> ClientBootstrap {
+        ClientBootstrap(group: loop)
+            .connectTimeout(timeout)
+            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .channelInitializer { channel in channel.eventLoop.makeCompletedFuture { try addHandlers(channel) } }
+    }
 
     /// The endpoint for the next attempt; `nil` if there is none.
     mutating func next(of endpoints: [IPEndpoint]) -> IPEndpoint? {

@@ -56,20 +56,15 @@ final class RegionCallConnection: ChannelInboundHandler {
     }
 
     static func dial(_ endpoint: IPEndpoint, tls: PeerTLS?, on loop: any EventLoop) -> EventLoopFuture<any Channel> {
-        ClientBootstrap(group: loop)
-            .connectTimeout(Redialling.timeout)
-            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    let handler = RegionCallConnection(service: nil)
-                    try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(sending: magic))
-                    try tls?.secure(channel, .dialling(nil)) { _, reason in
-                        handler.failure = RegionCallFailure(kind: .distrusted, text: reason)
-                    }
-                    try channel.pipeline.syncOperations.addHandler(handler)
-                }
+        Redialling.bootstrap(on: loop) { channel in
+            let handler = RegionCallConnection(service: nil)
+            try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(sending: magic))
+            try tls?.secure(channel, .dialling(nil)) { _, reason in
+                handler.failure = RegionCallFailure(kind: .distrusted, text: reason)
             }
-            .connect(to: SocketAddress(endpoint))
+            try channel.pipeline.syncOperations.addHandler(handler)
+        }
+        .connect(to: SocketAddress(endpoint))
     }
 
     /// Sends a question. Call it on the channel's loop. TLS holds the bytes back until it has checked the other end.

@@ -46,17 +46,13 @@ public final class RegionConnection: @unchecked Sendable {
             guard !self.isClosed, let endpoint = found.randomElement() else {
                 return self.ended(.closed, detail: "the name \(address) has no address")
             }
-            ClientBootstrap(group: loop).connectTimeout(Redialling.timeout)
-                .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-                .channelInitializer { channel in
-                    channel.eventLoop.makeCompletedFuture {
-                        try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(sending: Self.magic))
-                        try tls?.secure(channel, .dialling(nil)) { self.ended(.wrongKey, detail: "\($0) \($1)") }
-                        try channel.pipeline.syncOperations.addHandler(RegionLinkHandler(self, tls: tls))
-                    }
-                }
-                .connect(to: SocketAddress(endpoint))
-                .whenFailure { self.ended(LinkFailure(connecting: $0) == .refused ? .refused : .noRoute) }
+            Redialling.bootstrap(on: loop) { channel in
+                try channel.pipeline.syncOperations.addHandler(FirstBytesHandler(sending: Self.magic))
+                try tls?.secure(channel, .dialling(nil)) { self.ended(.wrongKey, detail: "\($0) \($1)") }
+                try channel.pipeline.syncOperations.addHandler(RegionLinkHandler(self, tls: tls))
+            }
+            .connect(to: SocketAddress(endpoint))
+            .whenFailure { self.ended(LinkFailure(connecting: $0) == .refused ? .refused : .noRoute) }
         }
     }
 

@@ -49,27 +49,16 @@ final class ConnectionGate: Sendable {
         close(closing)
     }
 
-    fileprivate func use(_ id: ConnectionTable.ID) {
-        state.withLock { $0.table.used(id) }
+    fileprivate func withTable<Answer: Sendable>(_ body: (inout ConnectionTable) -> Answer) -> Answer {
+        state.withLock { body(&$0.table) }
     }
 
-    fileprivate func mayStay(_ id: ConnectionTable.ID) -> Bool {
-        state.withLock { $0.table.mayStay(id) }
-    }
-
-    fileprivate func logIn(_ id: ConnectionTable.ID) {
-        let channel = state.withLock { state in
-            state.table.loggedIn(id)
-            return state.channels.removeValue(forKey: id)
-        }
-        withExtendedLifetime(channel) {}
-    }
-
-    fileprivate func end(_ id: ConnectionTable.ID) {
+    /// Changes the table, and forgets the channel of a connection that is no longer closed to make room.
+    fileprivate func forget(_ id: ConnectionTable.ID, _ change: (inout ConnectionTable) -> Void) {
         // Release channels outside of the lock: a channel may hold the last reference to another place, whose end takes
         // the lock.
         let channel = state.withLock { state in
-            state.table.closed(id)
+            change(&state.table)
             return state.channels.removeValue(forKey: id)
         }
         withExtendedLifetime(channel) {}
@@ -93,18 +82,18 @@ final class ConnectionPlace: Sendable {
     }
 
     deinit {
-        gate.end(id)
+        gate.forget(id) { [id] in $0.closed(id) }
     }
 
     /// A proxy has reported the client's address.
     func move(to address: IPAddress) { gate.move(id, to: address) }
 
     /// The client has sent a request.
-    func use() { gate.use(id) }
+    func use() { gate.withTable { $0.used(id) } }
 
     /// Whether there is room for the client to log in and stay.
-    var mayStay: Bool { gate.mayStay(id) }
+    var mayStay: Bool { gate.withTable { $0.mayStay(id) } }
 
     /// The client has logged in: its connection is no longer closed to make room.
-    func logIn() { gate.logIn(id) }
+    func logIn() { gate.forget(id) { $0.loggedIn(id) } }
 }

@@ -404,15 +404,9 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
     /// Whether a slow client still takes the end of a file, after the whole response was written.
     private func isSendingFile(_ context: ChannelHandlerContext) -> Bool {
-        guard transfer != nil else { return false }
-        do {
-            let bytes = try context.channel.syncOptions?.getOption(.bufferedWritableBytes) ?? 0
-            defer { unsentBytes = bytes }
-            return bytes > 0 && bytes < unsentBytes
-        } catch {
-            // Only a closed channel refuses the option.
-            return false
-        }
+        guard transfer != nil, let bytes = context.bufferedBytes else { return false }
+        defer { unsentBytes = bytes }
+        return bytes > 0 && bytes < unsentBytes
     }
 }
 

@@ -62,11 +62,7 @@ final class InboundMeter: ChannelInboundHandler, RemovableChannelHandler {
         thrownAway = 0
         self.isSendingFile = isSendingFile
         if !isSendingFile { closeLater(context) }
-        do {
-            try context.channel.syncOptions?.setOption(.autoRead, value: true)
-        } catch {
-            context.close(promise: nil)
-        }
+        context.set(.autoRead, to: true)
         context.read()
     }
 

@@ -17,7 +17,7 @@ struct MediaTransfer {
 
     /// Begins to count; `nil` if the request is for another resource.
     init?(_ head: HTTPRequestHead, bulkPrefixes: [String]) {
-        let path = head.uri.prefix { $0 != "?" }
+        let path = head.path
         let isMedia: Bool = path == MediaTransfer.path || path.hasPrefix(MediaTransfer.path + "/")
         guard isMedia || bulkPrefixes.contains(where: { path.hasPrefix($0) }) else { return nil }
         awaitsContinue = head.headers.first(name: "Expect")?.lowercased() == "100-continue"
