@@ -35,15 +35,11 @@ public struct S3Credentials: Equatable, Sendable, CustomStringConvertible, Custo
             let name = line[..<end].trimmingCharacters(in: .whitespaces)
             values[name.uppercased()] = line[line.index(after: end)...].trimmingCharacters(in: .whitespaces)
         }
-        try self.init(values: values)
+        try self.init(environment: values)
     }
 
     /// Takes the credentials from the variables that AWS's tools use.
-    public init(environment: [String: String]) throws(S3CredentialsMissing) {
-        try self.init(values: environment)
-    }
-
-    private init(values: [String: String]) throws(S3CredentialsMissing) {
+    public init(environment values: [String: String]) throws(S3CredentialsMissing) {
         func value(_ name: String) -> String? { values[name].flatMap { $0.isEmpty ? nil : $0 } }
         guard let keyID = value("AWS_ACCESS_KEY_ID") else { throw S3CredentialsMissing(name: "aws_access_key_id") }
         guard let secret = value("AWS_SECRET_ACCESS_KEY") else {

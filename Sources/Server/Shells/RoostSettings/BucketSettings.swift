@@ -30,10 +30,6 @@ public struct BucketSettings: Equatable, Sendable {
         self.style = style
     }
 
-    func check() throws(SettingsError) {
-        _ = try bucket()
-    }
-
     /// The address of the bucket; `nil` for none.
     public func bucket() throws(SettingsError) -> S3Bucket? {
         guard !store.isEmpty else { return nil }

@@ -5,22 +5,11 @@ import RoostSession
 /// the same.
 public struct ConversationSettings: Equatable, Sendable {
     /// How long a message can be edited; 0 for never.
-    public var editMinutes: Int
+    public var editMinutes: Int = 15
     /// How long a message can be deleted for everybody; 0 for never.
-    public var deletionMinutes: Int
+    public var deletionMinutes: Int = 48 * 60
     /// The maximum number of members of a group.
-    public var groupMembers: Int
-
-    /// The default settings.
-    public static let defaults = ConversationSettings(
-        editMinutes: 15, deletionMinutes: 48 * 60, groupMembers: Limits.groupMembersMax)
-
-    /// Creates settings.
-    public init(editMinutes: Int, deletionMinutes: Int, groupMembers: Int) {
-        self.editMinutes = editMinutes
-        self.deletionMinutes = deletionMinutes
-        self.groupMembers = groupMembers
-    }
+    public var groupMembers: Int = Limits.groupMembersMax
 
     /// A year. Nobody changes older messages.
     static let minutesMax = 365 * 24 * 60

@@ -4,40 +4,21 @@ import RoostS3
 /// Where a node keeps files, and how many.
 public struct MediaSettings: Equatable, Sendable {
     /// The directory for files; empty for `media` in the data directory.
-    public var directory: String
+    public var directory: String = ""
     /// The longest file, in MiB.
-    public var fileMebibytes: Int
+    public var fileMebibytes: Int = 100
     /// The unfinished uploads of an account.
-    public var uploads: Int
+    public var uploads: Int = 4
     /// The MiB that an account can upload in 24 hours.
-    public var mebibytesPerDay: Int
+    public var mebibytesPerDay: Int = 2048
     /// How long a file is kept at most, in days.
-    public var days: Int
+    public var days: Int = 30
     /// New files are refused while less than this share of the disk is free, in percent.
-    public var freePercentMin: Int
+    public var freePercentMin: Int = 10
     /// The bucket to which files move.
-    public var bucket: BucketSettings
+    public var bucket: BucketSettings = .none
     /// The MiB that the backups of one account's chats may keep.
     public var backupMebibytes = 1024
-
-    /// The default settings.
-    public static let defaults = MediaSettings(
-        directory: "", fileMebibytes: 100, uploads: 4, mebibytesPerDay: 2048, days: 30, freePercentMin: 10,
-        bucket: .none)
-
-    /// Creates settings.
-    public init(
-        directory: String, fileMebibytes: Int, uploads: Int, mebibytesPerDay: Int, days: Int, freePercentMin: Int,
-        bucket: BucketSettings
-    ) {
-        self.directory = directory
-        self.fileMebibytes = fileMebibytes
-        self.uploads = uploads
-        self.mebibytesPerDay = mebibytesPerDay
-        self.days = days
-        self.freePercentMin = freePercentMin
-        self.bucket = bucket
-    }
 
     /// The limits for uploads.
     package var limits: MediaLimits {
@@ -48,7 +29,7 @@ public struct MediaSettings: Equatable, Sendable {
     }
 
     func check() throws(SettingsError) {
-        try bucket.check()
+        _ = try bucket.bucket()
         guard bucket.store.isEmpty || limits.fileBytes <= S3Client.objectBytesMax else {
             throw .invalid("media-file-mib", "\(fileMebibytes)", "at most \(S3Client.objectBytesMax >> 20) with S3")
         }

@@ -54,11 +54,11 @@ public struct NodeSettings: Equatable, Sendable {
     /// 64 MiB.
     static let passwordCosts = 4...16
     /// Limits for expensive requests of clients.
-    public var rates = RateSettings.defaults
+    public var rates = RateSettings()
     /// Limits for conversations.
-    public var conversations = ConversationSettings.defaults
+    public var conversations = ConversationSettings()
     /// Where the node keeps files, and how many.
-    public var media = MediaSettings.defaults
+    public var media = MediaSettings()
     /// The keys and certificates for connections.
     public var tls = TLSSettings()
     /// Who can reach the node, and how.

@@ -6,18 +6,16 @@ import Testing
 /// Rate limits and other settings.
 @Suite struct SettingsTests {
     @Test func `limits have defaults and can be turned off`() async throws {
-        #expect(try await NodeSettings.read(flags: [:], file: nil).rates == .defaults)
+        #expect(try await NodeSettings.read(flags: [:], file: nil).rates == NodeSettings.defaults.rates)
         let keys = [
             "sends-per-second", "account-sends-per-second", "lookups-per-minute", "logins-per-minute",
             "accounts-per-minute", "groups-per-minute",
         ]
         let none = try await NodeSettings.read(
             flags: Dictionary(uniqueKeysWithValues: keys.map { ($0, "0") }), file: nil)
-        #expect(
-            none.rates
-                == RateSettings(
-                    sendsPerSecond: 0, accountSendsPerSecond: 0, lookupsPerMinute: 0, loginsPerMinute: 0,
-                    accountsPerMinute: 0, groupsPerMinute: 0))
+        let rates: RateSettings = none.rates
+        #expect([rates.sendsPerSecond, rates.accountSendsPerSecond, rates.lookupsPerMinute] == [0, 0, 0])
+        #expect([rates.loginsPerMinute, rates.accountsPerMinute, rates.groupsPerMinute] == [0, 0, 0])
         for key in keys {
             for value in ["-1", "many", "1000001"] {
                 await #expect(throws: SettingsError.self) {
@@ -48,7 +46,7 @@ import Testing
     }
 
     @Test func `the settings for files become limits`() async throws {
-        #expect(try await NodeSettings.read(flags: [:], file: nil).media == .defaults)
+        #expect(try await NodeSettings.read(flags: [:], file: nil).media == NodeSettings.defaults.media)
         let set = try await NodeSettings.read(
             flags: ["media-data": "/disk2", "media-file-mib": "7", "media-days": "365"], file: nil)
         #expect(set.media.directory == "/disk2" && set.media.fileMebibytes == 7 && set.media.days == 365)
@@ -81,12 +79,11 @@ import Testing
     }
 
     @Test func `the limits for conversations can be set within their ranges`() async throws {
-        #expect(try await NodeSettings.read(flags: [:], file: nil).conversations == .defaults)
+        #expect(try await NodeSettings.read(flags: [:], file: nil).conversations == NodeSettings.defaults.conversations)
         let set = try await NodeSettings.read(
             flags: ["edit-minutes": "0", "deletion-minutes": "525600", "group-members": "2"], file: nil)
-        #expect(
-            set.conversations
-                == ConversationSettings(editMinutes: 0, deletionMinutes: 525_600, groupMembers: 2))
+        let limits: ConversationSettings = set.conversations
+        #expect([limits.editMinutes, limits.deletionMinutes, limits.groupMembers] == [0, 525_600, 2])
         for (key, values) in [
             "edit-minutes": ["-1", "long", "525601"], "deletion-minutes": ["-1", "525601"],
             "group-members": ["1", "1025", "all"],
