@@ -118,7 +118,7 @@ extension NodeSettings {
     /// default route.
     private func clientAddress(besides advertise: String, port: UInt16) async -> String {
         if let (host, _) = HostPort.split(advertise), IPAddress(host)?.isLoopback != true {
-            return "\(host.contains(":") ? "[\(host)]" : host):\(port)"
+            return HostPort.join(host, Int(port))
         }
         for target in NodeSettings.elsewhere.compactMap({ IPEndpoint($0) }) {
             if let address = await NodeSettings.sourceAddress(towards: [target], isIPv6: true) {

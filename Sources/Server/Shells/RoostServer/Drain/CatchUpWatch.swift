@@ -27,7 +27,7 @@ struct CatchUpWatch: Sendable {
             try await Task.sleep(for: CatchUpWatch.interval)
             var slots: Int = 0
             for shard in waiting {
-                let behind: Int? = try await shard.perform { machine, _ in machine.checkCatchUp(now: .now) }
+                let behind: Int? = await shard.perform { machine, _ in machine.checkCatchUp(now: .now) }
                 if behind == 0 { waiting.removeAll { $0 === shard } }
                 slots += behind ?? 0
             }

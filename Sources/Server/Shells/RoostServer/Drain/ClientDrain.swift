@@ -33,8 +33,8 @@ final class ClientDrain: Draining {
     /// How far the drain is. It never waits for a shard.
     var report: DrainReport { DrainReport(node: node, state.withLock { $0.machine }, now: .now) }
 
-    func begin(_ pace: DrainPace) async throws {
-        let clients: Int = try await countClients()
+    func begin(_ pace: DrainPace) async {
+        let clients: Int = await countClients()
         change { state in
             state.machine.begin(
                 notice: .seconds(UInt64(clamping: pace.noticeS)), over: .seconds(UInt64(clamping: pace.overS)),
@@ -52,13 +52,13 @@ final class ClientDrain: Draining {
 
     private func run() async throws {
         while true {
-            let clients: Int = try await countClients()
+            let clients: Int = await countClients()
             var due: Int = 0
             change { due = $0.machine.tick(clients: clients, now: .now) }
             for shard in shards.shuffled() where due > 0 {
                 try Task.checkCancellation()
                 let count: Int = min(due, ClientDrain.portion)
-                let gone: Int = try await shard.perform { machine, actions in
+                let gone: Int = await shard.perform { machine, actions in
                     machine.sendAway(count, now: .now, into: &actions)
                 }
                 due -= gone
@@ -68,9 +68,9 @@ final class ClientDrain: Draining {
         }
     }
 
-    private func countClients() async throws -> Int {
+    private func countClients() async -> Int {
         var count: Int = 0
-        for shard in shards { count += try await shard.perform { machine, _ in machine.clientCount } }
+        for shard in shards { count += await shard.perform { machine, _ in machine.clientCount } }
         return count
     }
 

@@ -141,9 +141,6 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         set { accounts.withLock { $0 = newValue } }
     }
 
-    /// The files on this node's disk.
-    var usage: MediaUsage { store.usage }
-
     func open(_ file: FileID) async -> FileOnDisk? {
         guard let open = await store.open(file) else { return nil }
         return FileOnDisk(descriptor: open.descriptor) { [store] range in
@@ -213,16 +210,12 @@ final class MediaGateway: MediaService, @unchecked Sendable {
 
     /// The current ring.
     func currentRing() async -> RingTable? {
-        await withCheckedContinuation { continuation in
-            loop.execute { [self] in continuation.resume(returning: ring) }
-        }
+        await loop.value { self.ring }
     }
 
     /// This node, and all others that may have files.
     func linkedNodes() async -> [NodeID] {
-        await withCheckedContinuation { continuation in
-            loop.execute { [self] in continuation.resume(returning: [node] + links.keys.sorted()) }
-        }
+        await loop.value { [self] in [node] + links.keys.sorted() }
     }
 
     /// The owners of a file; `nil` without a ring.
@@ -232,11 +225,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
 
     /// The latest nodes that owned a file earlier and do not own it now.
     private func formerOwners(of file: FileID) async -> Owners? {
-        await withCheckedContinuation { continuation in
-            loop.execute { [self] in
-                continuation.resume(returning: ring.flatMap { former.owners(of: $0.slotCount.slot(of: "\(file)")) })
-            }
-        }
+        await loop.value { [self] in ring.flatMap { former.owners(of: $0.slotCount.slot(of: "\(file)")) } }
     }
 
     private func call(

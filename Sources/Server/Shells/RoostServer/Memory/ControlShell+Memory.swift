@@ -22,9 +22,7 @@ extension ControlShell {
     }
 
     func hasRoomForAccounts() async -> Bool {
-        await withCheckedContinuation { continuation in
-            loop.execute { continuation.resume(returning: self.memory.hasRoom(now: .now)) }
-        }
+        await loop.value { self.memory.hasRoom(now: .now) }
     }
 
     private func measureMemory(limitBytes: Int) {

@@ -6,17 +6,14 @@ import ServiceLifecycle
 /// clients to other nodes before the port closes.
 struct DrainService: Service {
     let control: ControlShell
-    let shards: [ShardShell]
-    let spreadMilliseconds: UInt32
-    let logger: Logger
 
     func run() async throws {
         for await _ in control.ends.cancelOnGracefulShutdown() { break }
-        logger.notice("stopping: sending clients to other nodes")
+        control.logger.notice("stopping: sending clients to other nodes")
         try await control.loop.submit { control.drain() }.get()
-        let drains = shards.map { shard in
+        let drains = control.shards.map { shard in
             shard.loop.flatSubmit {
-                shard.drain(reason: "this node is stopping", spreadMilliseconds: spreadMilliseconds)
+                shard.drain()
                 return shard.clientsDismissed()
             }
         }

@@ -98,10 +98,7 @@ final class NodeHealth: HealthService {
 
     var isRestoring: Bool { gate.isClosed }
 
-    var obstacles: [String] {
-        let (lines, pulses) = state.withLock { ($0.lines, $0.pulses) }
-        return lines.compactMap { $0 } + NodeHealth.stuck(pulses, for: Limits.loopSilenceMax)
-    }
+    var obstacles: [String] { condition.obstacles }
 
     var faults: [String] {
         NodeHealth.stuck(state.withLock { $0.pulses }, for: Limits.loopSilenceFatal)

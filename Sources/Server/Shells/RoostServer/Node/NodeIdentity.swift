@@ -15,7 +15,7 @@ struct NodeIdentity: Sendable {
     let vote: EpochVote?
     let keys: TransportKeys
     /// Tells this process from others with the same directory.
-    let process: UInt64 = SystemRandomNumberGenerator.seed()
+    let process: UInt64 = .random(in: 0...UInt64.max)
 
     /// Throws a ``NodeRefusal`` if the node must not serve.
     init(_ settings: NodeSettings, in directory: DataDirectory, loop: any EventLoop, logger: Logger) async throws {

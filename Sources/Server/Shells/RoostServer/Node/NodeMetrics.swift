@@ -35,10 +35,8 @@ final class NodeMetrics: AdminFeature {
     }
 
     private func text() async -> String {
-        let (status, counts): (NodeStatus, [ShardMachine.Counts]) = await withCheckedContinuation { continuation in
-            control.loop.execute { [control] in
-                control.ownStatus { continuation.resume(returning: ($0, control.shardCounts)) }
-            }
+        let (status, counts): (NodeStatus, [ShardMachine.Counts]) = await control.loop.answer { [control] reply in
+            control.ownStatus { reply(($0, control.shardCounts)) }
         }
         let (version, offer) = await control.read { ($0.record?.clusterVersion, $0.versions.own) }
         Gauge(label: "roost_cluster_version").record(version ?? 0)
@@ -59,8 +57,8 @@ final class NodeMetrics: AdminFeature {
         control.keys.recordMetrics()
         record(status.usage ?? NodeUsage(), counts)
         let ticks = LongestTicks.ofProcess
-        Gauge(label: "roost_loop_pause_max_seconds").record(Double(ticks.sinceStart.nanoseconds) / 1e9)
-        Gauge(label: "roost_loop_pause_recent_seconds").record(Double(ticks.recent.nanoseconds) / 1e9)
+        Gauge(label: "roost_loop_pause_max_seconds").record(ticks.sinceStart.inSeconds)
+        Gauge(label: "roost_loop_pause_recent_seconds").record(ticks.recent.inSeconds)
         return registry.text()
     }
 

@@ -27,8 +27,6 @@ import UnixSignals
 public struct NodeServer: Sendable {
     /// The longest time from the signal to the end of the process.
     private static let stopDeadline = Duration.seconds(8)
-    /// The clients of a stopping node reconnect to other nodes, spread over this time.
-    static let reconnectSpreadMilliseconds: UInt32 = 2000
 
     private var settings: NodeSettings
     private let pushServices: PushSender.Configuration
@@ -50,7 +48,7 @@ public struct NodeServer: Sendable {
             throw SettingsError.invalid(
                 "log-level", settings.logLevel, Logger.Level.allCases.map(\.rawValue).joined(separator: ", "))
         }
-        logger = Logger(label: "roost") { [lines] _ in LineLogHandler(lines, level: level) }
+        logger = Logger(label: "roost") { [lines] _ in LineLogHandler(logLevel: level, lines: lines) }
     }
 
     /// Runs the node until SIGTERM or SIGINT.
@@ -59,7 +57,7 @@ public struct NodeServer: Sendable {
             for writer in [lines, output] { writer.flush(seconds: NodeServer.lastWordsSeconds) }
         }
         MetricsSystem.bootstrap(registry)
-        LoggingSystem.bootstrap { [lines] _ in LineLogHandler(lines, level: .warning) }
+        LoggingSystem.bootstrap { [lines] _ in LineLogHandler(logLevel: .warning, lines: lines) }
         var server = self
         if settings.namedSeeds.isEmpty { server.settings = try await settings.reachable() }
         do {
@@ -123,7 +121,7 @@ public struct NodeServer: Sendable {
     private func makeMachine(shard: Int, of count: Int, on local: MemberDescription) -> ShardMachine {
         var machine = ShardMachine(
             node: local.id, nodeName: local.name, shard: shard, shardCount: count,
-            random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
+            random: SeededRandom(seed: .random(in: 0...UInt64.max)))
         machine.limitSends(
             device: settings.rates.device, account: settings.rates.account,
             unknownRecipients: settings.rates.requests[.lookup])
@@ -147,7 +145,7 @@ public struct NodeServer: Sendable {
         let peers = shards.map { ShardPeers(shard: $0, identityGuard: identityGuard, tls: keys.peers, logger: logger) }
         let machine = ControlMachine(
             local: local, record: record, vote: identity.vote, seeds: settings.seeds, offer: settings.offer,
-            random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
+            random: SeededRandom(seed: .random(in: 0...UInt64.max)))
         let media = try MediaGateway.open(
             settings.media, in: directory, node: local.id, tls: keys.peers, counters: counters, losses: data.losses,
             logger: logger)
@@ -172,8 +170,12 @@ public struct NodeServer: Sendable {
         try data.key?.watch(for: log, logger: logger)
 
         let joins = JoinDesk(settings, control: control, logger: logger)
-        let peerListener = try await bindPeers(group: group, peers: peers, media: media, joins: joins)
-        let gossip = try await openGossip(controlLoop, control: control)
+        guard let peerAddress = HostPort.split(settings.peerListen) else {
+            throw SettingsError.invalid("peer-listen", settings.peerListen, "host:port")
+        }
+        let peerListener = try await bindPeers(at: peerAddress, group: group, peers: peers, media: media, joins: joins)
+        let gossip = GossipSocket(at: peerAddress, control: control)
+        try await gossip.open().get()
         media.registers = registers
         control.watchMemory(limitBytes: settings.memoryLimitBytes)
         let https = try HTTPSService(
@@ -218,9 +220,7 @@ public struct NodeServer: Sendable {
                 warnOfSettings(fileLimit: fileLimit)
             },
             eventLoopGroupProvider: .shared(group), logger: quietLogger)
-        let drain = DrainService(
-            control: control, shards: shards, spreadMilliseconds: NodeServer.reconnectSpreadMilliseconds, logger: logger
-        )
+        let drain = DrainService(control: control)
         var configuration = ServiceGroupConfiguration(
             services: routes.services.map { .init(service: $0) } + [
                 .init(service: https),
@@ -251,11 +251,9 @@ public struct NodeServer: Sendable {
     // MARK: Listeners
 
     private func bindPeers(
-        group: MultiThreadedEventLoopGroup, peers: [ShardPeers], media: MediaGateway, joins: JoinDesk
+        at address: (host: String, port: Int), group: MultiThreadedEventLoopGroup, peers: [ShardPeers],
+        media: MediaGateway, joins: JoinDesk
     ) async throws -> any Channel {
-        guard let (host, port) = HostPort.split(settings.peerListen) else {
-            throw SettingsError.invalid("peer-listen", settings.peerListen, "host:port")
-        }
         let byLoop = Dictionary(uniqueKeysWithValues: zip(group.makeIterator().map(ObjectIdentifier.init), peers))
         return try await ServerBootstrap(group: group)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -271,16 +269,7 @@ public struct NodeServer: Sendable {
                         PeerPortSwitch(messages: peers, media: media, joins: joins.accept))
                 }
             }
-            .bind(host: host, port: port).get()
-    }
-
-    private func openGossip(_ loop: any EventLoop, control: ControlShell) async throws -> GossipSocket {
-        guard let (host, port) = HostPort.split(settings.peerListen) else {
-            throw SettingsError.invalid("peer-listen", settings.peerListen, "host:port")
-        }
-        let gossip = GossipSocket(loop: loop, host: host, port: port, control: control, logger: logger)
-        try await gossip.open().get()
-        return gossip
+            .bind(host: address.host, port: address.port).get()
     }
 
     // MARK: Warnings
@@ -304,13 +293,5 @@ public struct NodeServer: Sendable {
                 "password-cost is low: a stolen data directory would reveal passwords quickly",
                 metadata: ["password-cost": "\(settings.passwordCost)"])
         }
-    }
-}
-
-extension SystemRandomNumberGenerator {
-    /// 64 bits of system entropy.
-    static func seed() -> UInt64 {
-        var generator = SystemRandomNumberGenerator()
-        return generator.next()
     }
 }

@@ -1,4 +1,3 @@
-import NIOCore
 import RoostAPI
 import RoostCore
 import RoostMessages
@@ -9,10 +8,6 @@ struct ShardMailboxes: MailboxService {
 
     func ask(_ request: MailboxRequest) async -> MailboxAnswer {
         let shard = shards[SlotCount.standard.slot(of: request.user.text).shard(of: shards.count)]
-        return await withCheckedContinuation { continuation in
-            shard.loop.execute {
-                shard.ask(request) { continuation.resume(returning: $0) }
-            }
-        }
+        return await shard.loop.answer { shard.ask(request, answer: $0) }
     }
 }

@@ -1,4 +1,3 @@
-import NIOCore
 import RoostAPI
 import RoostAdmin
 import RoostControl
@@ -34,10 +33,6 @@ struct ShardRegisters: RegisterService {
 
     private func forward(_ request: RegisterRequest) async -> RegisterAnswer {
         let shard = shards[SlotCount.standard.slot(of: request.address.text).shard(of: shards.count)]
-        return await withCheckedContinuation { continuation in
-            shard.loop.execute {
-                shard.request(request) { continuation.resume(returning: $0) }
-            }
-        }
+        return await shard.loop.answer { shard.request(request, answer: $0) }
     }
 }

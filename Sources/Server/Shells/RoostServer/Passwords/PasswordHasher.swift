@@ -47,18 +47,12 @@ public final class PasswordHasher: PasswordService {
     ///     64 MiB at the highest cost.
     ///   - waitingMax: The number of requests that can wait besides those.
     ///   - cost: The cost of new hashes, as a power of two.
+    ///   - surroundings: The hash function and the clocks.
     ///   - messages: The number of messages that the node has received, which shows whether people talk.
-    public convenience init(
-        atOnce: Int = PasswordHasher.defaultAtOnce, waitingMax: Int = Limits.passwordQueueMax,
-        cost: Int = NodeSettings.defaults.passwordCost, messages: @escaping @Sendable () -> Int = { 0 }
-    ) {
-        self.init(atOnce: atOnce, waitingMax: waitingMax, cost: cost, in: HashingSurroundings(), messages: messages)
-    }
-
-    /// Starts the threads with another hash function or other clocks.
     package init(
-        atOnce: Int, waitingMax: Int, cost: Int, in surroundings: HashingSurroundings,
-        messages: @escaping @Sendable () -> Int
+        atOnce: Int = PasswordHasher.defaultAtOnce, waitingMax: Int = Limits.passwordQueueMax,
+        cost: Int = NodeSettings.defaults.passwordCost, in surroundings: HashingSurroundings = HashingSurroundings(),
+        messages: @escaping @Sendable () -> Int = { 0 }
     ) {
         self.surroundings = surroundings
         threads = HashingThreads(atOnce, .low, waitingMax: waitingMax, surroundings)
@@ -97,8 +91,9 @@ public final class PasswordHasher: PasswordService {
         _ password: Password, _ record: PasswordRecord?, for client: LimitKey
     ) async throws(PasswordServiceError) -> Bool {
         let expected = record ?? dummy
-        let hash = try await hash(
-            password, salt: expected.salt, ScryptParameters(of: expected), expecting: expected.hash, for: client)
+        let cost = ScryptParameters(
+            costLog2: expected.costLog2, blockSize: expected.blockSize, parallelism: expected.parallelism)
+        let hash = try await hash(password, salt: expected.salt, cost, expecting: expected.hash, for: client)
         let isRight = constantTimeEqual(hash, expected.hash) && record != nil
         guard isRight else { return false }
         attempts.withLock { $0.giveBack(client.tableKey) }

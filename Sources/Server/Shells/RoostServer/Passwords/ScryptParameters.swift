@@ -20,16 +20,6 @@ package struct ScryptParameters: Equatable, Sendable {
     /// OpenSSL refuses to use more memory than this, so that a record with absurd parameters cannot exhaust the node.
     private static let memoryBytesMax: UInt64 = 65 * 1024 * 1024
 
-    init(costLog2: UInt8, blockSize: UInt32, parallelism: UInt32) {
-        self.costLog2 = costLog2
-        self.blockSize = blockSize
-        self.parallelism = parallelism
-    }
-
-    init(of record: PasswordRecord) {
-        self.init(costLog2: record.costLog2, blockSize: record.blockSize, parallelism: record.parallelism)
-    }
-
     /// The derived key; `nil` if memory is short or the parameters are invalid. Takes about 0.2 s.
     func hash(_ password: [UInt8], salt: [UInt8]) -> [UInt8]? {
         guard costLog2 < 64 else { return nil }

@@ -36,7 +36,7 @@ final class PushShell: @unchecked Sendable {
         sender = PushSender(configuration, values: registers, loop: loop)
         machine = PushMachine(
             services: Set(configuration.services), delay: delay, now: .now,
-            random: SeededRandom(seed: SystemRandomNumberGenerator.seed()))
+            random: SeededRandom(seed: .random(in: 0...UInt64.max)))
         monitor = PushMonitor(configuration, logger: logger)
         serviceMonitor = monitor.services
     }

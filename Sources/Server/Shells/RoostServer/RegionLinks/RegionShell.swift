@@ -91,7 +91,7 @@ final class RegionShell: @unchecked Sendable {
     }
 
     func states() async -> [RegionState] {
-        await withCheckedContinuation { waiter in loop.execute { waiter.resume(returning: self.machine.states) } }
+        await loop.value { self.machine.states }
     }
 
     func noteWaiting(_ counts: [ClusterID: Int], in shard: Int) {

@@ -7,11 +7,7 @@ import Metrics
 /// It compares contents, not times: Kubernetes and certbot replace such files by changing symbolic links.
 struct KeyWatcher: Sendable {
     private let queue = DispatchQueue(label: "roost.keys")
-    private let logger: Logger
-
-    init(logger: Logger) {
-        self.logger = logger
-    }
+    let logger: Logger
 
     /// Calls `apply` whenever `read` returns something new, until the process ends. If either throws, the node keeps
     /// what it has, logs the error once and tries again.

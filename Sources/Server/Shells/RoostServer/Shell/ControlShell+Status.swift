@@ -32,12 +32,8 @@ extension ControlShell {
     /// The status of every node that this one knows, sorted by name. A node that does not answer in time is
     /// `unreachable`, or `stopped` if it said goodbye. Without `isExact`, a large node may repeat its last counts.
     func statuses(isExact: Bool) async -> [NodeStatus] {
-        await withCheckedContinuation { continuation in
-            loop.execute { [self] in
-                ownStatus(isExact: isExact) { own in
-                    self.collectStatuses(own, isExact: isExact) { continuation.resume(returning: $0) }
-                }
-            }
+        await loop.answer { [self] reply in
+            ownStatus(isExact: isExact) { own in self.collectStatuses(own, isExact: isExact, reply) }
         }
     }
 
@@ -119,9 +115,7 @@ extension ControlShell {
     /// Gives other nodes a status that is cheap enough to ask for every few seconds.
     func answerStatusQuestions() {
         questions.answer(ControlShell.statusTopic) {
-            await withCheckedContinuation { continuation in
-                self.loop.execute { self.ownStatus(isExact: false) { continuation.resume(returning: $0) } }
-            }
+            await self.loop.answer { self.ownStatus(isExact: false, $0) }
         }
     }
 

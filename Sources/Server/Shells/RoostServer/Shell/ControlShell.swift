@@ -104,7 +104,7 @@ final class ControlShell: @unchecked Sendable {
     }
 
     /// The files on this node's disk. Safe to call on any thread.
-    var mediaUsage: MediaUsage { media.usage }
+    var mediaUsage: MediaUsage { media.store.usage }
 
     var mediaHealth: MediaHealth { media.store.health }
 
@@ -204,7 +204,6 @@ final class ControlShell: @unchecked Sendable {
         guard deadline < timerDeadline else { return }
         timer?.cancel()
         timerDeadline = deadline
-        guard deadline < .distantFuture else { return }
         let pause = Int64(clamping: deadline.since(Instant.now).nanoseconds)
         timer = loop.scheduleTask(in: .nanoseconds(pause)) { [self] in
             timerDeadline = .distantFuture
@@ -315,10 +314,7 @@ final class ControlShell: @unchecked Sendable {
         media.adopt(RingTable(record), of: record.clusterID)
         guard !isDraining else { return }
         isDraining = true
-        let spread = NodeServer.reconnectSpreadMilliseconds
-        for shard in shards {
-            shard.loop.execute { shard.drain(reason: "this node is stopping", spreadMilliseconds: spread) }
-        }
+        for shard in shards { shard.loop.execute { shard.drain() } }
         fileHandoff = Task { [self] in
             guard await media.handOffFiles() else { return }
             // The command that removes this node may run on its host, with no other node to ask. It needs a moment to
@@ -426,35 +422,30 @@ final class ControlShell: @unchecked Sendable {
     func initialize(expected: Int, slotCount: SlotCount, restoration: Restoration?, timeout: TimeSpan) async
         -> InitAnswer
     {
-        await withCheckedContinuation { continuation in
-            loop.execute { [self] in
-                let token = takeToken()
-                initAnswers[token] = { continuation.resume(returning: $0) }
-                step { machine, actions in
-                    machine.initRequested(
-                        token: token, expected: expected, slotCount: slotCount, restoration: restoration,
-                        timeout: timeout, now: .now, into: &actions)
-                }
+        await loop.answer { [self] reply in
+            let token = takeToken()
+            initAnswers[token] = reply
+            step { machine, actions in
+                machine.initRequested(
+                    token: token, expected: expected, slotCount: slotCount, restoration: restoration,
+                    timeout: timeout, now: .now, into: &actions)
             }
         }
     }
 
     /// Changes the ring. Returns once the change is decided or refused.
     func change(_ request: RingRequest) async throws(RingRequestError) -> RingChangeAnswer {
-        let result = await withCheckedContinuation {
-            (continuation: CheckedContinuation<Result<RingChangeAnswer, RingRequestError>, Never>) in
-            loop.execute { [self] in
-                do throws(RingRequestError) {
-                    let change = try machine.change(for: request)
-                    let token = takeToken()
-                    changeAnswers[token] = { continuation.resume(returning: .success($0)) }
-                    logger.notice("a change of the ring was requested", metadata: ["change": "\(request)"])
-                    step { machine, actions in
-                        machine.changeRequested(token: token, change, now: .now, into: &actions)
-                    }
-                } catch {
-                    continuation.resume(returning: .failure(error))
+        let result: Result<RingChangeAnswer, RingRequestError> = await loop.answer { [self] reply in
+            do throws(RingRequestError) {
+                let change = try machine.change(for: request)
+                let token = takeToken()
+                changeAnswers[token] = { reply(.success($0)) }
+                logger.notice("a change of the ring was requested", metadata: ["change": "\(request)"])
+                step { machine, actions in
+                    machine.changeRequested(token: token, change, now: .now, into: &actions)
                 }
+            } catch {
+                reply(.failure(error))
             }
         }
         return try result.get()
@@ -462,9 +453,7 @@ final class ControlShell: @unchecked Sendable {
 
     /// Reads a value from the machine.
     func read<Value: Sendable>(_ value: @escaping @Sendable (borrowing ControlMachine) -> Value) async -> Value {
-        await withCheckedContinuation { continuation in
-            loop.execute { [self] in continuation.resume(returning: value(machine)) }
-        }
+        await loop.value { [self] in value(machine) }
     }
 
     /// A new token that identifies one operator's request.

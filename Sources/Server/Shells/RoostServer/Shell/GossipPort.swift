@@ -15,7 +15,6 @@ final class GossipPort: ChannelInboundHandler {
 
     private unowned let control: ControlShell
     private let codec: GossipCodec
-    private let names: PeerNames
     private var context: ChannelHandlerContext?
     private var reach = Reach(local: nil)
 
@@ -45,10 +44,9 @@ final class GossipPort: ChannelInboundHandler {
         private static func needsInterface(_ address: IPAddress) -> Bool { address.high >> 54 == 0xFE80 >> 6 }
     }
 
-    init(control: ControlShell, codec: GossipCodec, names: PeerNames = .system) {
+    init(control: ControlShell, codec: GossipCodec) {
         self.control = control
         self.codec = codec
-        self.names = names
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
@@ -82,10 +80,8 @@ final class GossipPort: ChannelInboundHandler {
             send(datagram, to: [endpoint])
         case .address(let address):
             guard let loop = context?.eventLoop else { return }
-            let isolated = NIOLoopBound(self, eventLoop: loop)
-            names.endpoints(of: address, refreshedAfter: GossipPort.nameAgeMax, on: loop).whenSuccess { endpoints in
-                isolated.value.send(datagram, to: endpoints)
-            }
+            PeerNames.system.endpoints(of: address, refreshedAfter: GossipPort.nameAgeMax, on: loop)
+                .assumeIsolated().whenSuccess { self.send(datagram, to: $0) }
         }
     }
 

@@ -14,8 +14,7 @@ final class GossipSocket: @unchecked Sendable {
     private static let reopenPause = TimeAmount.milliseconds(250)
 
     private let loop: any EventLoop
-    private let host: String
-    private let port: Int
+    private let address: (host: String, port: Int)
     private let control: ControlShell
     private let codec: GossipCodec
     private let logger: Logger
@@ -23,12 +22,11 @@ final class GossipSocket: @unchecked Sendable {
     private var isStopped = false
     private var repeated = RepeatedMessageFilter()
 
-    init(loop: any EventLoop, host: String, port: Int, control: ControlShell, logger: Logger) {
-        self.loop = loop
-        self.host = host
-        self.port = port
+    init(at address: (host: String, port: Int), control: ControlShell) {
+        self.address = address
         self.control = control
-        self.logger = logger
+        loop = control.loop
+        logger = control.logger
         codec = GossipCodec(keys: control.keys, counters: control.counters, logger: logger)
     }
 
@@ -54,7 +52,7 @@ final class GossipSocket: @unchecked Sendable {
                     try channel.pipeline.syncOperations.addHandler(GossipPort(control: control, codec: codec))
                 }
             }
-            .bind(host: host, port: port)
+            .bind(host: address.host, port: address.port)
             .hop(to: loop)
             .flatMapThrowing { [self] channel in
                 self.channel = channel

@@ -17,8 +17,6 @@ final class LogCompletionRouter: Sendable {
 
     private let state = Mutex(State())
 
-    init() {}
-
     func connect(_ shards: [ShardShell]) {
         state.withLock { state in
             for (index, completions) in state.early {

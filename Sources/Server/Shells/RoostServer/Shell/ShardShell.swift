@@ -141,6 +141,13 @@ final class ShardShell: @unchecked Sendable {
         backlog.append { [self] in step(isUrgent: false, event) }
     }
 
+    /// Passes an event to the machine in its turn, and returns the machine's answer. Safe to call on any thread.
+    func perform<Answer: Sendable>(
+        _ event: @escaping @Sendable (inout ShardMachine, inout [ShardAction]) -> Answer
+    ) async -> Answer {
+        await loop.answer { [self] reply in stepInTurn { machine, actions in reply(event(&machine, &actions)) } }
+    }
+
     /// Passes an event to the machine now, and carries out all resulting actions. An urgent event has not waited for
     /// its turn.
     func step(isUrgent: Bool = true, _ event: (inout ShardMachine, inout [ShardAction]) -> Void) {
@@ -302,12 +309,11 @@ final class ShardShell: @unchecked Sendable {
     /// Passes a message to a shard of this node; `nil` means this shard.
     private func hand(_ message: PeerMessage, to target: Int?) {
         switch target {
-        case shard?: ownMessages.append(message)
+        case shard?, nil: ownMessages.append(message)
         case .some(let other) where other < siblingMessages.count:
             siblingMessages[other].append(message)
             endTickLater()
         case .some: break
-        case nil: ownMessages.append(message)
         }
     }
 
@@ -374,11 +380,9 @@ final class ShardShell: @unchecked Sendable {
     /// Whether the node can reach enough other nodes to serve its clients.
     var reachesMajority: Bool { machine.reachesMajority }
 
-    /// Asks all clients to reconnect elsewhere, then closes their connections.
-    func drain(reason: String, spreadMilliseconds: UInt32) {
-        step { machine, actions in
-            machine.drain(reason: reason, spreadMilliseconds: spreadMilliseconds, now: .now, into: &actions)
-        }
+    /// Asks all clients to reconnect elsewhere, spread over two seconds, then closes their connections.
+    func drain() {
+        step { $0.drain(reason: "this node is stopping", spreadMilliseconds: 2000, now: .now, into: &$1) }
     }
 
     /// Succeeds when all clients that are connected now have got their close frames. A drain sends them in portions.

@@ -1,4 +1,4 @@
-import Glibc
+import Foundation
 import Logging
 import NIOCore
 import NIOPosix
@@ -12,6 +12,7 @@ final class SupervisorNotifier: Sendable {
         var repeated = RepeatedMessageFilter()
     }
 
+    private static let environment: [String: String] = ProcessInfo.processInfo.environment
     private static let intervalMin = TimeAmount.milliseconds(10)
     private static let intervalMax = TimeAmount.seconds(1)
 
@@ -22,7 +23,7 @@ final class SupervisorNotifier: Sendable {
 
     /// Reports until the process ends. Does nothing without a supervisor.
     static func start(health: NodeHealth, logger: Logger) {
-        guard let name = variable("NOTIFY_SOCKET"), !name.isEmpty else { return }
+        guard let name = environment["NOTIFY_SOCKET"], !name.isEmpty else { return }
         let socket: NotifySocket
         do {
             socket = try NotifySocket(to: name)
@@ -48,14 +49,9 @@ final class SupervisorNotifier: Sendable {
 
     /// The supervisor's timeout for heartbeats; `nil` if it expects none from this process.
     private static var watchdogMicroseconds: Int64? {
-        if let process = variable("WATCHDOG_PID"), process != "\(getpid())" { return nil }
-        guard let text = variable("WATCHDOG_USEC"), let timeout = Int64(text), timeout > 0 else { return nil }
+        if let process = environment["WATCHDOG_PID"], process != "\(getpid())" { return nil }
+        guard let text = environment["WATCHDOG_USEC"], let timeout = Int64(text), timeout > 0 else { return nil }
         return timeout
-    }
-
-    private static func variable(_ name: String) -> String? {
-        guard let value = getenv(name) else { return nil }
-        return String(cString: value)
     }
 
     private static func warn(of error: any Error, _ logger: Logger) {
