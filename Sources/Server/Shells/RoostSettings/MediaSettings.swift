@@ -20,6 +20,9 @@ public struct MediaSettings: Equatable, Sendable {
     /// The MiB that the backups of one account's chats may keep.
     public var backupMebibytes = 1024
 
+    /// Where the files are.
+    package func path(in dataDirectory: String) -> String { directory.isEmpty ? dataDirectory + "/media" : directory }
+
     /// The limits for uploads.
     package var limits: MediaLimits {
         var limits = MediaLimits(

@@ -33,8 +33,7 @@ extension MediaGateway {
         options.onStored = { announce.yield(MediaKeeper.Upload(file: $0, at: .now)) }
         let reads = Counter(label: "roost_media_record_reads_total")
         options.onRecordRead = { reads.increment() }
-        let path = settings.directory.isEmpty ? directory.path + "/media" : settings.directory
-        let store = try MediaStore.open(path, options: options, logger: logger)
+        let store = try MediaStore.open(settings.path(in: directory.path), options: options, logger: logger)
         let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1, metricsDelegate: LoopPauses.Hook()).next()
         let gateway = MediaGateway(
             node: node, store: store, bucket: bucket, limits: options.limits, loop: loop, tls: tls, counters: counters,

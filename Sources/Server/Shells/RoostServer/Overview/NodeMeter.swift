@@ -88,8 +88,7 @@ actor NodeMeter: Service {
     }
 
     private func measureMediaDisk() async throws {
-        let planned: String =
-            settings.media.directory.isEmpty ? control.directory.path + "/media" : settings.media.directory
+        let planned: String = settings.media.path(in: control.directory.path)
         let (path, space): (String, DiskSpace) = try await Self.diskThread.runIfActive {
             // The first upload creates the directory.
             let path: String = PlannedDirectory(planned).existing

@@ -90,7 +90,7 @@ public struct SettingsReading: Sendable {
 
     private mutating func inspectMedia() {
         let media = settings.media
-        let path = media.directory.isEmpty ? settings.dataDirectory + "/media" : media.directory
+        let path = media.path(in: settings.dataDirectory)
         // Without its data directory a node does not start, and says so itself.
         if !media.directory.isEmpty || PlannedDirectory(settings.dataDirectory).obstacle == nil,
             let obstacle = PlannedDirectory(path + "/uploads").obstacle

@@ -115,18 +115,10 @@ struct MediaReader {
         guard files.exists(path) else { throw .gone }
         return try shelf.disk { () throws(StorageError) in
             try files.withFile(path, .read) { file throws(StorageError) in
-                var failure: StorageError?
                 var buffer = ByteBufferAllocator().buffer(capacity: count)
-                buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { bytes in
-                    do throws(StorageError) {
-                        return try files.read(
-                            file, at: offset, into: UnsafeMutableRawBufferPointer(rebasing: bytes[..<count]))
-                    } catch {
-                        failure = error
-                        return 0
-                    }
+                try buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { bytes throws(StorageError) in
+                    try files.read(file, at: offset, into: UnsafeMutableRawBufferPointer(rebasing: bytes[..<count]))
                 }
-                if let failure { throw failure }
                 return buffer
             }
         }

@@ -143,7 +143,7 @@ final class MediaWriter {
     ) throws(MediaRefusal) {
         try shelf.disk { () throws(StorageError) in
             try files.withFile(folder.part(of: token), .update) { file throws(StorageError) in
-                try body.readableBytesSpan.withUnsafeBytes { all throws(StorageError) in
+                try body.withUnsafeReadableBytes { all throws(StorageError) in
                     let bytes = UnsafeRawBufferPointer(rebasing: all[skipped...])
                     try files.write(file, at: offset, bytes)
                     hash(bytes, of: token, at: offset)

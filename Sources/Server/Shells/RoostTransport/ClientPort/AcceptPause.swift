@@ -16,7 +16,7 @@ public final class AcceptPause: ChannelInboundHandler, Sendable {
     public typealias InboundOut = any Channel
 
     private let logger: Logger
-    private let pause: TimeAmount
+    private let pause: TimeAmount = .roost(Limits.acceptPause)
     private let spare: ReservedDescriptors?
 
     /// Creates the handler of one listener.
@@ -25,7 +25,6 @@ public final class AcceptPause: ChannelInboundHandler, Sendable {
     ///     closed.
     ///   - logger: logs that the node cannot accept connections.
     public init(spare: ReservedDescriptors? = nil, logger: Logger) {
-        pause = .roost(Limits.acceptPause)
         self.spare = spare
         self.logger = logger
     }
