@@ -23,8 +23,13 @@ struct LineLogHandler: LogHandler {
 
     /// The time in UTC with milliseconds, in the format of RFC 3339.
     private static var timestamp: String {
-        let now: WallTime = WallClock.now
-        let second: String = Date(timeIntervalSince1970: Double(now.seconds)).formatted(.iso8601)
-        return "\(second.dropLast()).\(String(1000 + now.milliseconds % 1000).dropFirst())Z"
+        let milliseconds = WallClock.now.milliseconds
+        var seconds = time_t(milliseconds / 1000)
+        var parts = tm()
+        gmtime_r(&seconds, &parts)
+        var text = [CChar](repeating: 0, count: 32)
+        let count = strftime(&text, text.count, "%Y-%m-%dT%H:%M:%S", &parts)
+        let fraction = String(1000 + milliseconds % 1000).dropFirst()
+        return String(decoding: text[..<count].map(UInt8.init(bitPattern:)), as: UTF8.self) + ".\(fraction)Z"
     }
 }

@@ -27,7 +27,6 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     private static let retryInterval = TimeSpan.seconds(2)
     /// Calls that can be open at once. Each holds at most `MediaRequest.bodyBytesMax`.
     private static let callsMax = 1024
-    private static let textLengthMax = 200
 
     let limits: MediaLimits
     let tls: PeerTLS?
@@ -338,9 +337,7 @@ extension MediaGateway: MediaPortDelegate {
     func mediaPeerMisbehaved(_ address: String, _ text: String) {
         counters.peerRefused()
         loop.execute { [self] in
-            let host = IPEndpoint(address)?.address.description ?? address
-            let text = text.prefix(MediaGateway.textLengthMax)
-            guard repeated.shouldLog("\(host) \(text)", now: .now) else { return }
+            guard let text = repeated.complaint(text, about: address, now: .now) else { return }
             logger.warning("media peer \(text)", metadata: ["address": "\(address)"])
         }
     }

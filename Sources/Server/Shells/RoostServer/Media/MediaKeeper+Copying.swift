@@ -55,5 +55,4 @@ extension MediaKeeper {
         }
         return true
     }
-
 }

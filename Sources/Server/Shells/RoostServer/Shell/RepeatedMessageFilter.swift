@@ -16,4 +16,12 @@ struct RepeatedMessageFilter: Sendable {
         loggedAt[words] = now
         return true
     }
+
+    /// What to log of a peer's misbehaviour; `nil` if it is repeated.
+    mutating func complaint(_ text: String, about address: String, now: Instant) -> Substring? {
+        // An incoming connection has a different port each time, and its peer can influence the text.
+        let host: String = IPEndpoint(address)?.address.description ?? address
+        let text: Substring = text.prefix(200)
+        return shouldLog("\(host) \(text)", now: now) ? text : nil
+    }
 }

@@ -11,8 +11,6 @@ import RoostTransport
 final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     // `@unchecked`: all members except the constants are only accessed on the shard's loop.
 
-    private static let textLengthMax = 200
-
     let tls: PeerTLS?
     private let shard: ShardShell
     private let identityGuard: SharedIdentityGuard
@@ -167,10 +165,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
 
     func peerMisbehaved(_ address: String, _ text: String) {
         shard.counters.peerRefused()
-        // An incoming connection has a different port each time, and its peer can influence the text.
-        let host = IPEndpoint(address)?.address.description ?? address
-        let text = text.prefix(ShardPeers.textLengthMax)
-        guard repeated.shouldLog("\(host) \(text)", now: .now) else { return }
+        guard let text = repeated.complaint(text, about: address, now: .now) else { return }
         logger.warning("peer \(text)", metadata: ["address": "\(address)"])
     }
 }

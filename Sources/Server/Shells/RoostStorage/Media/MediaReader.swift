@@ -4,7 +4,7 @@ import RoostFiles
 import RoostMedia
 import Synchronization
 
-/// A thread that reads media.
+/// The worker of a thread that reads media.
 struct MediaReader {
     let shelf: MediaShelf
 

@@ -55,11 +55,10 @@ extension MediaStore {
     /// - Returns: whether all was read.
     public func examine(_ file: FileID, at pace: inout CheckPace, fromDisk: Bool = true) async -> Examination {
         let inspector = FileInspector(shelf: shelf, file: file)
-        let found: [MediaListing]? = await step(on: writer(of: file), at: &pace) { () throws(MediaRefusal) in
-            try inspector.inspect(isCheck: true).map { [$0] } ?? []
+        let found: Examination? = await step(on: writer(of: file), at: &pace) { () throws(MediaRefusal) in
+            .done(try inspector.inspect(isCheck: true))
         }
-        guard let found else { return .failed }
-        guard let listing = found.first, listing.hasBytes else { return .done(found.first) }
+        guard case .done(let listing?) = found, listing.hasBytes else { return found ?? .failed }
         var damaged: Set<Int> = []
         for part in 0..<listing.record.partCount {
             let bytes: Int = listing.record.range(ofPart: part).count

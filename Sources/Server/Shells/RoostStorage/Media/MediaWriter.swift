@@ -3,7 +3,7 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 
-/// A thread that writes media: uploads, and the records of files. All requests about one file use the same thread.
+/// The worker of a thread that writes uploads and the records of files. All changes to one file use the same thread.
 final class MediaWriter {
     /// The hash of an upload, as far as it is calculated.
     private struct Hash {

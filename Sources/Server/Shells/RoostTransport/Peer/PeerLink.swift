@@ -53,8 +53,7 @@ public final class PeerLink {
 
     /// Creates the link and starts to connect. Each of its `senders` adds to the bytes that may wait.
     public init(
-        to peer: NodeID, at address: String, on loop: any EventLoop, delegate: any PeerPortDelegate,
-        senders: Int = 1
+        to peer: NodeID, at address: String, on loop: any EventLoop, delegate: any PeerPortDelegate, senders: Int = 1
     ) {
         outboundBytesMax = senders * Limits.peerOutboundBytesMax
         self.peer = peer
@@ -103,8 +102,7 @@ public final class PeerLink {
         state = .dialling
         let isolated = NIOLoopBound(self, eventLoop: loop)
         PeerNames.system.endpoints(of: address, refreshedAfter: Redialling.nameAgeMax, on: loop).whenSuccess {
-            endpoints in
-            isolated.value.dial(endpoints)
+            isolated.value.dial($0)
         }
     }
 

@@ -194,7 +194,8 @@ struct SegmentFile {
         _ bytes: [UInt8], _ body: (UnsafeRawBufferPointer) throws(LogError) -> Result
     ) throws(StorageError) -> Result {
         do throws(LogError) {
-            return try bytes.withUnsafeBufferPointer { bytes throws(LogError) in try body(UnsafeRawBufferPointer(bytes))
+            return try bytes.withUnsafeBufferPointer { bytes throws(LogError) in
+                try body(UnsafeRawBufferPointer(bytes))
             }
         } catch {
             throw .log(name, error)
