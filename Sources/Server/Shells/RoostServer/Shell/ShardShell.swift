@@ -141,13 +141,6 @@ final class ShardShell: @unchecked Sendable {
         backlog.append { [self] in step(isUrgent: false, event) }
     }
 
-    /// Passes an event to the machine in its turn, and returns the machine's answer. Safe to call on any thread.
-    func perform<Answer: Sendable>(
-        _ event: @escaping @Sendable (inout ShardMachine, inout [ShardAction]) -> Answer
-    ) async -> Answer {
-        await loop.answer { [self] reply in stepInTurn { machine, actions in reply(event(&machine, &actions)) } }
-    }
-
     /// Passes an event to the machine now, and carries out all resulting actions. An urgent event has not waited for
     /// its turn.
     func step(isUrgent: Bool = true, _ event: (inout ShardMachine, inout [ShardAction]) -> Void) {
