@@ -14,8 +14,8 @@ import Testing
         let none = try await NodeSettings.read(
             flags: Dictionary(uniqueKeysWithValues: keys.map { ($0, "0") }), file: nil)
         let rates: RateSettings = none.rates
-        #expect([rates.sendsPerSecond, rates.accountSendsPerSecond, rates.lookupsPerMinute] == [0, 0, 0])
-        #expect([rates.loginsPerMinute, rates.accountsPerMinute, rates.groupsPerMinute] == [0, 0, 0])
+        #expect(rates.sendsPerSecond == 0 && rates.accountSendsPerSecond == 0 && rates.lookupsPerMinute == 0)
+        #expect(rates.loginsPerMinute == 0 && rates.accountsPerMinute == 0 && rates.groupsPerMinute == 0)
         for key in keys {
             for value in ["-1", "many", "1000001"] {
                 await #expect(throws: SettingsError.self) {
@@ -83,7 +83,7 @@ import Testing
         let set = try await NodeSettings.read(
             flags: ["edit-minutes": "0", "deletion-minutes": "525600", "group-members": "2"], file: nil)
         let limits: ConversationSettings = set.conversations
-        #expect([limits.editMinutes, limits.deletionMinutes, limits.groupMembers] == [0, 525_600, 2])
+        #expect(limits.editMinutes == 0 && limits.deletionMinutes == 525_600 && limits.groupMembers == 2)
         for (key, values) in [
             "edit-minutes": ["-1", "long", "525601"], "deletion-minutes": ["-1", "525601"],
             "group-members": ["1", "1025", "all"],
