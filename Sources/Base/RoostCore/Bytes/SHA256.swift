@@ -20,6 +20,13 @@ public enum SHA256 {
         return text.withUTF8 { first64(UnsafeRawBufferPointer($0)) }
     }
 
+    /// HMAC-SHA256 (RFC 2104) of the UTF-8 text.
+    public static func hmac(_ key: [UInt8], _ text: String) -> [UInt8] {
+        let short: [UInt8] = key.count > 64 ? hash(key) : key
+        let padded: [UInt8] = short + [UInt8](repeating: 0, count: 64 - short.count)
+        return hash(padded.map { $0 ^ 0x5C } + hash(padded.map { $0 ^ 0x36 } + Array(text.utf8)))
+    }
+
     static func first64(_ bytes: UnsafeRawBufferPointer) -> UInt64 {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: digestBytes) { digest in
             CryptoBackend.writeSHA256(of: bytes, to: digest)

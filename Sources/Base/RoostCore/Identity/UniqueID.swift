@@ -61,6 +61,12 @@ public func hexadecimal(_ value: UInt64) -> String {
     return String(repeating: "0", count: 16 - digits.count) + digits
 }
 
+/// Formats each byte as two lower-case hexadecimal digits.
+public func hexadecimal(_ bytes: some Sequence<UInt8>) -> String {
+    let digits: [UInt8] = Array("0123456789abcdef".utf8)
+    return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+}
+
 /// The value of one hexadecimal digit of either case; `nil` for any other byte.
 public func hexadecimalValue(of byte: UInt8) -> UInt8? {
     switch byte {

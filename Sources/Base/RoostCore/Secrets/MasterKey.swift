@@ -49,7 +49,7 @@ public struct MasterKey: Equatable, Sendable, CustomStringConvertible, CustomRef
     }
 
     /// The secret as 64 hexadecimal digits.
-    var digits: String { secret.map { hexadecimal(UInt64($0)).suffix(2) }.joined() }
+    var digits: String { hexadecimal(secret) }
 
     /// Derives a key of 32 bytes with HKDF-SHA-256. `purpose` and `context` together are its info.
     public func derive(_ purpose: String, context: [UInt8] = [], salt: [UInt8] = []) -> [UInt8] {

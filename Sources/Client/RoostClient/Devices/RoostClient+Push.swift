@@ -18,7 +18,7 @@ extension RoostClient {
         let path = "/v1/devices/\(deviceID)/push"
         switch token {
         case .apns(let bytes):
-            try await request(.PUT, path, ["apns": ["token": bytes.map { String(format: "%02x", $0) }.joined()]])
+            try await request(.PUT, path, ["apns": ["token": hexadecimal(bytes)]])
         case .fcm(let text): try await request(.PUT, path, ["fcm": ["token": text]])
         case nil: try await request(.DELETE, path)
         }

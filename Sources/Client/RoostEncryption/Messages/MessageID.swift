@@ -23,6 +23,6 @@ public struct MessageID: Hashable, Sendable, CustomStringConvertible {
 
     /// The id in hexadecimal.
     public var description: String {
-        bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        hexadecimal(bytes)
     }
 }

@@ -156,7 +156,7 @@ public final class S3Client: Sendable {
         let credentials = surroundings.credentials()
         let signature = SignatureV4(
             credentials: credentials, region: bucket.region, atSeconds: surroundings.seconds())
-        let hash = content.map { SignatureV4.hexadecimal($0.hash) } ?? SignatureV4.emptyHash
+        let hash = content.map { hexadecimal($0.hash) } ?? SignatureV4.emptyHash
         // Only these fields are signed, because proxies add and change others.
         var signed = ["host": bucket.host, "x-amz-date": signature.date, "x-amz-content-sha256": hash]
         signed["x-amz-security-token"] = credentials.sessionToken

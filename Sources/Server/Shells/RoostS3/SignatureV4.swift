@@ -42,10 +42,10 @@ public struct SignatureV4: Sendable {
         let scope = [String(date.prefix(8)), region, "s3", "aws4_request"]
         let text =
             "AWS4-HMAC-SHA256\n\(date)\n\(scope.joined(separator: "/"))\n"
-            + SignatureV4.hexadecimal(SHA256.hash(Array(request.utf8)))
-        let key = scope.reduce(Array("AWS4\(credentials.secret)".utf8)) { SignatureV4.hmac($0, $1) }
+            + hexadecimal(SHA256.hash(Array(request.utf8)))
+        let key = scope.reduce(Array("AWS4\(credentials.secret)".utf8)) { SHA256.hmac($0, $1) }
         return "AWS4-HMAC-SHA256 Credential=\(credentials.keyID)/\(scope.joined(separator: "/")),"
-            + "SignedHeaders=\(names),Signature=\(SignatureV4.hexadecimal(SignatureV4.hmac(key, text)))"
+            + "SignedHeaders=\(names),Signature=\(hexadecimal(SHA256.hmac(key, text)))"
     }
 
     /// A value of a query, as signatures need it: only RFC 3986's unreserved characters stay as they are.
@@ -55,18 +55,5 @@ public struct SignatureV4: Sendable {
             let stays: Bool = letter.isASCII && (letter.isLetter || letter.isNumber || "-._~".contains(letter))
             return stays ? String(letter) : "%" + hexadecimal([byte]).uppercased()
         }.joined()
-    }
-
-    /// HMAC-SHA256 (RFC 2104).
-    private static func hmac(_ key: [UInt8], _ text: String) -> [UInt8] {
-        let short = key.count > 64 ? SHA256.hash(key) : key
-        let padded = short + [UInt8](repeating: 0, count: 64 - short.count)
-        return SHA256.hash(padded.map { $0 ^ 0x5C } + SHA256.hash(padded.map { $0 ^ 0x36 } + Array(text.utf8)))
-    }
-
-    /// Bytes as lower-case hexadecimal digits.
-    static func hexadecimal(_ bytes: [UInt8]) -> String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
     }
 }

@@ -38,9 +38,7 @@ public struct FileLink: Equatable, Sendable {
     /// The signature in base64url: HMAC-SHA256 (RFC 2104) of all fields.
     public func signature(secretHash: [UInt8]) -> String {
         let text = "roost media link\n\(file)\n\(account)\n\(hexadecimal(device))\n\(untilSeconds)\n\(type)"
-        let key = secretHash + [UInt8](repeating: 0, count: 64 - secretHash.count)
-        let inner = SHA256.hash(key.map { $0 ^ 0x36 } + Array(text.utf8))
-        return Base64URL.encode(SHA256.hash(key.map { $0 ^ 0x5C } + inner))
+        return Base64URL.encode(SHA256.hmac(secretHash, text))
     }
 
     /// Whether the signature is right, the link has not ended, and a node can have made it. A client knows the key of

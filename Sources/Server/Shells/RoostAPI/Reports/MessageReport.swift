@@ -42,7 +42,7 @@ public struct MessageReport: Codable, Equatable, Sendable {
         reason = (claim.reason ?? "").excerpt(bytesMax: Self.reasonBytesMax)
         let fields: [String] = [reporter, user, group ?? "", "\(sentAtMs?.milliseconds ?? 0)", text, reason]
         let hash = SHA256.hash(Array(fields.joined(separator: "\0").utf8))
-        id = hash.prefix(6).map { String(format: "%02x", $0) }.joined()
+        id = hexadecimal(hash.prefix(6))
     }
 
     /// Compares no text, because that can take quadratic time.

@@ -115,7 +115,7 @@ public struct RingAnswer: Codable, Equatable, Sendable {
     init(_ record: EpochRecord) {
         cluster = record.clusterID.description
         epoch = record.number
-        hash = record.hash.map { String(format: "%02x", $0) }.joined()
+        hash = hexadecimal(record.hash)
         members = record.members.map(\.name)
         voters = record.voters.map { voter in record.members.first { $0.id == voter }?.name ?? voter.description }
         slots = record.slots.map { entry in entry.owners.map { record.members[Int($0)].name } }

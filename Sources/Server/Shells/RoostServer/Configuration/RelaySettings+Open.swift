@@ -13,7 +13,7 @@ extension RelaySettings {
             Data(HMAC<Insecure.SHA1>.authenticationCode(for: Data(text.utf8), using: SymmetricKey(data: secret)))
         }
         return { [urls] user, end in
-            let pseudonym: String = sign("user \(user.text)").prefix(8).map { String(format: "%02x", $0) }.joined()
+            let pseudonym: String = hexadecimal(sign("user \(user.text)").prefix(8))
             let name = "\(end):u\(pseudonym)"
             return RelayLogin(urls: urls, username: name, credential: sign(name).base64EncodedString())
         }

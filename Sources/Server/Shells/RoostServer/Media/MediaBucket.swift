@@ -135,7 +135,7 @@ final class MediaBucket: Sendable {
     }
 
     private func key(of file: FileID) -> String {
-        let name = file.bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        let name = hexadecimal(file.bytes)
         return "media/\(cluster.withLock { $0 })/\(name.prefix(2))/\(name)"
     }
 

@@ -55,7 +55,7 @@ struct MediaFolder: Sendable {
 
     /// One of the 256 folders with files.
     func directory(_ index: Int) -> String {
-        path + "/" + MediaFolder.hexadecimal([UInt8(truncatingIfNeeded: index)])
+        path + "/" + hexadecimal([UInt8(truncatingIfNeeded: index)])
     }
 
     /// The folder of a file.
@@ -63,7 +63,7 @@ struct MediaFolder: Sendable {
 
     /// The place of a file's bytes.
     func path(of file: FileID) -> String {
-        directory(of: file) + "/" + MediaFolder.hexadecimal(file.bytes)
+        directory(of: file) + "/" + hexadecimal(file.bytes)
     }
 
     /// The place of a file's record.
@@ -106,7 +106,7 @@ struct MediaFolder: Sendable {
 
     /// The place of a copy from another owner, until it is complete.
     func copy(of file: FileID) -> String {
-        path + "/" + MediaFolder.copies + "/" + MediaFolder.hexadecimal(file.bytes)
+        path + "/" + MediaFolder.copies + "/" + hexadecimal(file.bytes)
     }
 
     /// Creates an empty file for a copy from another owner.
@@ -139,7 +139,7 @@ struct MediaFolder: Sendable {
 
     private func recordFile(of file: FileID) -> ControlFile {
         ControlFile(
-            directory: directory(of: file), name: MediaFolder.hexadecimal(file.bytes) + MediaFolder.recordSuffix,
+            directory: directory(of: file), name: hexadecimal(file.bytes) + MediaFolder.recordSuffix,
             files: files)
     }
 
@@ -206,11 +206,6 @@ struct MediaFolder: Sendable {
     }
 
     // MARK: Names
-
-    private static func hexadecimal(_ bytes: [UInt8]) -> String {
-        let digits = Array("0123456789abcdef".utf8)
-        return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
-    }
 
     private static func file(named name: Substring) -> FileID? {
         let digits = name.utf8.compactMap { hexadecimalValue(of: $0) }
