@@ -37,7 +37,7 @@ package final class HomeCheck: Checker {
     /// A register's record is on stable storage. The cleaner may have moved it behind the mark that wipes it.
     func homeSynced(_ key: Address, on index: Int) {
         guard nodes.homes.movers.contains(key.whole) else { return }
-        let home: Address = key.whole.part(HomeMark.part)
+        let home: Address = key.whole.part(.home)
         for value in [nodes[index].disk.index.register(home).value, marks[index]?[home]?.value ?? []] {
             if let mark = HomeMark(stored: value) { noteWipe(by: mark, at: home, on: index) }
         }
@@ -55,7 +55,7 @@ package final class HomeCheck: Checker {
             let owners: [Int] = ring.owners(of: slot).current.compactMap { nodes.places[$0] }
             let serving: Int = owners.count { owner in
                 let disk: VirtualDisk = nodes[owner].disk
-                let mark: HomeMark? = HomeMark(stored: disk.index.register(user.part(HomeMark.part)).value)
+                let mark: HomeMark? = HomeMark(stored: disk.index.register(user.part(.home)).value)
                 return mark?.stage ?? .here == .here && !disk.index.register(user).value.isEmpty
                     && !disk.damagedSlots.contains(slot)
             }
@@ -109,7 +109,7 @@ package final class HomeCheck: Checker {
 }
 
 extension Address {
-    var isHomeMark: Bool { kind == .part && whole.kind == .user && self == whole.part(HomeMark.part) }
+    var isHomeMark: Bool { kind == .part && whole.kind == .user && self == whole.part(.home) }
 }
 
 extension ReplicaRecord {

@@ -287,7 +287,7 @@ final class MessageSaboteur {
         switch (mutant, reply.kind) {
         case (.nameNotClaimed, .registerPromised(let ballot, let accepted, _)):
             guard case .prepareRegister(_, let key, _) = fence.request(reply.token)?.kind, key.whole.isGroup,
-                key == key.whole.part(HomeMark.part)
+                key == key.whole.part(.home)
             else { break }
             reply.kind = .registerPromised(ballot, accepted: accepted, value: [])
         case (.moveFromOneOwner, .page(var page)) where from != index:

@@ -63,7 +63,7 @@ final class MoveLoad: Planner {
         guard let home = moveOrders[order].home, let from = nodes.epochs[home].ring?.clusterID,
             let to = nodes.epochs[(home + 1 + random.below(options.regions - 1)) % options.regions].ring?.clusterID
         else { return nil }
-        return request(.inRegion(from, moveOrders[order].user.part(HomeMark.part), .home(.leave(for: to))), for: order)
+        return request(.inRegion(from, moveOrders[order].user.part(.home), .home(.leave(for: to))), for: order)
     }
 
     private func request(_ request: RegisterRequest, for order: Int) -> Errand {

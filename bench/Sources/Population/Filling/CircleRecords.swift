@@ -99,7 +99,7 @@ struct CircleRecords {
         let ordered = ReplicaRequest.Acknowledge(
             user: group, by: .device(circle.group.asDevice), key: author.stream, sender: author.address, upTo: 1)
         var items: [Item] = [
-            register(group, list.encode()), register(group.part(GroupOrder.part), order), (.watermark(ordered), []),
+            register(group, list.encode()), register(group.part(.order), order), (.watermark(ordered), []),
         ]
         let read = ReceiptProgress(deliveredUpTo: 2, readUpTo: 2, deliveredAt: time, readAt: time)
         for member in circle.members {

@@ -26,7 +26,7 @@ extension AccountTable {
     /// Puts a user's mark before all items of a page. An owner with an older mark might drop them.
     private func addMark(of address: Address, to page: inout CopyPage) {
         guard homeMark(of: address.whole) != nil,
-            case let key = address.whole.part(HomeMark.part), let state = self.register(key)?.durable,
+            case let key = address.whole.part(.home), let state = self.register(key)?.durable,
             !page.items.contains(.register(key, state))
         else { return }
         page.items.insert(.register(key, state), at: 0)

@@ -22,7 +22,7 @@ extension ReplicaMachine {
         guard copies.hasRoom(for: call, of: slot) else { return }
         var data: RestoredData = data
         // The log may have refused the mark. After a restart, an earlier `gone` would then wipe the confirmed copy.
-        if accounts.isArriving(data), let key = data.merged.first?.whole.part(HomeMark.part),
+        if accounts.isArriving(data), let key = data.merged.first?.whole.part(.home),
             let mark = accounts.register(key)?.state
         {
             data.page.items.insert(.register(key, mark), at: 0)

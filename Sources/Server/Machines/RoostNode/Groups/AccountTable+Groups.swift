@@ -10,7 +10,7 @@ import RoostServerCore
 extension AccountTable {
     /// A group's sequence as it is on disk here.
     func order(of group: Address) -> GroupOrder? {
-        self.register(group.part(GroupOrder.part)).flatMap { GroupOrder(stored: $0.durable.value) }
+        self.register(group.part(.order)).flatMap { GroupOrder(stored: $0.durable.value) }
     }
 
     /// Whether a group's sequence is from before a rewind.

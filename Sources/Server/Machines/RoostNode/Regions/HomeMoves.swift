@@ -121,7 +121,7 @@ struct HomeMoves: Sendable {
         switch event(&moves.values[index].move) {
         case .change(let change, let region):
             registers.operate(
-                change, key: user.part(HomeMark.part), in: region, for: .move(user), &view, now: now, into: &actions)
+                change, key: user.part(.home), in: region, for: .move(user), &view, now: now, into: &actions)
         case .export(let move):
             moves.values[index].sourceVersion = ring.version(of: source)
             let request = Request(slot: source) { .exportAccount(token: $0, user: user, move: move, after: nil) }

@@ -130,7 +130,7 @@ package struct RegisterOperations: Sendable {
             search(name.whole, for: .shell(token), &view, now: now, into: &actions)
         case .change(let name, let change):
             if case .group(.edit) = change, view.ring?.knowsRewind == true {
-                let order: Address = name.part(GroupOrder.part)
+                let order: Address = name.part(.order)
                 return read(order, for: .edit(token, of: name, change), &view, now: now, into: &actions)
             }
             var caller = RegisterCaller.request(token)
@@ -200,7 +200,7 @@ package struct RegisterOperations: Sendable {
             else { return }
             reads[token]?.isRefused = true
             let caller: RegisterCaller = .search(name, in: asked, attempt: attempt, isOfMark: true)
-            return read(whole.part(HomeMark.part), in: region, for: caller, &view, now: now, into: &actions)
+            return read(whole.part(.home), in: region, for: caller, &view, now: now, into: &actions)
         }
         if let round = rounds[token], round.key.region != nil || ring.region(ofSlot: round.slot) != region { return }
         guard ring.region(ofSlot: view.slot(of: whole, in: ring)) == region else {
@@ -327,7 +327,7 @@ package struct RegisterOperations: Sendable {
             steps += waiters.map { .found(whole, at: home, for: $0) }
             guard waiters.contains(where: { if case .refused(_, home) = $0 { true } else { false } }) else { return }
             // An owner at the home has refused. Deciding the registers again brings it what it has missed.
-            if whole.kind == .user { steps.append(.decideAgain(whole.part(HomeMark.part), in: home)) }
+            if whole.kind == .user { steps.append(.decideAgain(whole.part(.home), in: home)) }
             steps.append(.decideAgain(whole, in: home))
         case .searched(.vacant(let whole, let lastHome, let waiters)):
             view.note(home: nil, of: whole)

@@ -30,7 +30,7 @@ struct GroupRewind: Sendable {
         (self.group, self.rewind) = (group, rewind)
     }
 
-    private var orderKey: Address { group.part(GroupOrder.part) }
+    private var orderKey: Address { group.part(.order) }
 
     mutating func answered(_ value: [UInt8]) -> Next {
         switch step {

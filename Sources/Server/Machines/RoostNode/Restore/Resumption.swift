@@ -33,7 +33,7 @@ public enum Resumption {
         state.value = list.encode()
         items[index] = .register(group, state)
 
-        let key = group.part(GroupOrder.part)
+        let key = group.part(.order)
         var next = restoration.groupNumber
         if let saved = register(key, in: items) {
             index = saved.index

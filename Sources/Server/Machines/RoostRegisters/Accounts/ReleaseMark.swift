@@ -3,9 +3,6 @@ import RoostCore
 /// When an operator last gave the name of a deleted account out again. It is the value of the register
 /// `alice/released`.
 public struct ReleaseMark: Equatable, Sendable {
-    /// The name of this part of the user's data.
-    public static let part: String = StoredKind.released.rawValue
-
     /// Everything before this time belongs to a former holder of the name.
     public let time: WallTime
 

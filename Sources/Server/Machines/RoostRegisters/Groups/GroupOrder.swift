@@ -3,9 +3,6 @@ import RoostCore
 /// The sequence of a group: the numbers of its messages and changes that have not been delivered to all mailboxes yet.
 /// Stored in the register at the group's part `order`.
 public struct GroupOrder: Equatable, Sendable {
-    /// The name of the register part.
-    public static let part: String = StoredKind.order.rawValue
-
     /// Something that gets a number in the sequence.
     public enum Item: Hashable, Sendable {
         /// A message in the group's mailbox, by its stream and its number there.

@@ -15,7 +15,7 @@ public enum HomeChange: Equatable, Sendable {
     /// The register, in the first region, that decides where a new name is created. Names with equal hashes share it,
     /// and so only their first home.
     public static func claim(of whole: Address) -> Address {
-        Address(group: GroupID(SHA256.hash64(of: whole.text))).part(HomeMark.part)
+        Address(group: GroupID(SHA256.hash64(of: whole.text))).part(.home)
     }
 
     /// Decides on the stored value.

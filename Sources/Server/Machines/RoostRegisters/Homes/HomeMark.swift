@@ -19,9 +19,6 @@ public struct HomeMark: Equatable, Sendable {
         case gone = 6
     }
 
-    /// The name of this part of the user's data.
-    public static let part: String = StoredKind.home.rawValue
-
     /// Rises with each move, and when one is given up.
     public let version: UInt64
     /// The user's home. During a move, the other region.

@@ -3,9 +3,6 @@ import RoostCore
 /// What an account has used of the limits that are counted over a day. It is the value of the register `alice/quotas`,
 /// so all nodes count together and a restart forgets nothing.
 public struct Quotas: Equatable, Sendable {
-    /// The name of this part of the user's data.
-    public static let part: String = StoredKind.quotas.rawValue
-
     /// A device's changes of the chain.
     private struct ChainUse: Equatable, Sendable {
         let device: DeviceID

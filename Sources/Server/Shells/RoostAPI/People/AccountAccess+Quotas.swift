@@ -34,14 +34,14 @@ extension AccountAccess {
     /// Returns false if too little of the quota is left.
     @discardableResult
     func change(quotasOf name: UserName, _ change: QuotaChange) async throws(Denial) -> Bool {
-        let answer = await registers.carryOut(.change(Address(name).part(Quotas.part), .quota(change)))
+        let answer = await registers.carryOut(.change(Address(name).part(.quotas), .quota(change)))
         guard answer != .refused(reason: QuotaChange.Refusal.usedUp.rawValue) else { return false }
         _ = try answer.value()
         return true
     }
 
     private func quotas(of name: UserName) async throws(Denial) -> Quotas {
-        let value = try await registers.perform(.read(Address(name).part(Quotas.part))).value()
+        let value = try await registers.perform(.read(Address(name).part(.quotas))).value()
         return try coded(Quotas(decoding: value))
     }
 }

@@ -84,7 +84,7 @@ extension RegisterService {
 extension AccountAccess {
     /// When a name was last given out again; `nil` if never.
     func releaseTime(of name: UserName) async throws(Denial) -> WallTime? {
-        ReleaseMark(stored: try await registers.perform(.read(Address(name).part(ReleaseMark.part))).value())?.time
+        ReleaseMark(stored: try await registers.perform(.read(Address(name).part(.released))).value())?.time
     }
 
     /// The same for a name without an account. It needs all regions, as a sign-up does.
@@ -93,7 +93,7 @@ extension AccountAccess {
         do {
             let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
                 // A region that the former holder has left refuses the second read.
-                let home = HomeMark(stored: try await region.perform(.read(Address(name).part(HomeMark.part))).value())
+                let home = HomeMark(stored: try await region.perform(.read(Address(name).part(.home))).value())
                 guard home?.stage ?? .here == .here else { return nil }
                 return try await AccountAccess(registers: region).releaseTime(of: name)
             }

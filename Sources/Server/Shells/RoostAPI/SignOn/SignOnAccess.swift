@@ -74,7 +74,7 @@ struct SignOnAccess: Sendable {
         let home: any RegisterService = try await registers.home(of: Address(account.name))
         if try await home.record(SignOnConnection.self, key: name)?.salt == salt { return true }
         guard !registers.otherRegions.isEmpty,
-            try await !home.perform(.read(Address(account.name).part(HomeMark.part))).value().isEmpty
+            try await !home.perform(.read(Address(account.name).part(.home))).value().isEmpty
         else { return false }
         // The user has moved, and the record may be in a former home.
         for region in registers.everywhere

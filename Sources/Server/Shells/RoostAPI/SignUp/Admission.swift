@@ -161,7 +161,7 @@ public struct Admission: Sendable {
         }
         if let released {
             // The former holder may have lived in another region.
-            let mark: Address = Address(account.name).part(ReleaseMark.part)
+            let mark: Address = Address(account.name).part(.released)
             _ = await registers.carryOut(.change(mark, .replace([], with: ReleaseMark(time: released).encode())))
         }
         await onCreated(account.name)

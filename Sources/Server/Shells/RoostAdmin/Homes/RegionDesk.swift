@@ -131,7 +131,7 @@ struct RegionDesk: AdminFeature, Service {
         if conflict.kind == NameComparison.nameKind {
             guard try await facts().isRestoring else { throw Denial.noRestoreBegun }
             // As after a move. A deletion would take the user out of groups.
-            _ = try await registers.update(user.part(HomeMark.part)) {
+            _ = try await registers.update(user.part(.home)) {
                 HomeMark(version: HomeMark(stored: $0)?.version ?? 0, region: home, stage: .gone).encode()
             }
             return

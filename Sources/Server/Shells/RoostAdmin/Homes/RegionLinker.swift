@@ -204,7 +204,7 @@ struct RegionLinker: Sendable {
     /// A user who moves between linked regions can be in both lists. Both then have a mark.
     private func isMove(_ conflict: RegionsAnswer.Conflict, in link: Link) async -> Bool {
         guard link.hasBegun, !link.isRestored, conflict.kind == NameComparison.nameKind,
-            let mark = UserName(conflict.value).map({ Address($0).part(HomeMark.part) }),
+            let mark = UserName(conflict.value).map({ Address($0).part(.home) }),
             case .value(let value) = await desk.registers.perform(.inRegion(link.new.id, mark, nil))
         else { return false }
         return !value.isEmpty

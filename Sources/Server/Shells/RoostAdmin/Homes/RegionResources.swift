@@ -61,7 +61,7 @@ struct RegionResources: AdminFeature {
         guard var id = try await registers.region(of: Address(name)) else { throw UserAdminResources.unknownUser }
         for _ in record.regions {
             guard let region = record.regions.first(where: { $0.id == id }),
-                case .value(let value) = await registers.perform(.inRegion(id, Address(name).part(HomeMark.part), nil))
+                case .value(let value) = await registers.perform(.inRegion(id, Address(name).part(.home), nil))
             else { break }
             guard let mark = HomeMark(stored: value), mark.stage != .here else {
                 return (region, HomeAnswer(user: name.text, home: region.name, movingTo: nil))
@@ -86,7 +86,7 @@ struct RegionResources: AdminFeature {
         let busy = Denial(.conflict, "MOVING", "another move of \(name) is under way: wait for its end")
         guard answer.movingTo == nil else { throw busy }
         // The fence stops the user's messages, so it is not set for a move that cannot begin.
-        let mark: Address = Address(name).part(HomeMark.part)
+        let mark: Address = Address(name).part(.home)
         guard case .value = await registers.perform(.inRegion(target.id, mark, nil)) else {
             throw Denial.retry("region \(target.name) does not answer: see roost region list")
         }

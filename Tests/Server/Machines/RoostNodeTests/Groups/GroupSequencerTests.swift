@@ -91,7 +91,7 @@ struct GroupSequencerTests {
         cluster.pass(.seconds(5))
         #expect(cluster.numbers(people[1]).count == 20)
         for case .request(let request) in cluster.messages {
-            if case .prepareRegister(_, group.part(GroupOrder.part), _) = request.kind { Issue.record("a takeover") }
+            if case .prepareRegister(_, group.part(.order), _) = request.kind { Issue.record("a takeover") }
         }
         #expect(cluster.messages.count { if case .fanOut = $0 { true } else { false } } == 2 * 20)
     }

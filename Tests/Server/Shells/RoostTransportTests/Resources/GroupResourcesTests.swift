@@ -216,11 +216,11 @@ import Testing
             let group = try #require(Address(try await make(server, by: tokens["ada"])["group"]))
             let joined = Address(try #require(UserName("ada"))).part(JoinedGroups.part)
             for (path, name) in [
-                ("/\(group)", group), ("/\(group)", group.part(GroupOrder.part)), ("", group), ("", joined),
+                ("/\(group)", group), ("/\(group)", group.part(.order)), ("", group), ("", joined),
             ] {
                 for (fault, status) in [
                     (RegisterAnswer.unavailable, 503), (.outcomeUnknown, 503), (.refused(reason: 99), 500),
-                ] where name != group.part(GroupOrder.part) || fault == .unavailable {
+                ] where name != group.part(.order) || fault == .unavailable {
                     server.registers.fail(with: fault, at: name)
                     let answer = try await server.ask("GET", "/v1/groups\(path)", token: tokens["ada"])
                     #expect(answer.status == status, "\(fault) of \(name)")
@@ -239,7 +239,7 @@ import Testing
     {
         try await run(["ada"]) { server, tokens in
             let group = try #require(Address(try await make(server, by: tokens["ada"])["group"]))
-            let order = group.part(GroupOrder.part)
+            let order = group.part(.order)
             // The owners do not report the order's progress, or the order has not reached the change yet.
             let answer = isSilent ? .unavailable : await server.registers.perform(.read(order))
             server.registers.fail(with: answer, at: order)

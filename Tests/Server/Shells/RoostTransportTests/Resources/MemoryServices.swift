@@ -22,7 +22,7 @@ final class MemoryRegisters: RegisterService {
 
         /// Reports every change of a group as ordered at once.
         func order(at name: Address) -> [UInt8]? {
-            guard name.text.hasSuffix("/\(GroupOrder.part)"), let whole = Address(String(name.placeText)),
+            guard name.text.hasSuffix("/order"), let whole = Address(String(name.placeText)),
                 let group = Group(stored: accounts[whole] ?? [])
             else { return nil }
             let changes = (1...group.version).map { GroupOrder.Item.change($0) }

@@ -226,7 +226,7 @@ extension GroupRound {
         progress.positions = [:]
         guard lastNumber > 0 else { return end(delivery.finished.isEmpty ? .idle : .advanced, into: &actions) }
         enter(.closing)
-        actions.append(.propose(.order(.finish(upTo: lastNumber)), at: group.part(GroupOrder.part)))
+        actions.append(.propose(.order(.finish(upTo: lastNumber)), at: group.part(.order)))
     }
 
     mutating func closed(_ order: GroupOrder?, into actions: inout [Action]) {

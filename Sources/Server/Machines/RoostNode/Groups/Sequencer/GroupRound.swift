@@ -132,7 +132,7 @@ struct GroupRound: Sendable {
 
     /// Takes the first step that the snapshot leaves to do.
     mutating func begin(from snapshot: Snapshot?, hasNewWork: Bool, now: Instant, into actions: inout [Action]) {
-        guard let snapshot else { return actions.append(.read(group.part(GroupOrder.part))) }
+        guard let snapshot else { return actions.append(.read(group.part(.order))) }
         (self.snapshot, isInherited) = (snapshot, true)
         if progress.isOpen, delivery.closes, !hasNewWork, progress.passedOver.isEmpty {
             return finish(now: now, into: &actions)
@@ -322,6 +322,6 @@ struct GroupRound: Sendable {
         enter(.assigning)
         let assign = GroupOrderChange.assign(
             Array(plan.items.prefix(Limits.groupWindowMax)), generation: order.generation)
-        actions.append(.propose(.order(assign), at: group.part(GroupOrder.part)))
+        actions.append(.propose(.order(assign), at: group.part(.order)))
     }
 }
