@@ -1,5 +1,6 @@
 import Foundation
 import NIOHTTP1
+import RoostCore
 
 extension RoostClient {
     /// The address at which a push service reaches this device.

@@ -1,3 +1,5 @@
+import RoostCore
+
 /// The name of a message in edits, reactions and replies: a hash of its payload, so no sender can choose it.
 public struct MessageID: Hashable, Sendable, CustomStringConvertible {
     /// The length of an id.

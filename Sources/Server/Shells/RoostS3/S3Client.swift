@@ -1,4 +1,5 @@
 import NIOCore
+import RoostCore
 
 /// Objects in a bucket. Each operation can be repeated without harm, and is, when S3 does not answer or is overloaded.
 public final class S3Client: Sendable {
