@@ -48,7 +48,7 @@ extension [Content] {
     fileprivate var lostIdentitiesOldestFirst: [VerifiedPerson] {
         var seen: Set<VerifiedPerson> = []
         var all: [VerifiedPerson] = []
-        for case .lostIdentities(let lost) in self { all += lost.filter { seen.insert($0).inserted } }
-        return all.reversed()
+        for case .lostIdentities(let lost) in self { all = lost.filter { seen.insert($0).inserted } + all }
+        return all
     }
 }
