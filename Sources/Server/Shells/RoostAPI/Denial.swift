@@ -48,6 +48,6 @@ public struct Denial: Error, Equatable {
 
     package var isTemporary: Bool { kind == .unavailable }
 
-    /// Otherwise the cluster has failed, and may have made the change all the same.
+    /// Whether the request was refused. Otherwise the cluster has failed, and may have made the change all the same.
     var isDueToRequest: Bool { ![.unavailable, .noSpace, .broken].contains(kind) }
 }

@@ -14,6 +14,7 @@ extension Response {
         return response
     }
 
+    /// An answer of the admin API, with sorted keys.
     package static func json(_ value: some Encodable) -> Response {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys]

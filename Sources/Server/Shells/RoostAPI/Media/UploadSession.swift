@@ -66,7 +66,7 @@ struct UploadSession {
         offset = top
         isStored = result.isQuorum { $0.status?.isStored == true }
         let behind = result.statuses.filter { $0.status.offset < top && result.owners?.contains($0.owner) == true }
-        guard !result.isQuorum({ $0.status?.offset ?? -1 >= top }) else {
+        guard !result.isQuorum({ ($0.status?.offset ?? -1) >= top }) else {
             lagging = behind.map(\.owner)
             return
         }
@@ -113,7 +113,7 @@ struct UploadSession {
             .sync(token, claim), goal: .quorum, without: lagging, timeout: UploadSession.timeout)
         guard result.end == .reached else { throw result.error }
         // An owner that was restarted may have lost bytes that were not synced yet.
-        guard result.isQuorum({ $0.status?.offset ?? -1 >= offset }) else { throw .mediaUnavailable }
+        guard result.isQuorum({ ($0.status?.offset ?? -1) >= offset }) else { throw .mediaUnavailable }
         isStored = offset == terms.length
     }
 }

@@ -47,5 +47,4 @@ struct PasswordResets: ClientFeature {
         try await accounts.add(device, to: account, inPlaceOf: replaced)
         return try .uncached(accounts.answer(token), request, context)
     }
-
 }

@@ -19,6 +19,7 @@ extension Denial {
         Denial(.conflict, "OTHER_REGION", "\(name) is at home in region \(region.name): run the command there")
     }
 
+    /// Any error as a denial for operators. One for clients keeps only its text, and counts as temporary.
     package init(any error: any Error) {
         self =
             switch error {

@@ -8,7 +8,6 @@ import RoostTransport
 /// The token alone would be enough. The other rules stop a page in an operator's browser early, even under a domain
 /// name that the page's owner points at this machine (DNS rebinding).
 public struct AdminGuard: Sendable {
-
     private let token: [UInt8]
     private let hosts: [String]
 
