@@ -40,6 +40,11 @@ import Testing
         #expect(try JSONLine.text("x", RingChangeRequest(verb)) == #"{"x":\#(json)}"#)
     }
 
+    @Test func `one added node is named in the singular, several in the plural`() {
+        #expect(RingVerb.add(["n4"]).end(suffix: "") == "n4 is a member and has its share.")
+        #expect(RingVerb.add(["n4", "n5"]).end(suffix: "") == "n4 and n5 are members and have their shares.")
+    }
+
     @Test func `a joining node that the cluster does not know`() {
         let nodes = [Samples.node("n1"), Samples.node("n2", "unreachable"), Samples.node("n5", "waiting")]
         #expect(
