@@ -14,7 +14,7 @@ protocol Nemesis {
     func obstacle(in cluster: Cluster) -> String?
     /// Causes the fault and waits while it lasts. Returns a description of the details.
     mutating func inject(_ context: NemesisContext) async throws -> String
-    /// Repairs the fault. The cluster may need more time to recover afterwards.
+    /// Repairs the fault; does nothing by default. The cluster may need more time to recover afterwards.
     mutating func heal(_ context: NemesisContext) async throws
 }
 
