@@ -110,8 +110,8 @@ public final class MediaStore: Sendable {
 
     /// Finishes the waiting requests, then ends the threads.
     public func close() {
-        for thread in writers { thread.close() }
-        for thread in readers + [checker] { thread.close() }
+        let ending: [SystemThread] = writers.map { $0.close() } + readers.map { $0.close() } + [checker.close()]
+        for thread in ending { thread.join() }
     }
 
     // MARK: Upkeep

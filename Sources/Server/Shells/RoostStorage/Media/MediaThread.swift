@@ -71,9 +71,9 @@ final class MediaThread<Worker>: Sendable {
         return nil
     }
 
-    /// Finishes the waiting jobs, then ends the thread.
-    func close() {
+    /// Refuses new jobs. The returned thread ends after the waiting ones.
+    func close() -> SystemThread {
         queue.close()
-        thread.join()
+        return thread
     }
 }

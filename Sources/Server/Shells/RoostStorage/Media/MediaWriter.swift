@@ -185,7 +185,7 @@ final class MediaWriter {
         try update(token) { known throws(MediaRefusal) in known.synced(upTo: upload.written) }
     }
 
-    /// Deletes the files of these uploads. A failure does not keep the others.
+    /// Deletes the files of these uploads. A failure is logged, and the other uploads are still deleted.
     func end(_ tokens: [UploadToken]) {
         for token in tokens { _ = Result { try delete(token) } }
     }
