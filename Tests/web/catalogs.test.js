@@ -14,11 +14,13 @@ test("catalogs: the search finds English in the code, and wrong calls", () => {
         "date.toLocaleDateString();",
         'if (key === "Enter") throw new Error("It is broken.");',
         '// Not translated: it is sent.\nsend("A call");',
+        'this.listen(home, t("online"), draw);',
     ].join("\n"));
-    same(texts.map(({ key }) => key), ["One text", "Hello {name}", "{count} eggs"]);
+    same(texts.map(({ key }) => key), ["One text", "Hello {name}", "{count} eggs", "online"]);
     same(faults, [
         "a.js:1: not translated: Close", "a.js:2: the values must be { name }", "a.js:3: the text must be a literal",
         "a.js:5: date.toLocaleDateString needs the page's locale",
+        "a.js:9: the name of an event must not be translated",
     ]);
 });
 

@@ -62,6 +62,10 @@ export function readTexts(path, source) {
     function visit(node, isExempt) {
         const callee = node.arguments ? node.expression.getText() : "";
         if (["t", "tParts", "tCount"].includes(callee)) return readCall(node, callee === "tCount");
+        const eventName = node.arguments?.[callee.endsWith(".listen") ? 1 : 0]?.getText();
+        if (/(\.listen|EventListener|Event)$/.test(callee) && eventName?.startsWith("t(")) {
+            report(node, "the name of an event must not be translated");
+        }
         if (/^Intl\.\w+Format$|\.toLocale\w*String$/.test(callee) && !/locale|"/.test(node.arguments[0]?.getText())) {
             report(node, `${callee} needs the page's locale`);
         }

@@ -102,7 +102,7 @@ export class Room extends Pane {
         new ResizeObserver(() => this.#jump.hidden && this.#toEnd()).observe(this.#log);
         this.listen(this.#jump, "click", () => this.#toEnd("smooth"));
         this.listen(document, "visibilitychange", () => this.#look());
-        this.listen(home, t("online"), () => {
+        this.listen(home, "online", () => {
             // The previous connection, or another tab that had it, may have lost the last word.
             this.#seen = "";
             this.#look();
