@@ -1,5 +1,5 @@
 import { Database } from "../history/database.js";
-import { completed, result } from "../history/transaction.js";
+import { requestOnce } from "../history/transaction.js";
 
 // The account that is logged in here. Its token is a secret: it leaves this database only for the node.
 
@@ -14,27 +14,15 @@ import { completed, result } from "../history/transaction.js";
 
 const key = "current";
 
-async function open() {
-    const request = indexedDB.open("roost", 1);
-    request.onupgradeneeded = () => void request.result.createObjectStore("account");
-    return result(request);
-}
+/** @param {(store: IDBObjectStore) => IDBRequest} act @param {[IDBTransactionMode, IDBTransactionOptions?]} how */
+const use = (act, ...how) => requestOnce({ name: "roost", stores: ["account"] }, "account", act, ...how);
 
 /** @returns {Promise<Account | undefined>} */
-export async function loadAccount() {
-    const database = await open();
-    const account = await result(database.transaction("account").objectStore("account").get(key));
-    database.close();
-    return account;
-}
+export const loadAccount = () => use((store) => store.get(key), "readonly");
 
 /** @param {Account} account */
 export async function keepAccount({ user, device, token, isBack }) {
-    const database = await open();
-    const transaction = database.transaction("account", "readwrite", { durability: "strict" });
-    transaction.objectStore("account").put({ user, device, token, isBack }, key);
-    await completed(transaction);
-    database.close();
+    await use((store) => store.put({ user, device, token, isBack }, key), "readwrite", { durability: "strict" });
 }
 
 /**
@@ -55,10 +43,6 @@ export async function retireAccount(account) {
  * @param {string} user
  */
 export async function forgetAccount(user) {
-    const database = await open();
-    const transaction = database.transaction("account", "readwrite");
-    transaction.objectStore("account").delete(key);
-    await completed(transaction);
-    database.close();
+    await use((store) => store.delete(key), "readwrite");
     await Database.delete(user);
 }

@@ -72,7 +72,7 @@ export async function* sealFile(key, source) {
 /**
  * The id of a file: a hash over the hash of each stored MiB.
  *
- * @param {AsyncIterable<Uint8Array>} stored
+ * @param {AsyncIterable<Uint8Array> | Uint8Array[]} stored
  */
 export async function fileId(stored) {
     const part = new Uint8Array(partBytes);

@@ -1,22 +1,13 @@
-import { isSame } from "../encryption/bytes.js";
-import { fileId } from "../encryption/file.js";
+import { blobSource, hasId } from "../encryption/file.js";
 import { Refused } from "../encryption/refused.js";
 import { redraw, withPixels } from "./canvas.js";
 import { fetchStored } from "./download.js";
 import { keepFile, keptFile } from "./file-cache.js";
-import { uploadPlain } from "./upload.js";
 
 // See "Pictures of people and groups" on the page of the client protocol. They are not encrypted.
 
-/** @typedef {import("../api/api.js").Api} Api */
-
 const sideMax = 512;
 const bytesMax = 1024 * 1024;
-
-/** @param {Blob} blob */
-async function* bytesOf(blob) {
-    yield new Uint8Array(await blob.arrayBuffer());
-}
 
 /**
  * The square in the middle of a photo, without metadata; undefined if the browser cannot read the photo.
@@ -28,18 +19,11 @@ export const makePortrait = (photo) => withPixels(photo, (picture) => {
     return redraw(picture, { width: side, height: side, quality: 0.85 });
 });
 
-/** @param {Api} api @param {Blob} portrait @returns {Promise<Uint8Array>} Its id. */
-export async function uploadPortrait(api, portrait) {
-    const id = await fileId(bytesOf(portrait));
-    await uploadPlain(api, id, new Uint8Array(await portrait.arrayBuffer()));
-    return id;
-}
-
-/** @param {Api} api @param {Uint8Array} id */
+/** @param {import("../api/api.js").Api} api @param {Uint8Array} id */
 export async function loadPortrait(api, id) {
     const kept = await keptFile(id);
     const stored = kept ?? await fetchStored(api, id, bytesMax);
-    if (!isSame(await fileId(bytesOf(stored)), id)) throw new Refused("tampered", "this is another picture");
+    if (!await hasId(blobSource(stored), id)) throw new Refused("tampered", "this is another picture");
     if (!kept) await keepFile(id, stored);
     // Browsers recognize the other formats of pixels by themselves, but never take this for SVG or HTML.
     return new Blob([stored], { type: "image/jpeg" });

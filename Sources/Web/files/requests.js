@@ -9,10 +9,6 @@ import { deleteFile, uploadFile } from "./upload.js";
 /** @typedef {import("../api/api.js").Api} Api */
 /** @typedef {import("../history/database.js").Database} Database */
 
-/** @param {Api} api @param {Blob} file @param {Uint8Array} [key] @param {number} [lifetimeS] */
-export const uploadQuietly = (api, file, key, lifetimeS) =>
-    uploadFile(api, file, { key, lifetimeS, progress() {}, signal: new AbortController().signal });
-
 /**
  * Loads a file. If it has expired, asks its author once and throws `FILE_ASKED`.
  *
@@ -26,7 +22,7 @@ export async function loadFile(api, database, file, share) {
         return await downloadFile(api, file);
     } catch (error) {
         if (!(error instanceof Refusal && error.code === "MEDIA_GONE")) throw error;
-        await share(database.askForFile(file.id));
+        await share(database.change((changes) => changes.askForFile(file.id)));
         if (!(await database.entriesWith(file.id)).some(({ fileState }) => fileState === "asked")) throw error;
         throw new Refusal("FILE_ASKED", "the file has expired, and its sender was asked to upload it again");
     }
@@ -48,7 +44,7 @@ export async function answerFileRequest(api, database, { user }, { file: id, fro
         const { key } = /** @type {import("../history/body.js").NamedFile} */ (entry.file);
         // Other bytes must never leave under the same key.
         const isBack = source && isSame(await fileId(sealFile(key, blobSource(source))), id);
-        if (isBack) await uploadQuietly(api, source, key, entry.lifetimeS);
+        if (isBack) await uploadFile(api, source, { key, lifetimeS: entry.lifetimeS });
         return { type: "file answer", id, ...(isBack ? {} : { gone: true }) };
     }
     return undefined;

@@ -23,15 +23,15 @@ export const isPassing = (error) => error instanceof Refusal && passing.includes
  * @param {import("../api/api.js").Api} api
  * @param {Blob} file
  * @param {object} options
- * @param {(part: number) => void} options.progress Gets the uploaded part, from 0 to 1.
- * @param {AbortSignal} options.signal
+ * @param {(part: number) => void} [options.progress] Gets the uploaded part, from 0 to 1.
+ * @param {AbortSignal} [options.signal]
  * @param {Uint8Array} [options.key] The key of an earlier upload of the same file, which then gets the same id.
  * @param {number} [options.lifetimeS] Of the file's message, if that disappears.
  * @param {Begun} [options.begun]
  * @param {(begun: Begun) => Promise<unknown>} [options.keep]
  * @returns {Promise<{ id: Uint8Array, key: Uint8Array, size: number }>}
  */
-export async function uploadFile(api, file, { progress, signal, key: oldKey, lifetimeS, begun, keep }) {
+export async function uploadFile(api, file, { progress, signal, key: oldKey, lifetimeS, begun, keep } = {}) {
     const source = blobSource(file);
     const length = storedLength(file.size);
     let offset = begun && await offsetOf(api, begun.path, signal).catch((error) => {
@@ -53,7 +53,7 @@ export async function uploadFile(api, file, { progress, signal, key: oldKey, lif
                 }, part);
                 offset += part.length;
                 attempt = 0;
-                progress(offset / length);
+                progress?.(offset / length);
             }
         } catch (error) {
             if (!isPassing(error) || attempt >= attemptsMax) throw error;
@@ -68,13 +68,17 @@ export async function uploadFile(api, file, { progress, signal, key: oldKey, lif
  * Uploads a few bytes without encryption, for one day.
  *
  * @param {import("../api/api.js").Api} api
- * @param {Uint8Array} id
  * @param {Uint8Array} bytes
+ * @returns {Promise<string>} Their id.
  */
-export const uploadPlain = (api, id, bytes) => send(api, "POST", "media", new AbortController().signal, {
-    "Upload-Length": `${bytes.length}`, "Upload-Metadata": `id ${btoa(toBase64Url(id))},days ${btoa("1")}`,
-    "Content-Type": "application/offset+octet-stream",
-}, bytes);
+export async function uploadPlain(api, bytes) {
+    const id = toBase64Url(await fileId([bytes]));
+    await send(api, "POST", "media", undefined, {
+        "Upload-Length": `${bytes.length}`, "Upload-Metadata": `id ${btoa(id)},days ${btoa("1")}`,
+        "Content-Type": "application/offset+octet-stream",
+    }, bytes);
+    return id;
+}
 
 /**
  * Ends this account's hold on a file. The nodes delete it, unless another account has uploaded it too.
@@ -103,7 +107,7 @@ export async function abandonUpload(api, { id, path }) {
 /**
  * @param {import("../api/api.js").Api} api
  * @param {import("../encryption/file.js").Source} source
- * @param {AbortSignal} signal
+ * @param {AbortSignal | undefined} signal
  */
 async function begin(api, source, signal, lifetimeS = 0, key = systemRandomness.bytes(32)) {
     const id = await fileId(sealFile(key, source));
@@ -140,7 +144,7 @@ async function* parts(chunks, offset) {
     if (size > 0) yield join(...held);
 }
 
-/** @param {import("../api/api.js").Api} api @param {string} path @param {AbortSignal} signal */
+/** @param {import("../api/api.js").Api} api @param {string} path @param {AbortSignal | undefined} signal */
 async function offsetOf(api, path, signal) {
     return Number((await send(api, "HEAD", path, signal, {})).headers.get("Upload-Offset"));
 }
@@ -149,7 +153,7 @@ async function offsetOf(api, path, signal) {
  * @param {import("../api/api.js").Api} api
  * @param {string} method
  * @param {string} path
- * @param {AbortSignal} signal
+ * @param {AbortSignal | undefined} signal
  * @param {Record<string, string>} headers
  * @param {Uint8Array} [body]
  */

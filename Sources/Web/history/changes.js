@@ -79,7 +79,7 @@ export class Changes {
     /** @param {string} to @param {boolean} tells */
     async #tellLifetimes(to, tells) {
         const chats = await this.store.chats(to === this.#user ? undefined : to);
-        const told = chats.filter((chat) => tells || chat.isLifetimeLocal);
+        const told = chats.filter((chat) => chat.lifetimeS > 0 && (tells || chat.isLifetimeLocal));
         for (const content of tellLifetimes(told)) this.store.addTask({ to, content });
     }
 

@@ -98,7 +98,7 @@ export class Database {
      * @param {import("./changes.js").Update[]} updates
      */
     save(records, updates) {
-        return this.#change(async (changes, transaction) => {
+        return this.change(async (changes, transaction) => {
             if (await this.#isReplacedIn(transaction.objectStore("records"))) throw new Error("another tab leads");
             for (const update of updates) await changes.apply(update);
             for (const [key, record] of records) {
@@ -121,7 +121,7 @@ export class Database {
 
     /** Deletes the keys and numbers of a device that was logged out. The history and the verified marks stay. */
     retire() {
-        return this.#change(async (changes, transaction) => {
+        return this.change(async (changes, transaction) => {
             const records = transaction.objectStore("records");
             for (const key of await result(records.getAllKeys())) {
                 const { verified } = `${key}`.startsWith("person ") && (await result(records.get(key)));
@@ -142,7 +142,7 @@ export class Database {
     async importHistory(file) {
         const history = await readHistory(file, this.#user);
         const kept = await this.#read("records", (records) => result(records.get("kept")));
-        return this.#change(async (changes) => {
+        return this.change(async (changes) => {
             await changes.addHistory(history, kept?.upTo);
             await takeChats(changes, history.chats ?? []);
         });
@@ -177,11 +177,6 @@ export class Database {
     /** @param {Uint8Array} file @returns {Promise<Entry[]>} */
     async entriesWith(file) {
         return this.#read("entries", (entries) => result(entries.index("file").getAll(file)));
-    }
-
-    /** @param {Uint8Array} file */
-    askForFile(file) {
-        return this.#change((changes) => changes.askForFile(file));
     }
 
     /** @param {Uint8Array} file @returns {Promise<Blob | undefined>} */
@@ -223,7 +218,7 @@ export class Database {
     async see(name, upTo, limits = {}) {
         /** @type {import("./entry.js").Address[]} */
         let streams = [];
-        const changed = await this.#change(async (changes) => {
+        const changed = await this.change(async (changes) => {
             const chat = await changes.store.chat(name);
             const before = { ...chat.seen };
             await changes.store.see(name, ({ key }) => key <= upTo);
@@ -251,7 +246,7 @@ export class Database {
      */
     leaveUnread(name, count, upTo, lostMs = []) {
         const [from, to] = lostMs;
-        return this.#change(async (changes, transaction) => {
+        return this.change(async (changes, transaction) => {
             const unread = await result(transaction.objectStore("entries").index("unread").getAll(name));
             const counted = unread.flatMap(({ key, lifetimeS, atMs }) =>
                 (key <= upTo && !lifetimeS && !(from <= atMs && atMs <= to) ? key : []));
@@ -267,7 +262,7 @@ export class Database {
      * @param {Partial<Pick<Chat, "draft" | "draftFiles" | "isMuted" | "isPinned" | "isArchived" | "link">>} fields
      */
     keep(name, fields) {
-        return this.#change(async (changes) => void Object.assign(await changes.store.chat(name), fields));
+        return this.change(async (changes) => void Object.assign(await changes.store.chat(name), fields));
     }
 
     /**
@@ -276,12 +271,22 @@ export class Database {
      * @param {Entry} entry
      */
     remove(entry) {
-        return this.#change((changes) => changes.store.remove(entry));
+        return this.change((changes) => changes.store.remove(entry));
     }
 
-    /** @param {(changes: Changes, transaction: IDBTransaction) => Promise<void>} act It concerns only this device. */
-    change(act) {
-        return this.#change(act);
+    /**
+     * Only what the session promises to the server has to be synced to the disk. That also syncs what came before.
+     *
+     * @param {(changes: Changes, transaction: IDBTransaction) => Promise<void>} act
+     * @param {IDBTransactionDurability} [durability]
+     * @returns {Promise<Changed>}
+     */
+    change(act, durability = "relaxed") {
+        return this.#transactions.run(async (transaction) => {
+            const changes = new Changes(transaction, this.#user);
+            await act(changes, transaction);
+            return changes.end();
+        }, stores, "readwrite", { durability });
     }
 
     /**
@@ -294,7 +299,7 @@ export class Database {
         const early = await this.#read("payloads", (payloads) => result(payloads.index("endsAtMs").getAllKeys(range)));
         const ended = await this.#read("entries", (entries) => result(entries.index("endsAtMs").getAll(range)));
         if (ended.length + early.length === 0) return { entries: [], gone: [], chats: [] };
-        return this.#change(async (changes, transaction) => {
+        return this.change(async (changes, transaction) => {
             for (const key of early) await changes.expireRecord(key, nowMs);
             // A receipt may have come since.
             for (const entry of await result(transaction.objectStore("entries").index("endsAtMs").getAll(range))) {
@@ -405,21 +410,6 @@ export class Database {
         const [keys, values] = await this.#read(name, (store) =>
             Promise.all([result(store.getAllKeys(range)), result(store.getAll(range))]));
         return new Map(keys.map((key, i) => [key, values[i]]));
-    }
-
-    /**
-     * Only what the session promises to the server has to be synced to the disk. That also syncs what came before.
-     *
-     * @param {(changes: Changes, transaction: IDBTransaction) => Promise<void>} act
-     * @param {IDBTransactionDurability} [durability]
-     * @returns {Promise<Changed>}
-     */
-    #change(act, durability = "relaxed") {
-        return this.#transactions.run(async (transaction) => {
-            const changes = new Changes(transaction, this.#user);
-            await act(changes, transaction);
-            return changes.end();
-        }, stores, "readwrite", { durability });
     }
 }
 

@@ -29,8 +29,8 @@ export function setLifetime(chat, lifetimeS, atMs, id) {
  * @returns {import("../encryption/content.js").Content[]}
  */
 export function tellLifetimes(all) {
-    const chats = all.filter(({ lifetimeS }) => lifetimeS > 0)
-        .map(({ name: chat, lifetimeS, lifetimeAtMs = 0 }) => ({ chat, lifetimeS, changedAtMs: BigInt(lifetimeAtMs) }));
+    const chats = all.map(({ name: chat, lifetimeS, lifetimeAtMs = 0 }) =>
+        ({ chat, lifetimeS, changedAtMs: BigInt(lifetimeAtMs) }));
     return Array.from({ length: Math.ceil(chats.length / chatsMax) }, (_, i) =>
         ({ type: "lifetimes", chats: chats.slice(i * chatsMax, (i + 1) * chatsMax) }));
 }

@@ -1,4 +1,4 @@
-import { completed, result } from "./transaction.js";
+import { requestOnce, result } from "./transaction.js";
 
 // What the tabs and the service worker keep beside the conversations: preferences, and unfinished uploads.
 
@@ -8,19 +8,7 @@ const stores = /** @type {const} */ (["preferences", "uploads"]);
 /** @param {typeof stores[number]} name */
 export function localStore(name) {
     /** @param {IDBTransactionMode} mode @param {(store: IDBObjectStore) => IDBRequest} act */
-    const use = async (mode, act) => {
-        const opening = indexedDB.open(databaseName, 1);
-        opening.onupgradeneeded = () => stores.forEach((store) => opening.result.createObjectStore(store));
-        const database = await result(opening);
-        try {
-            const transaction = database.transaction(name, mode);
-            const request = act(transaction.objectStore(name));
-            await completed(transaction);
-            return request.result;
-        } finally {
-            database.close();
-        }
-    };
+    const use = (mode, act) => requestOnce({ name: databaseName, stores }, name, act, mode);
     return {
         all: () => use("readonly", (store) => store.getAll()),
         /** @param {string} key */

@@ -301,9 +301,7 @@ export class Marks {
     /** @param {string} chat @param {string[]} ids */
     async #settleAll(chat, ids) {
         for (const id of ids) {
-            for (const entry of await result(this.#entries.index("message").getAll(id))) {
-                if (entry.chat === chat) await this.settle(entry);
-            }
+            for (const entry of await this.#store.named(id, chat)) await this.settle(entry);
         }
         await this.#recall((entry) => entry.chat === chat && ids.includes(entry.message ?? ""));
     }

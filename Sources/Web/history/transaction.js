@@ -20,6 +20,28 @@ export const completed = (transaction) =>
     });
 
 /**
+ * Opens a database of plain stores for one request.
+ *
+ * @param {{ name: string, stores: readonly string[] }} layout
+ * @param {string} store
+ * @param {(store: IDBObjectStore) => IDBRequest} act
+ * @param {[IDBTransactionMode, IDBTransactionOptions?]} how
+ */
+export async function requestOnce({ name, stores }, store, act, ...how) {
+    const opening = indexedDB.open(name, 1);
+    opening.onupgradeneeded = () => stores.map((each) => opening.result.createObjectStore(each));
+    const database = await result(opening);
+    try {
+        const transaction = database.transaction(store, ...how);
+        const request = act(transaction.objectStore(store));
+        await completed(transaction);
+        return request.result;
+    } finally {
+        database.close();
+    }
+}
+
+/**
  * Goes through a range of an index or a store until `take` returns false.
  *
  * @param {IDBRequest<IDBCursorWithValue | null>} request

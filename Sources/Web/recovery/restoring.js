@@ -2,6 +2,7 @@ import { Refusal } from "../api/api.js";
 import { fromBase64, isSame } from "../encryption/bytes.js";
 import { isSameDevice } from "../encryption/chain.js";
 import { readContent } from "../encryption/content.js";
+import { fileId } from "../encryption/file.js";
 import { unseal } from "../encryption/primitives.js";
 import { fetchStored } from "../files/download.js";
 import { setLifetime } from "../history/lifetimes.js";
@@ -13,7 +14,7 @@ import { saveChoice, savedChoice } from "../languages/choice.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
 import { changeChain, publishPrekey } from "./entries.js";
 import { merge, openHead, parse } from "./format.js";
-import { bytesOfId, idOf } from "./saving.js";
+import { bytesOfId } from "./saving.js";
 
 // A new device takes the place of the lost ones.
 
@@ -102,7 +103,7 @@ async function loadBackups({ api }, chain, keys) {
     const load = async (id, open) => {
         try {
             const bytes = new Uint8Array(await (await fetchStored(api, bytesOfId(id), fileBytesMax)).arrayBuffer());
-            if (isSame(await idOf(bytes), bytesOfId(id))) return await open(bytes);
+            if (isSame(await fileId([bytes]), bytesOfId(id))) return await open(bytes);
         } catch (error) {
             if (error instanceof Refusal && error.code !== "MEDIA_GONE") throw error;
         }

@@ -3,11 +3,11 @@ import { inParts } from "../device/state.js";
 import { fromBase64, toBase64, toBase64Url, utf8 } from "../encryption/bytes.js";
 import { isRecoveryCode } from "../encryption/chain.js";
 import { writeContent } from "../encryption/content.js";
-import { fileId } from "../encryption/file.js";
 import { seal, sha256 } from "../encryption/primitives.js";
 import { systemRandomness } from "../encryption/randomness.js";
 import { keptFile } from "../files/file-cache.js";
 import { deleteFile, isPassing, uploadPlain } from "../files/upload.js";
+import { tellLifetimes } from "../history/lifetimes.js";
 import { preferences } from "../history/local-store.js";
 import { savedChats, savedOf } from "../history/transfer.js";
 import { savedChoice } from "../languages/choice.js";
@@ -45,11 +45,6 @@ export const bytesOfId = (id) => fromBase64(`${id.replaceAll("-", "+").replaceAl
 /** @param {BackupState} state */
 const uploadsOf = ({ parts, head }) => [...parts.values()].map(({ id }) => id).concat(head ?? []);
 
-/** @param {Uint8Array} bytes */
-export const idOf = (bytes) => fileId((async function* () {
-    yield bytes;
-})());
-
 /** @param {Client} client @returns {Promise<BackupState>} */
 export const backupState = async (client) =>
     ({ parts: new Map(), attachments: new Set(), leftOut: [], checkedAtMs: 0, ...await client.database.backupState() });
@@ -76,9 +71,11 @@ export const backUp = ({ api, client }) => navigator.locks.request("roost backup
     if (!isThere || Math.abs(client.now() - before.checkedAtMs) > checkPauseMs) await writer.check(client.now());
     const parts = await writer.saveHistory(client.database);
     const chats = await client.chats();
+    // A lifetime that was switched off outdates older backups.
+    const lifetimes = tellLifetimes(chats.filter(({ lifetimeS, lifetimeAtMs }) => lifetimeS || lifetimeAtMs));
     const head = {
         savedAtMs: 0, parts, accepted, apps: { ...before.apps, browser: await browserSettings(chats) },
-        contents: [...contents, ...lifetimesOf(chats)].map((content) => toBase64(writeContent(content))),
+        contents: [...contents, ...lifetimes].map((content) => toBase64(writeContent(content))),
     };
     const digest = toBase64(await sha256(utf8(JSON.stringify(head))));
     if (digest !== writer.state.digest) {
@@ -89,13 +86,6 @@ export const backUp = ({ api, client }) => navigator.locks.request("roost backup
     await client.database.keepBackupState(writer.state);
     await writer.removeUnused(before);
 });
-
-/** @param {import("../history/store.js").Chat[]} all A lifetime that was switched off outdates older backups. */
-function lifetimesOf(all) {
-    const changed = all.flatMap(({ name: chat, lifetimeS, lifetimeAtMs = 0 }) =>
-        (lifetimeS || lifetimeAtMs ? { chat, lifetimeS, changedAtMs: BigInt(lifetimeAtMs) } : []));
-    return inParts(changed, 200).map((chats) => ({ type: "lifetimes", chats }));
-}
 
 /** @param {import("../history/store.js").Chat[]} chats */
 async function browserSettings(chats) {
@@ -154,7 +144,7 @@ class Writer {
     async #part(json) {
         const [name, key] = [toBase64(await sha256(json)), systemRandomness.bytes(32)];
         return [name, this.state.parts.get(name)
-            ?? { id: await this.#upload(await seal(key, json, new Uint8Array())), key: toBase64(key) }];
+            ?? { id: await uploadPlain(this.#api, await seal(key, json, new Uint8Array())), key: toBase64(key) }];
     }
 
     /** @param {Set<string>} files */
@@ -173,7 +163,7 @@ class Writer {
     /** @param {string} id Of an expired file, which this browser may still have. */
     async #uploadCopy(id) {
         const copy = await keptFile(bytesOfId(id));
-        return copy && this.#upload(new Uint8Array(await copy.arrayBuffer())).catch((error) => {
+        return copy && uploadPlain(this.#api, new Uint8Array(await copy.arrayBuffer())).catch((error) => {
             // A file that the server or its proxy refuses must not hold up the messages.
             if (isPassing(error) && error.code !== "UNAVAILABLE") throw error;
         });
@@ -181,7 +171,7 @@ class Writer {
 
     /** @param {Uint8Array} sealed */
     async saveHead(sealed) {
-        const [head, drop] = [await this.#upload(sealed), this.#isFull ? undefined : this.state.absorbed];
+        const [head, drop] = [await uploadPlain(this.#api, sealed), this.#isFull ? undefined : this.state.absorbed];
         demand(await this.#api.patch("me/backup", { code: this.#code, head, drop }));
         this.state.head = head;
         if (drop) this.state.absorbed = undefined;
@@ -193,13 +183,6 @@ class Writer {
         const whole = new Map([...uploadsOf(before), ...before.attachments].map((id) => [short(id), id]));
         await this.#send("remove", [...this.#listed].flatMap((id) => (needed.has(id) ? [] : whole.get(id) ?? id)));
         for (const id of uploadsOf(before)) if (!needed.has(short(id))) await deleteFile(this.#api, bytesOfId(id));
-    }
-
-    /** @param {Uint8Array} bytes */
-    async #upload(bytes) {
-        const id = await idOf(bytes);
-        await uploadPlain(this.#api, id, bytes);
-        return toBase64Url(id);
     }
 
     /** @param {string} field @param {string[]} ids @returns {Promise<{ missing: string[], full: string[] }>} */

@@ -2,7 +2,8 @@ import { loadAccount } from "../account/account.js";
 import { Api, Refusal } from "../api/api.js";
 import { noTrust } from "../device/trust.js";
 import { contentBytesMax, writeContent } from "../encryption/content.js";
-import { loadFile, uploadQuietly } from "../files/requests.js";
+import { loadFile } from "../files/requests.js";
+import { uploadFile } from "../files/upload.js";
 import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
 import { Commands } from "./commands.js";
@@ -79,7 +80,7 @@ export async function openClient({ user, device, token, node, tell, socket, api 
         async addDevice(code, withHistory = false) {
             const added = await commands.addDevice(code);
             if (!withHistory) return;
-            await commands.sendHistory(added, await uploadQuietly(api, await database.exportHistory()));
+            await commands.sendHistory(added, await uploadFile(api, await database.exportHistory()));
         },
         /**
          * The nodes tell the secret only once, so this device keeps it.

@@ -142,7 +142,7 @@ export class Commands {
     async newIdentity(password) {
         if (await this.#do((state) => state.isListed)) throw new Refusal("BAD_KEYS", "this device is already linked");
         await this.#api.post("me/identity", { password, entry: toBase64(await this.#do(firstEntry)) });
-        await this.#chain((await this.#own()).user);
+        await this.ownChain();
     }
 
     /** The last device stays in the chain, so the next login needs a new identity. */
@@ -395,7 +395,7 @@ export class Commands {
      */
     async #changeChain(device, keys, password) {
         for (let attempt = 0; attempt <= triesMax; attempt++) {
-            const chain = await this.#chain((await this.#own()).user);
+            const chain = await this.ownChain();
             const listed = chain.devices.get(device);
             if (keys ? listed && isSameDevice(listed, keys) : !listed) return chain;
             await this.#append(chain, device, keys, password).catch((error) => passOnUnlessChanged(error, attempt));

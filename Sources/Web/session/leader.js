@@ -74,6 +74,8 @@ export async function lead({ account, database, api, node, share, term, socket }
             fail(error);
         });
     };
+    /** @param {number} key Of a task. */
+    const finish = (key) => connection.do(({ state }) => state.updates.push({ type: "done", key }));
     const takeTasks = () => connection.do(async ({ state }) => {
         for (const [key, task] of await database.tasks(taken)) {
             taken = key;
@@ -83,7 +85,7 @@ export async function lead({ account, database, api, node, share, term, socket }
             }
             if ("forget" in task && task.release) {
                 const id = task.release;
-                transfer(() => release(key, id));
+                transfer(() => releaseFile(api, database, account, id).then(() => finish(key)));
                 continue;
             }
             if ("forget" in task) forget(state, task.forget);
@@ -111,12 +113,7 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (error instanceof Refusal && error.code !== "MEDIA_GONE") throw error;
             fail(error);
         }
-        connection.do(({ state }) => state.updates.push({ type: "done", key }));
-    };
-    /** @param {number} key @param {Uint8Array} id */
-    const release = async (key, id) => {
-        await releaseFile(api, database, account, id);
-        connection.do(({ state }) => state.updates.push({ type: "done", key }));
+        finish(key);
     };
     /** @param {{ chat: string, upTo: number }} seen */
     const see = async ({ chat: from, upTo }) => {

@@ -5,7 +5,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fromBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { downloadFile } from "../../../Sources/Web/files/download.js";
-import { uploadQuietly } from "../../../Sources/Web/files/requests.js";
+import { uploadFile } from "../../../Sources/Web/files/upload.js";
 import { password } from "../person.js";
 import { holds, same } from "../suite.js";
 import { damage, forgeOnce, logIn, node, rest, roost, scenario, signUp, unique, until } from "./world.js";
@@ -66,7 +66,7 @@ scenario("Swift: texts, edits, reactions, files, the safety number and a repair"
         await prints((await web.commands.safetyNumber(name)).replaceAll(" ", "\\D+"));
 
         const text = "hens ".repeat(30_000);
-        const stored = await uploadQuietly(web.api, new Blob([text]));
+        const stored = await uploadFile(web.api, new Blob([text]));
         web.say(name, { type: "file", ...stored, size: BigInt(stored.size), name: "hens.txt" });
         enter(`/save ${await prints("\\[(\\d+)\\] hens.txt")} ${node.directory}`);
         holds((await readFile(await prints("is saved as (.+)\n"), "utf8")) === text, "the saved file is the same");

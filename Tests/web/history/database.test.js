@@ -207,7 +207,7 @@ if (typeof document !== "undefined") {
         const ask = (/** @type {string} */ from, { id: file } = mine) =>
             answerFileRequest(/** @type {any} */ (null), database, account, { file, from });
         same([(await ask("jonas"))?.gone, await ask("eve"), await ask("jonas", theirs)], [true, undefined, undefined]);
-        for (let i = 0; i < 2; i++) await database.askForFile(theirs.id);
+        for (let i = 0; i < 2; i++) await database.change((changes) => changes.askForFile(theirs.id));
         same((await database.tasks(0)).size, 1, "requests");
         const answer = { type: "file answer", id: theirs.id };
         await save(database, [received(3, { ...answer, gone: true }, { chat: "eve", author: "eve" })]);

@@ -2,7 +2,7 @@ import { Refusal } from "../../api/api.js";
 import { openForm, toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { field, person } from "../../elements/parts.js";
-import { uploadQuietly } from "../../files/requests.js";
+import { uploadFile } from "../../files/upload.js";
 import { t } from "../../languages/text.js";
 import { matcher } from "../../typing/search.js";
 import { holdOf } from "../details/safety.js";
@@ -58,6 +58,6 @@ export function forward(home, entry) {
  * @param {Blob} [source]
  */
 async function sendCopy(home, { text, file }, to, source) {
-    const copy = source && await uploadQuietly(home.api, source, undefined, home.chats.get(to)?.lifetimeS);
+    const copy = source && await uploadFile(home.api, source, { lifetimeS: home.chats.get(to)?.lifetimeS });
     await home.send({ to, body: { text, file: copy && { ...file, ...copy } }, forwarded: true, source });
 }

@@ -1,7 +1,7 @@
 import { openForm } from "../../elements/dialogs.js";
 import { make, showBlob } from "../../elements/make.js";
 import { button } from "../../elements/parts.js";
-import { toBase64Url } from "../../encryption/bytes.js";
+import { uploadPlain } from "../../files/upload.js";
 import { t } from "../../languages/text.js";
 import { explain } from "../../wording/words.js";
 
@@ -27,7 +27,7 @@ export function portraitButtons(home, name) {
         const [photo] = picker.files ?? [];
         picker.value = "";
         if (!photo) return;
-        const { makePortrait, uploadPortrait } = await import("../../files/portrait.js");
+        const { makePortrait } = await import("../../files/portrait.js");
         const portrait = await makePortrait(photo);
         if (!portrait) return problem.append(t("This browser cannot read this picture. Choose a JPEG or a PNG."));
         const audience = isOwn ? t("Everybody who finds you can see it, and so can the server.")
@@ -36,7 +36,7 @@ export function portraitButtons(home, name) {
             title: t("New picture"), deed: t("Use this picture"),
             content: [showBlob(make("img", { class: "offered", alt: "" }), portrait),
                 make("p", { class: "hint" }, audience)],
-            save: async () => set(toBase64Url(await uploadPortrait(home.api, portrait))),
+            save: async () => set(await uploadPlain(home.api, new Uint8Array(await portrait.arrayBuffer()))),
         });
     };
     const picker = make("input", { type: "file", accept: "image/*", hidden: true, change: attempt(offer) });
