@@ -1,4 +1,4 @@
-import { logo, make } from "../elements/make.js";
+import { instead, logo, make } from "../elements/make.js";
 import { field } from "../elements/parts.js";
 import { AdminRefusal, keepToken, post } from "./admin.js";
 import { prose } from "./parts.js";
@@ -15,10 +15,7 @@ export async function logIn(pasted) {
 /** @param {string} problem @param {(pasted: string) => void} enter */
 export function loginPage(problem, enter) {
     const input = make("input", { id: "secret", type: "password", autocomplete: "off", required: true });
-    const submit = (/** @type {Event} */ event) => {
-        event.preventDefault();
-        enter(input.value);
-    };
+    const submit = instead(() => enter(input.value));
     return make("main", { class: "gate" }, make("img", { src: "/dashboard/web/art/dusk.svg", alt: "" }),
         make("div", { class: "scroll" }, make("form", { submit }, logo(),
             make("h1", { class: "big" }, "Log in to the dashboard"),

@@ -1,7 +1,7 @@
 import { t } from "../languages/text.js";
 import { explain } from "../wording/words.js";
 import { addLayer } from "./layers.js";
-import { make, tool } from "./make.js";
+import { instead, make, tool } from "./make.js";
 import { field } from "./parts.js";
 
 /** How long a notice of what has worked stays. */
@@ -75,8 +75,7 @@ export function openDialog(title, ...content) {
 export function openForm({ title, content, deed, save, other, isBad }) {
     const problem = make("p", { class: "hint no", role: "alert" });
     const button = make("button", { class: `btn main ${isBad ? "no" : ""}` }, deed);
-    const submit = async (/** @type {Event} */ event) => {
-        event.preventDefault();
+    const submit = instead(async () => {
         button.disabled = true;
         problem.textContent = "";
         try {
@@ -87,7 +86,7 @@ export function openForm({ title, content, deed, save, other, isBad }) {
             button.disabled = false;
             dialog.querySelector("input")?.focus();
         }
-    };
+    });
     const dialog = openDialog(title,
         make("form", { submit }, content, problem, make("div", { class: "btns" }, other, button)));
     dialog.querySelector("input")?.focus();
@@ -122,4 +121,10 @@ export function toast(text) {
     const notice = make("p", { class: "toast", role: "status" }, text);
     document.body.append(notice);
     setTimeout(() => notice.remove(), toastMs);
+}
+
+/** @param {string} text */
+export async function copy(text) {
+    await navigator.clipboard.writeText(text);
+    toast(t("Copied"));
 }

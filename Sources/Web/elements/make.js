@@ -34,6 +34,12 @@ export const make = (name, attributes = {}, ...children) => fill(document.create
 export const makeSvg = (name, attributes, ...children) =>
     fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, ...children);
 
+/** @param {() => unknown} act Takes the place of what the browser would do for an event. */
+export const instead = (act) => (/** @type {Event} */ event) => {
+    event.preventDefault();
+    act();
+};
+
 /**
  * A picture from the symbols of the page.
  *

@@ -1,8 +1,8 @@
 import { toast } from "../elements/dialogs.js";
-import { fill, icon, make, refill } from "../elements/make.js";
+import { fill, icon, instead, make, refill } from "../elements/make.js";
 import { button } from "../elements/parts.js";
 import { number, t, tParts } from "../languages/text.js";
-import { go, goInstead, pathTo, route } from "../wording/route.js";
+import { go, goInstead, route } from "../wording/route.js";
 import { watchCalls } from "./calls/calls.js";
 import { ChatList } from "./list/chat-list.js";
 import { Pane } from "./pane.js";
@@ -25,10 +25,7 @@ export class House extends Pane {
 
     begin() {
         fill(this, { class: "app", role: "main" }, this.#skip);
-        this.listen(this.#skip, "click", (event) => {
-            event.preventDefault();
-            document.getElementById("write")?.focus();
-        });
+        this.listen(this.#skip, "click", instead(() => document.getElementById("write")?.focus()));
         this.before(this.#banner);
         watchCalls(this.home);
         this.listen(window, "hashchange", () => this.#arrange());
@@ -65,14 +62,11 @@ export class House extends Pane {
 
     #notice() {
         const { problem, isAway } = this.home;
-        if (problem) {
-            const next = button(t("Start again"), () => location.reload(), "text-btn");
-            return { symbol: "alert", text: t("Roost has stopped. {reason}", { reason: problem }), next };
-        }
-        if (this.#lacksPane && !isAway) {
-            // Browsers do not try a failed module again.
-            const next = button(t("Start again"), () => location.reload(), "text-btn");
-            return { symbol: "alert", text: t("A part of Roost could not be loaded."), next };
+        // Browsers do not try a failed module again.
+        if (problem || (this.#lacksPane && !isAway)) {
+            const text = problem ? t("Roost has stopped. {reason}", { reason: problem })
+                : t("A part of Roost could not be loaded.");
+            return { symbol: "alert", text, next: button(t("Start again"), () => location.reload(), "text-btn") };
         }
         if (isAway) {
             const reason = navigator.onLine ? t("Connecting again…") : t("You are offline.");
@@ -92,8 +86,7 @@ export class House extends Pane {
         // Names become parts of requests. An address can come from anybody, as a link.
         if (name ? !namePattern.test(name) : ["chat", "request", "join"].includes(place)) return goInstead("");
         if (place === "join") {
-            void this.#join(name, detail);
-            return;
+            return void import("./details/group-invitation.js").then((links) => links.joinByLink(home, name, detail));
         }
         const hasMain = ["chat", "request"].includes(place) || (place === "settings" && name !== "");
         const needed = [place, place === "settings" ? "page" : detail];
@@ -107,9 +100,9 @@ export class House extends Pane {
         // On a wide window a conversation stays while its person searches for another.
         const stays = ["search", "new", "new-group"].includes(place) && this.#keys.main.startsWith("chat ");
         const page = name || "profile";
-        const main = place === "settings" ? `settings ${page}`
-            : hasMain ? `${place} ${name}` : stays ? this.#keys.main : this.#emptyKey;
-        this.#place("main", main, () => this.#main(place, place === "settings" ? page : name));
+        if (place === "settings") this.#place("main", `settings ${page}`, () => makePane("page", home, page));
+        else if (hasMain) this.#place("main", `${place} ${name}`, () => makePane(place, home, name));
+        else if (!stays) this.#place("main", this.#emptyKey, () => this.#nothing());
         home.show(place === "chat" ? name : "");
         this.#skip.hidden = !document.getElementById("write");
 
@@ -120,16 +113,6 @@ export class House extends Pane {
             this.#panes.side = undefined;
             this.#keys.side = "";
         }
-    }
-
-    /**
-     * Somebody has followed the invite link of a group.
-     *
-     * @param {string} group
-     * @param {string} secret
-     */
-    async #join(group, secret) {
-        await (await import("./details/group-invitation.js")).joinByLink(this.home, group, secret);
     }
 
     /** @param {"list" | "main" | "side"} place @param {string} key @param {() => HTMLElement} build */
@@ -156,12 +139,6 @@ export class House extends Pane {
             return goInstead("");
         }
         if (!this.isGone) this.#arrange();
-    }
-
-    /** @param {string} place @param {string} name */
-    #main(place, name) {
-        if (place === "chat" || place === "request") return makePane(place, this.home, name);
-        return place === "settings" ? makePane("page", this.home, name) : this.#nothing();
     }
 
     #nothing() {
@@ -222,7 +199,7 @@ export class House extends Pane {
         const at = list.findIndex(({ name }) => name === open);
         const order = step > 0 ? list.slice(at + 1) : list.slice(0, Math.max(0, at)).reverse();
         const next = order.find(({ unread }) => !isUnread || unread > 0);
-        if (next) location.hash = pathTo("chat", next.name);
+        if (next) go("chat", next.name);
     }
 }
 

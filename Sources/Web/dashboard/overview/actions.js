@@ -30,7 +30,7 @@ const saving = (path, body, done) => () => post(path, body).then(() => toast(don
 const caution = (text) => make("p", { class: "alarm", "data-severity": "warning" }, prose(text));
 
 /** @param {"add" | "remove"} verb @param {string[]} names */
-function changeRing(verb, names) {
+export function changeRing(verb, names) {
     const change = { verb, node: names.join(",") };
     openPlan(`${capital(verb)} ${list(names)}?`, async () => {
         /**
@@ -51,9 +51,6 @@ function changeRing(verb, names) {
         return { content, save, deed: capital(verb), isBad: verb === "remove" };
     });
 }
-
-/** @param {string[]} names */
-export const addNodes = (names) => changeRing("add", names);
 
 /** @param {string} node @param {number} overS */
 const drain = (node, overS) => openPlan(`Drain ${node}?`, async () => {

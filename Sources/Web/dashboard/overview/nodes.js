@@ -1,8 +1,9 @@
 import { make, tool } from "../../elements/make.js";
+import { button } from "../../elements/parts.js";
 import { list } from "../../wording/words.js";
 import { badge, facts, hint, meter, panel, table } from "../parts.js";
 import { bytes, capital, duration, milliseconds, moment, number, plural, unknown } from "../units.js";
-import { addNodes, openNode } from "./actions.js";
+import { changeRing, openNode } from "./actions.js";
 
 /** @typedef {import("../overview").Overview} Overview */
 /** @typedef {import("../overview").Member} Member */
@@ -36,8 +37,7 @@ export function nodesPanel(view, mayAct) {
             hint(`No answer from ${list(view.silent)}. The figures are those of the other nodes.`),
         mayAct && view.ring && waiting.length > 0 && make("div", { class: "btns" },
             [...(waiting.length > 1 ? [waiting] : []), ...waiting.map((name) => [name])].map((names) =>
-                make("button", { class: "btn", type: "button", click: () => addNodes(names) },
-                    `Add ${list(names)}…`))));
+                button(`Add ${list(names)}…`, () => changeRing("add", names)))));
 }
 
 /** @param {Overview} view */

@@ -1,5 +1,5 @@
 import { fillIn } from "../../elements/dialogs.js";
-import { egg, icon, make, refill } from "../../elements/make.js";
+import { egg, icon, instead, make, refill } from "../../elements/make.js";
 import { button } from "../../elements/parts.js";
 import { AdminRefusal, get, post } from "../admin.js";
 import { badge, hint, load, nothing, sheet, showLink } from "../parts.js";
@@ -84,9 +84,7 @@ export function usersPage(signal) {
         if (found) refill(results, draw());
     }
 
-    /** @param {Event} [event] */
-    function submit(event) {
-        event?.preventDefault();
+    function submit() {
         if (isComplete()) return;
         asking.abort();
         asking = new AbortController();
@@ -108,5 +106,5 @@ export function usersPage(signal) {
     submit();
     const add = () => addUser((person) => replace(person.user, person));
     return sheet("Users", button([icon("plus", "s"), "Add a user"], add, "btn main"),
-        make("form", { class: "find", role: "search", submit }, icon("search", "s"), input), results);
+        make("form", { class: "find", role: "search", submit: instead(submit) }, icon("search", "s"), input), results);
 }

@@ -1,4 +1,4 @@
-import { fill, icon, make, tool } from "../../elements/make.js";
+import { fill, icon, instead, make, tool } from "../../elements/make.js";
 import { utf8 } from "../../encryption/bytes.js";
 import { describe, isVisual } from "../../files/kinds.js";
 import { trimmed } from "../../history/markup.js";
@@ -89,10 +89,7 @@ export class Composer {
             picker.value = "";
         };
         const picker = make("input", { type: "file", multiple: true, hidden: true, change: choose });
-        const submit = (/** @type {Event} */ event) => {
-            event.preventDefault();
-            void this.#submit();
-        };
+        const submit = instead(() => this.#submit());
         const label = t("Write to {name}", { name: home.titleOf(chat) });
         this.element = make("form", { class: "composer", "aria-label": label, submit },
             this.#bar, this.#tray.element, this.#emoji.element, mentionPicker(home, chat, this.#field), this.#problem,
@@ -181,7 +178,7 @@ export class Composer {
         this.#bar.hidden = !entry;
         if (entry) {
             const isReply = kind === "reply";
-            const who = entry.author === this.#home.user ? t("You") : this.#home.shortName(entry.author);
+            const who = entry.author === this.#home.user ? t("You") : this.#home.titleOf(entry.author);
             this.#bar.replaceChildren(icon(isReply ? "reply" : "edit", isReply ? "flip" : ""),
                 make("div", { class: "grow" }, make("b", {}, isReply ? who : t("Edit message")),
                     make("span", { class: "soft cut", dir: "auto" }, preview(this.#home, entry))),
@@ -208,7 +205,7 @@ export class Composer {
     }
 
     get #isEmpty() {
-        return !this.#field.value.trim() && this.#tray.isEmpty;
+        return !this.#field.value.trim() && this.#tray.files.length === 0;
     }
 
     #changed() {

@@ -1,6 +1,6 @@
-import { ask, openDialog, openForm, toast } from "../../elements/dialogs.js";
+import { ask, copy, openDialog, openForm, toast } from "../../elements/dialogs.js";
 import { addLayer } from "../../elements/layers.js";
-import { fill, icon, make, tool } from "../../elements/make.js";
+import { fill, icon, make, refill, tool } from "../../elements/make.js";
 import { field, person } from "../../elements/parts.js";
 import { readPoll, toggleVote } from "../../history/poll.js";
 import { ticks } from "../../history/ticks.js";
@@ -74,8 +74,7 @@ export class MessageMenu {
         this.#message?.removeAttribute("data-open");
         this.#message = message;
         message.dataset.open = "";
-        this.element.replaceChildren();
-        fill(this.element, {}, this.#items(entry));
+        refill(this.element, this.#items(entry));
         const element = /** @type {any} */ (this.element);
         element.showPopover();
         addLayer(() => element.matches(":popover-open"), () => element.hidePopover());
@@ -189,10 +188,9 @@ export class MessageMenu {
      */
     async sendAgain(entry) {
         const { chat: to, text, file, isForwarded: forwarded } = entry;
-        const { client, chats } = this.#home;
-        await client.send({ to, body: { text, file }, forwarded, lifetimeS: chats.get(to)?.lifetimeS });
+        await this.#home.send({ to, body: { text, file }, forwarded });
         // The new message needs the copy of the file, which would go with the entry.
-        await client.remove({ ...entry, file: undefined });
+        await this.#home.client.remove({ ...entry, file: undefined });
     }
 
     /**
@@ -294,10 +292,4 @@ function report(home, { chat, author, text, file, atMs }) {
             toast(t("Reported"));
         },
     });
-}
-
-/** @param {string} text */
-async function copy(text) {
-    await navigator.clipboard.writeText(text);
-    toast(t("Copied"));
 }

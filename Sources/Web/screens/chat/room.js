@@ -8,7 +8,8 @@ import { agreeToErase } from "../details/chat-removal.js";
 import { compareSafetyNumber, drawHold, holdOf } from "../details/safety.js";
 import { isGroup } from "../home/home.js";
 import { preview, typingSentence } from "../home/sentences.js";
-import { drawAlbum, drawFile, withAlbums } from "../media/attachments.js";
+import { joinAlbums } from "../media/albums.js";
+import { drawAlbum, drawFile, isTile } from "../media/attachments.js";
 import { Pane } from "../pane.js";
 import { barrierSentence, drawBarrier } from "./barrier.js";
 import { Composer, hasFinger } from "./composer.js";
@@ -215,7 +216,7 @@ export class Room extends Pane {
         const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name, true);
         if (typing) items.push({ key: "typing", type: "typing", text: typing });
         items.push(...this.home.uploads.itemsOf(this.name));
-        follow(this.#messages, withAlbums(items), (item) => this.#drawItem(item));
+        follow(this.#messages, joinAlbums(items, isTile), (item) => this.#drawItem(item));
         this.menu?.follow(this.#messages);
         if (wasAtEnd) this.#toEnd();
     }
@@ -352,7 +353,7 @@ export class Room extends Pane {
     #say(entries) {
         if (entries.length === 0) return;
         const sentence = (/** @type {Entry} */ entry) =>
-            `${this.home.shortName(entry.author)}: ${preview(this.home, entry)}`;
+            `${this.home.titleOf(entry.author)}: ${preview(this.home, entry)}`;
         this.#news.push(...entries.map(sentence));
         const tell = () => {
             if (this.#news.length === 0) return;

@@ -1,4 +1,4 @@
-import { ask, fillIn, toast } from "../../elements/dialogs.js";
+import { ask, copy, fillIn, toast } from "../../elements/dialogs.js";
 import { egg, fill, make, refill, tool } from "../../elements/make.js";
 import { action, choice, person, section, selection } from "../../elements/parts.js";
 import { isolate, t, tCount } from "../../languages/text.js";
@@ -80,30 +80,24 @@ export class Details extends Pane {
 
     #common() {
         const { home, name } = this;
-        const { lifetimeS = 0, isMuted = false, isPinned = false, isArchived = false } = home.chats.get(name) ?? {};
+        const chat = home.chats.get(name);
+        const { lifetimeS = 0 } = chat ?? {};
+        /** @param {"isMuted" | "isPinned" | "isArchived"} key @param {string} symbol @param {string} text */
+        const mark = (key, symbol, text, hint = "") => choice({
+            symbol, text, hint, isOn: chat?.[key] ?? false, change: (isOn) => home.client.keep(name, { [key]: isOn }),
+        });
         const times = lifetimes.includes(lifetimeS) ? lifetimes : [...lifetimes, lifetimeS];
         return [
             !home.barrierOf(name) && section("", [selection({
                 symbol: "timer", text: t("Disappear after"), value: lifetimeS,
                 options: times.map((seconds) => ({ value: seconds, text: seconds ? span(seconds) : t("Never") })),
-                change: (lifetimeS) => void home.client.send({
-                    to: name, kind: "LIFETIME_CHANGE", body: { text: "" }, ...(lifetimeS ? { lifetimeS } : {}),
-                }),
+                change: (lifetimeS) =>
+                    void home.client.send({ to: name, kind: "LIFETIME_CHANGE", body: { text: "" }, lifetimeS }),
             })], t("Everybody here can change this. It counts for what is written from then on.")),
             section("", [
-                choice({
-                    symbol: "mute", text: t("Muted"), isOn: isMuted,
-                    change: (isMuted) => home.client.keep(name, { isMuted }),
-                }),
-                choice({
-                    symbol: "pin", text: t("Pinned"), isOn: isPinned,
-                    change: (isPinned) => home.client.keep(name, { isPinned }),
-                }),
-                choice({
-                    symbol: "archive", text: t("Archived"), isOn: isArchived,
-                    hint: t("A new message brings it back, unless it is muted."),
-                    change: (isArchived) => home.client.keep(name, { isArchived }),
-                }),
+                mark("isMuted", "mute", t("Muted")),
+                mark("isPinned", "pin", t("Pinned")),
+                mark("isArchived", "archive", t("Archived"), t("A new message brings it back, unless it is muted.")),
             ]),
         ];
     }
@@ -226,15 +220,11 @@ export class Details extends Pane {
         const { home, name } = this;
         const makeLink = () => this.attempt(() => this.#change(() => home.client.openLink(name)));
         const end = () => this.attempt(() => this.#change(() => home.client.closeLink(name)));
-        const copy = async () => {
-            await navigator.clipboard.writeText(this.#link);
-            toast(t("Copied"));
-        };
         return section(t("Invite link"), [
             this.#link && make("p", { class: "row link", dir: "ltr" }, this.#link),
             hasLink && !this.#link
                 && make("p", { class: "row hint" }, t("Only the device that made the link shows it.")),
-            this.#link && action({ symbol: "copy", text: t("Copy the link"), act: copy }),
+            this.#link && action({ symbol: "copy", text: t("Copy the link"), act: () => copy(this.#link) }),
             action({ symbol: "link", text: hasLink ? t("Make a new link") : t("Make a link"), act: makeLink }),
             hasLink && action({ symbol: "close", text: t("Switch the link off"), isBad: true, act: end }),
         ], t("Everybody who has the link can come in and read, and while it is on, the server could let somebody in "

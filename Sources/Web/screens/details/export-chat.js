@@ -1,12 +1,10 @@
 import { ask } from "../../elements/dialogs.js";
-import { make } from "../../elements/make.js";
 import { safeName } from "../../files/file-name.js";
 import { t } from "../../languages/text.js";
 import { isLine, preview, troubleOf } from "../home/sentences.js";
+import { saveAs } from "../media/file-loading.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
-
-const savedWithinMs = 60_000;
 
 /**
  * Saves the messages of a chat as a text file.
@@ -22,9 +20,7 @@ export async function exportChat(home, chat) {
     if (!answer) return;
     const entries = await home.client.entries(chat, Infinity);
     const lines = entries.filter(({ lifetimeS }) => !lifetimeS).map((entry) => `${lineOf(home, entry)}\n`);
-    const href = URL.createObjectURL(new Blob(lines, { type: "text/plain;charset=utf-8" }));
-    make("a", { href, download: safeName(`Roost ${home.titleOf(chat).replace(/[\\/]/g, " ")}.txt`) }).click();
-    setTimeout(() => URL.revokeObjectURL(href), savedWithinMs);
+    saveAs(safeName(`Roost ${home.titleOf(chat).replace(/[\\/]/g, " ")}.txt`), lines, "text/plain;charset=utf-8");
 }
 
 /** @param {Home} home @param {import("../../history/entry.js").Entry} entry */

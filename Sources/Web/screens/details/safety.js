@@ -13,7 +13,7 @@ import { explain, fullDate } from "../../wording/words.js";
 /** @param {Home} home @param {string} user @returns {Promise<void>} */
 export async function compareSafetyNumber(home, user) {
     const { client } = home;
-    const name = home.shortName(user);
+    const name = home.titleOf(user);
     const title = t("Safety number with {name}", { name });
     const problem = make("p", { class: "hint no", role: "alert" });
     const read = async () => (await client.safetyNumber(user)).replaceAll(" ", "");
@@ -54,7 +54,7 @@ export const holdOf = (home, chat) =>
  * @param {string} chat
  */
 export function drawHold(home, chat) {
-    const name = home.shortName(chat);
+    const name = home.titleOf(chat);
     const hold = holdOf(home, chat);
     const known = home.known.get(chat);
     const agree = () =>

@@ -222,8 +222,7 @@ export class Home extends EventTarget {
      * @param {Parameters<Client["send"]>[0]} draft
      */
     send(draft) {
-        const lifetimeS = this.chats.get(draft.to)?.lifetimeS;
-        return this.client.send({ ...draft, ...(lifetimeS ? { lifetimeS } : {}) });
+        return this.client.send({ ...draft, lifetimeS: this.chats.get(draft.to)?.lifetimeS });
     }
 
     /** The conversations of the list, in its order. */
@@ -249,15 +248,6 @@ export class Home extends EventTarget {
         this.#meet(name);
         this.#names ??= new Names(this.known);
         return this.#names.titleOf(name);
-    }
-
-    /**
-     * A name in a sentence. It is the whole one: its first word may be a title.
-     *
-     * @param {string} name
-     */
-    shortName(name) {
-        return this.titleOf(name);
     }
 
     /**

@@ -1,5 +1,5 @@
 import { toast } from "../../elements/dialogs.js";
-import { egg, fill, follow, icon, make } from "../../elements/make.js";
+import { egg, fill, follow, icon, instead, make } from "../../elements/make.js";
 import { field, head, person } from "../../elements/parts.js";
 import { locale, t } from "../../languages/text.js";
 import { readNames } from "../../typing/people.js";
@@ -43,12 +43,8 @@ export class NewChat extends People {
         make("span", { class: "name" }, t("Invite somebody")));
 
     begin() {
-        const submit = (/** @type {Event} */ event) => {
-            event.preventDefault();
-            void this.attempt(() => this.#find());
-        };
-        const group = egg("~", "", "s");
-        group.append(icon("users", "s"));
+        const submit = instead(() => this.attempt(() => this.#find()));
+        const group = fill(egg("~", "", "s"), {}, icon("users", "s"));
         fill(this, { class: "pane list", role: "region", "aria-label": t("New chat") },
             head(t("New chat"), { href: "#/", label: t("Back to chats") }),
             make("form", { class: "rows", submit },
@@ -92,10 +88,7 @@ export class NewGroup extends People {
     #others = make("input", { id: "group-others", dir: "ltr", autocomplete: "off", autocapitalize: "none" });
 
     begin() {
-        const submit = (/** @type {Event} */ event) => {
-            event.preventDefault();
-            void this.attempt(() => this.#create());
-        };
+        const submit = instead(() => this.attempt(() => this.#create()));
         const others = field(t("Others"), this.#others, t("User names, with spaces between them"));
         others.classList.add("set");
         const name = field(t("Name"), this.#name);
@@ -127,7 +120,7 @@ export class NewGroup extends People {
         home.learn(group.group, group);
         /** @type {string[]} */
         const invited = group.invited ?? [];
-        const names = list(invited.map((name) => home.shortName(name)));
+        const names = list(invited.map((name) => home.titleOf(name)));
         if (names) toast(t("Invited: {names}", { names }));
         go("chat", group.group);
     }

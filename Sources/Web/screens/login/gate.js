@@ -1,7 +1,7 @@
 import { leaveForProvider } from "../../account/sign-on.js";
 import { Api, Refusal } from "../../api/api.js";
 import { fillIn, toast } from "../../elements/dialogs.js";
-import { fill, icon, logo, make } from "../../elements/make.js";
+import { fill, icon, instead, logo, make } from "../../elements/make.js";
 import { button, field } from "../../elements/parts.js";
 import { t, tParts } from "../../languages/text.js";
 import { nameOrText } from "../../typing/people.js";
@@ -232,8 +232,7 @@ export class Gate extends HTMLElement {
             problem.replaceChildren(icon("alert", "s"), explain(error));
         };
         const deed = make("button", { class: "btn main wide" }, text.deed);
-        const submit = async (/** @type {Event} */ event) => {
-            event.preventDefault();
+        const submit = instead(async () => {
             const credentials = { name: nameOrText(name.value), password: password.value };
             deed.disabled = true;
             try {
@@ -248,7 +247,7 @@ export class Gate extends HTMLElement {
                 wrong.focus();
             }
             deed.disabled = false;
-        };
+        });
         const hasTabs = passwords && this.#mayCreate && ["create", "login"].includes(door);
         const signOn = () => leaveForProvider(this.#invitation).catch(tell);
         return make("form", { submit },
@@ -278,10 +277,7 @@ export class Gate extends HTMLElement {
      * @param {Door} open
      */
     #tab(door, open) {
-        const click = (/** @type {Event} */ event) => {
-            event.preventDefault();
-            this.#show(door);
-        };
+        const click = instead(() => this.#show(door));
         return make("a", { href: "#/", "aria-current": door === open ? "page" : null, click }, texts[door].deed);
     }
 

@@ -3,7 +3,6 @@ import { fileLabel } from "../../elements/parts.js";
 import { isRarePicture, isVisual, kindOf } from "../../files/kinds.js";
 import { t } from "../../languages/text.js";
 import { size } from "../../wording/words.js";
-import { joinAlbums } from "./albums.js";
 import { explainFile, keyOf, loadPicture, nameOf, previewBlob, save, Unreadable } from "./file-loading.js";
 import { drawSentSound } from "./sound.js";
 
@@ -20,9 +19,6 @@ const unreadable = /** @type {Set<string>} */ (new Set());
 
 /** @param {NamedFile} [file] */
 export const isTile = (file) => !!file && isVisual(file) && !unreadable.has(keyOf(file));
-
-/** @param {Item[]} items */
-export const withAlbums = (items) => joinAlbums(items, isTile);
 
 /**
  * Each part stays a message, with its own menu, reactions and tick.

@@ -58,7 +58,12 @@ export function checkPicture(blob) {
 
 /** @param {Home} home @param {NamedFile} file */
 export async function save(home, file) {
-    const address = URL.createObjectURL(new Blob([await home.client.loadFile(file)], { type: unknownType }));
-    make("a", { href: address, download: nameOf(file) }).click();
+    saveAs(nameOf(file), [await home.client.loadFile(file)], unknownType);
+}
+
+/** @param {string} name @param {BlobPart[]} parts @param {string} type */
+export function saveAs(name, parts, type) {
+    const address = URL.createObjectURL(new Blob(parts, { type }));
+    make("a", { href: address, download: name }).click();
     setTimeout(() => URL.revokeObjectURL(address), savingMs);
 }

@@ -27,10 +27,6 @@ export class Tray {
         this.#onChange = onChange;
     }
 
-    get isEmpty() {
-        return this.#attached.size === 0;
-    }
-
     /** As they were attached. */
     get files() {
         return [...this.#attached.values()].map(({ file }) => file);

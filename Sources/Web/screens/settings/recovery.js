@@ -9,6 +9,7 @@ import { recover } from "../../recovery/restoring.js";
 import { backupState } from "../../recovery/saving.js";
 import { clock, explain, fullDate, size } from "../../wording/words.js";
 import { askPassword, longCodeInput, passwordField, signOnOf } from "../login/proof.js";
+import { saveAs } from "../media/file-loading.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 
@@ -69,11 +70,7 @@ async function showNewCode(home, reload) {
     const copy = async () => {
         status.textContent = await navigator.clipboard.writeText(shown).then(() => t("Copied"), explain);
     };
-    const download = () => {
-        const href = URL.createObjectURL(new Blob([`${shown}\n`], { type: "text/plain" }));
-        make("a", { href, download: `roost-recovery-${home.user}.txt` }).click();
-        setTimeout(() => URL.revokeObjectURL(href), 60_000);
-    };
+    const download = () => saveAs(`roost-recovery-${home.user}.txt`, [`${shown}\n`], "text/plain");
     await askPassword(home.api, {
         title: t("Your recovery code"), deed: t("Use this code"), isBad: false,
         text: t("Keep it away from this device. Roost shows it once, and whoever has it can read your chats."),
