@@ -124,6 +124,15 @@ def test_a_chat_is_archived_erased_and_closed(world):
     mira.push("Unblock")
     mira.tell(jonas, "Sorry")
 
+    home = "document.querySelector('.app').home"
+    mira.page.evaluate(f"{home}.setBlocked('{jonas.name}', true)")
+    mira.go("settings/blocked")
+    mira.push(f"Unblock {jonas.name}")
+    mira.see(".page", "You have blocked nobody.")
+    # Opening the chat would ask the server again.
+    same(mira.page.evaluate(f"{home}.barrierOf('{jonas.name}')"), "")
+    mira.go(chat)
+
     jonas.page.evaluate("document.querySelector('.app').home.deleteAccount('correct horse')")
     mira.page.reload()
     mira.see(".barrier", "This account was deleted")

@@ -170,7 +170,7 @@ export class SettingsPage extends Pane {
                 make("p", {}, t("You have blocked nobody.")));
         }
         const unblock = (/** @type {string} */ name) =>
-            void this.attempt(() => this.#change(() => this.home.api.delete(`blocks/${name}`)));
+            void this.attempt(() => this.#change(() => this.home.setBlocked(name, false)));
         return section(t("They cannot write to you"), names.map((name) => make("div", { class: "row" },
             person(this.home, name, name),
             make("button", {
