@@ -21,7 +21,7 @@ struct StoredKindTests {
         let rules: StoredKind.Rules = kind.rules
         if rules.deletion == .empty || rules.release == .empty { #expect(rules.place == .ofUser) }
         if rules.place == .ofCluster { #expect(rules.move == .stay) }
-        if rules.place != .other { #expect(rules.backup == .save) }
+        #expect((rules.backup == .asMedia) == [.file, .avatar, .fileCopy].contains(kind))
         // A lost account is released without the steps of a deletion.
         if rules.deletion == .empty { #expect(rules.release == .empty) }
     }
