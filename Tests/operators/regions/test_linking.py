@@ -158,3 +158,25 @@ class Linking(Globe):
             self.assertEqual(frame(socket, "message")["from"], ada.name)
         self.operate(asia, "user", "move", mover.name, "--region", "asia")
         self.assertEqual(mover.request("GET", "/v1/me")["displayName"], "After the backup")
+
+    def test_a_release_frees_a_name_that_had_moved_into_a_restored_region(self) -> None:
+        asia = self.start(1)
+        for name in "ada", "bob", "late":
+            nodes.register(self.europe, name)
+        self.link(self.europe, asia, "asia", *FIRST)
+        wait_until_linked([self.europe, asia])
+        for name in "ada", "bob":
+            self.operate(asia, "user", "move", name, "--region", "asia")
+        self.operate(asia, "backup", asia.folder / "backups")
+        self.operate(asia, "user", "move", "late", "--region", "asia")
+        self.restore(asia)
+        self.link(self.europe, asia, "asia")
+        wait_until_linked([self.europe, asia])
+
+        for name, node in ("ada", asia), ("bob", self.europe):
+            self.operate(asia, "user", "delete", name, "--yes")
+            self.operate(asia, "user", "release", name, "--yes")
+            self.assertIn("releasedAtMs", person(node, name).request("GET", f"/v1/users/{name}"))
+        self.operate(asia, "user", "move", "ada", "--region", "europe")
+        # Nobody has released this one, so a stranger would get its seats in groups.
+        self.assertEqual(post(asia, "users", name="late", password=PASSWORD), "UNAVAILABLE")

@@ -48,6 +48,7 @@ package struct NameRelease: Sendable {
             case .empty:
                 try await write([], to: user.part(kind))
             case .emptyLast:
+                try await correctLastHome(of: user)
                 try await write([], to: user)
             }
         }
@@ -61,6 +62,22 @@ package struct NameRelease: Sendable {
         guard after != before else { return false }
         try await access.change(other, PeopleChange.forget(name))
         return true
+    }
+
+    /// Only the last home may create a name again, and the regions that the user has left say which one that is. Their
+    /// marks may name a region that is retired: a restored one has another id.
+    private func correctLastHome(of user: Address) async throws(Denial) {
+        guard let own = access.registers.ownRegion, let home = try await access.registers.region(of: user) else {
+            return
+        }
+        let active: [ClusterID] = [own] + access.registers.otherRegions
+        for region in access.registers.everywhere {
+            let old: [UInt8] = try await region.perform(.read(user.part(.home))).value()
+            guard let mark = HomeMark(stored: old), mark.stage == .gone, !active.contains(mark.region) else { continue }
+            let new: [UInt8] = HomeMark(version: mark.version, region: home, stage: .gone).encode()
+            let answer: RegisterAnswer = await region.carryOut(.change(user.part(.home), .replace(old, with: new)))
+            _ = try answer.value { _ in .changedMeanwhile }
+        }
     }
 
     /// The check between the read and the swap keeps a second, slower release away from the next holder's data.
