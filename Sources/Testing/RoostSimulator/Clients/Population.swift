@@ -23,11 +23,6 @@ package final class Population: RandomAccessCollection {
 
     package var startIndex: Int { 0 }
     package var endIndex: Int { people.count }
-    // A person is large, so it is read and changed in place.
-    package subscript(index: Int) -> Person {
-        @_transparent _read { yield people[index] }
-        _modify { yield &people[index] }
-    }
 
     package func append(_ person: Person) { people.append(person) }
 
@@ -188,5 +183,13 @@ package final class Population: RandomAccessCollection {
             isWaived(stream, number.next, copies: copies)
         { number = number.next }
         return number
+    }
+}
+
+extension Population {
+    // A person is large, so it is read and changed in place. In the class itself, nothing can be transparent.
+    package subscript(index: Int) -> Person {
+        @_transparent _read { yield people[index] }
+        _modify { yield &people[index] }
     }
 }
