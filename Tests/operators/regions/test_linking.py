@@ -168,7 +168,8 @@ class Linking(Globe):
         for name in "ada", "bob":
             self.operate(asia, "user", "move", name, "--region", "asia")
         self.operate(asia, "backup", asia.folder / "backups")
-        self.operate(asia, "user", "move", "late", "--region", "asia")
+        for name, region in ("late", "asia"), ("ada", "europe"), ("ada", "asia"):
+            self.operate(asia, "user", "move", name, "--region", region)
         self.restore(asia)
         self.link(self.europe, asia, "asia")
         wait_until_linked([self.europe, asia])

@@ -71,13 +71,28 @@ package struct NameRelease: Sendable {
             return
         }
         let active: [ClusterID] = [own] + access.registers.otherRegions
-        for region in access.registers.everywhere {
-            let old: [UInt8] = try await region.perform(.read(user.part(.home))).value()
-            guard let mark = HomeMark(stored: old), mark.stage == .gone, !active.contains(mark.region) else { continue }
-            let new: [UInt8] = HomeMark(version: mark.version, region: home, stage: .gone).encode()
-            let answer: RegisterAnswer = await region.carryOut(.change(user.part(.home), .replace(old, with: new)))
-            _ = try answer.value { _ in .changedMeanwhile }
+        for region in active {
+            guard let stale = try await mark(in: region), stale.stage == .gone, !active.contains(stale.region) else {
+                continue
+            }
+            let arrival = HomeMark(version: stale.version, region: home, stage: .here)
+            // The backup may lack the last moves. The next one must still get a higher version than theirs.
+            let atHome: HomeMark? = try await mark(in: home)
+            guard atHome?.stage ?? .here == .here else { throw .changedMeanwhile }
+            if atHome?.precedes(arrival) ?? true { try await replace(atHome, with: arrival, in: home) }
+            try await replace(stale, with: arrival.at(.gone), in: region)
         }
+    }
+
+    private func mark(in region: ClusterID) async throws(Denial) -> HomeMark? {
+        HomeMark(stored: try await access.registers.perform(.inRegion(region, Address(name).part(.home), nil)).value())
+    }
+
+    private func replace(_ old: HomeMark?, with new: HomeMark, in region: ClusterID) async throws(Denial) {
+        let change: StoredChange = .replace(old?.encode() ?? [], with: new.encode())
+        let answer: RegisterAnswer = await access.registers.carryOut(
+            .inRegion(region, Address(name).part(.home), change))
+        _ = try answer.value { _ in .changedMeanwhile }
     }
 
     /// The check between the read and the swap keeps a second, slower release away from the next holder's data.
