@@ -61,8 +61,9 @@ import Testing
     }
 
     @Test func `while a slot moves, a value needs a majority of both sets of owners`() {
-        var reader = RegisterReader(quorum: Quorum(current: nodes(1, 2, 3), next: nodes(3, 4, 5)))
-        #expect(reader.members == nodes(1, 2, 3, 4, 5))
+        let quorum = Quorum(current: nodes(1, 2, 3), next: nodes(3, 4, 5))
+        var reader = RegisterReader(quorum: quorum)
+        #expect(quorum.members == nodes(1, 2, 3, 4, 5))
         #expect(reader.answered(by: node(1), accepted: first, value: [1]) == nil)
         #expect(reader.answered(by: node(2), accepted: first, value: [1]) == nil, "only a majority of the current")
         #expect(reader.answered(by: node(3), accepted: first, value: [1]) == nil)

@@ -126,7 +126,7 @@ struct RegisterSimulation {
         case .append: propose(index, .append(id))
         case .read:
             let reader = RegisterReader(quorum: quorum)
-            for member in reader.members { send(.read(index, member)) }
+            for member in quorum.members { send(.read(index, member)) }
             operations[index].reader = reader
             push(1000, .timeout(index))
         }
