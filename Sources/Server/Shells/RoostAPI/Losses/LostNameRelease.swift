@@ -78,9 +78,7 @@ public struct LostNameRelease: Sendable {
     private func isLost(_ name: UserName) async throws -> Bool {
         if let account = try await access.account(named: name) { return account.password == Self.mark }
         // Whoever has moved to a region that was given up keeps the name, and may come back with its backup.
-        let marks: [HomeMark?] = try await registers.everywhere.mapSideBySide {
-            HomeMark(stored: try await $0.perform(.read(Address(name).part(.home))).value())
-        }
+        let marks: [HomeMark?] = try await registers.everywhere.mapSideBySide { try await $0.homeMark(of: name) }
         guard let last = marks.compactMap({ $0 }).max(by: { $0.precedes($1) }), last.stage == .gone else { return true }
         return last.region == registers.ownRegion || registers.otherRegions.contains(last.region)
     }

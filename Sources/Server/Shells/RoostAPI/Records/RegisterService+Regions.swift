@@ -18,13 +18,21 @@ private struct RegionRegisters: RegisterService {
 }
 
 extension RegisterService {
+    /// The registers of one region.
+    func pinned(to region: ClusterID) -> any RegisterService { RegionRegisters(all: self, region: region) }
+
+    /// What this region knows of a user's moves.
+    func homeMark(of name: UserName) async throws(Denial) -> HomeMark? {
+        HomeMark(stored: try await perform(.read(Address(name).part(.home))).value())
+    }
+
     /// The registers of each other region.
-    var abroad: [any RegisterService] { otherRegions.map { RegionRegisters(all: self, region: $0) } }
+    var abroad: [any RegisterService] { otherRegions.map { pinned(to: $0) } }
 
     /// The registers of each region. They also have what is left of a name without an account.
     var everywhere: [any RegisterService] {
         guard let ownRegion else { return [self] }
-        return [RegionRegisters(all: self, region: ownRegion)] + abroad
+        return [pinned(to: ownRegion)] + abroad
     }
 
     /// The region of a user or a group; `nil` if it exists nowhere. It needs a cluster with regions.

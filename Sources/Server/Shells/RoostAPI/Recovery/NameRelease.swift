@@ -71,27 +71,24 @@ package struct NameRelease: Sendable {
             return
         }
         let active: [ClusterID] = [own] + access.registers.otherRegions
-        for region in active {
-            guard let stale = try await mark(in: region), stale.stage == .gone, !active.contains(stale.region) else {
+        let atHome: any RegisterService = access.registers.pinned(to: home)
+        for region in access.registers.everywhere {
+            guard let stale = try await region.homeMark(of: name), stale.stage == .gone, !active.contains(stale.region)
+            else {
                 continue
             }
             let arrival = HomeMark(version: stale.version, region: home, stage: .here)
             // The backup may lack the last moves. The next one must still get a higher version than theirs.
-            let atHome: HomeMark? = try await mark(in: home)
-            guard atHome?.stage ?? .here == .here else { throw .changedMeanwhile }
-            if atHome?.precedes(arrival) ?? true { try await replace(atHome, with: arrival, in: home) }
+            let known: HomeMark? = try await atHome.homeMark(of: name)
+            guard known?.stage ?? .here == .here else { throw .changedMeanwhile }
+            if known?.precedes(arrival) ?? true { try await replace(known, with: arrival, in: atHome) }
             try await replace(stale, with: arrival.at(.gone), in: region)
         }
     }
 
-    private func mark(in region: ClusterID) async throws(Denial) -> HomeMark? {
-        HomeMark(stored: try await access.registers.perform(.inRegion(region, Address(name).part(.home), nil)).value())
-    }
-
-    private func replace(_ old: HomeMark?, with new: HomeMark, in region: ClusterID) async throws(Denial) {
+    private func replace(_ old: HomeMark?, with new: HomeMark, in region: any RegisterService) async throws(Denial) {
         let change: StoredChange = .replace(old?.encode() ?? [], with: new.encode())
-        let answer: RegisterAnswer = await access.registers.carryOut(
-            .inRegion(region, Address(name).part(.home), change))
+        let answer: RegisterAnswer = await region.carryOut(.change(Address(name).part(.home), change))
         _ = try answer.value { _ in .changedMeanwhile }
     }
 
@@ -125,8 +122,7 @@ extension AccountAccess {
         do {
             let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
                 // A region that the former holder has left refuses the second read.
-                let home = HomeMark(stored: try await region.perform(.read(Address(name).part(.home))).value())
-                guard home?.stage ?? .here == .here else { return nil }
+                guard try await region.homeMark(of: name)?.stage ?? .here == .here else { return nil }
                 return try await AccountAccess(registers: region).releaseTime(of: name)
             }
             return times.compactMap { $0 }.max()
