@@ -181,3 +181,24 @@ class Linking(Globe):
         self.operate(asia, "user", "move", "ada", "--region", "europe")
         # Nobody has released this one, so a stranger would get its seats in groups.
         self.assertEqual(post(asia, "users", name="late", password=PASSWORD), "UNAVAILABLE")
+
+    def test_no_connection_outlasts_a_region(self) -> None:
+        asia = self.start(1)
+        ada, traveller = Device(self.europe), Device(asia)
+        self.link(self.europe, asia, "asia", *FIRST)
+        wait_until_linked([self.europe, asia])
+        self.operate(asia, "backup", asia.folder / "backups")
+        traveller.node = self.europe
+        with ada.session() as local, traveller.session() as abroad:
+            frame(abroad, "drained")
+            self.restore(asia)
+            self.link(self.europe, asia, "asia")
+            for socket in abroad, local:
+                self.assertIn("a region was lost", frame(socket, "bye")["reason"])
+        wait_until_linked([self.europe, asia])
+        with traveller.session() as abroad:
+            ada.send(traveller.name)
+            self.assertEqual(frame(abroad, "message")["from"], ada.name)
+            asia.kill()
+            self.operate(self.europe, "region", "unlink", "asia", "--yes")
+            self.assertIn("a region was lost", frame(abroad, "bye")["reason"])

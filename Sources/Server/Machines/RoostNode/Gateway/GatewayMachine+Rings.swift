@@ -13,7 +13,7 @@ extension GatewayMachine {
         watchers.adopt(ring)
         registers.adoptRegions(of: ring)
         if let old {
-            renewWelcomes(ring.rewinds(since: old), now: now, into: &actions)
+            renewWelcomes(in: ring, after: old, now: now, into: &actions)
             forgetPlaces(in: ring, after: old, now: now, into: &actions)
         }
         stepCalls(now: now, into: &actions) { $0.adopt(ring, now: now, into: &$1) }
@@ -26,7 +26,16 @@ extension GatewayMachine {
     }
 
     /// Has the clients of a region that has rewound connect again, because only `welcome` tells of the lost time.
-    private mutating func renewWelcomes(_ rewinds: [Restoration?], now: Instant, into actions: inout [ShardAction]) {
+    ///
+    /// All do if a region is retired. No owner would ever end the sessions of its travellers, and anybody's open
+    /// streams may be ahead of the region that replaces it.
+    private mutating func renewWelcomes(
+        in ring: RingTable, after old: RingTable, now: Instant, into actions: inout [ShardAction]
+    ) {
+        guard !ring.hasRetiredRegion(since: old) else {
+            return drain(reason: "a region was lost: connect again", spreadMilliseconds: 2000, now: now, into: &actions)
+        }
+        let rewinds: [Restoration?] = ring.rewinds(since: old)
         guard !rewinds.isEmpty else { return }
         // These take the place of those that are being dismissed.
         let tokens: [GatewayToken] = sessions.keys.filter { token in

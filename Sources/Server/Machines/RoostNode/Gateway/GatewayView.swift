@@ -150,6 +150,9 @@ extension RingTable {
         !old.contains(slot) || old.version(of: slot) != version(of: slot)
     }
 
+    /// Whether a region of an older ring was unlinked, or replaced by a restored one.
+    func hasRetiredRegion(since old: RingTable) -> Bool { !Set(old.activeRegions).isSubset(of: activeRegions) }
+
     /// The rewinds of all regions that an older ring does not have.
     func rewinds(since old: RingTable) -> [Restoration?] {
         let known: [Restoration?] = [old.restoration] + old.regionSlots.map(\.restoration)
